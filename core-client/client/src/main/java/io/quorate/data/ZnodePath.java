@@ -13,6 +13,12 @@ public final class ZnodePath {
   /** The path of the root. */
   public static final String ROOT = "/";
 
+  /** Begins the names of the znodes that a break of a lock creates. The audit log reports them. */
+  public static final String BROKEN_LOCK_PREFIX = "~broken.";
+
+  /** The name of the znode that an unsafe break creates and deletes in its transaction. */
+  public static final String UNSAFE_BREAK_NAME = BROKEN_LOCK_PREFIX + "unsafe";
+
   private ZnodePath() {}
 
   /**

@@ -53,6 +53,15 @@ public record LockHolder(
   }
 
   /**
+   * {@return the name of the client in the data of a request's znode}
+   *
+   * @param data see {@link #data}
+   */
+  public static String nameIn(byte[] data) {
+    return STATE.matcher(new String(data, StandardCharsets.UTF_8)).replaceFirst("");
+  }
+
+  /**
    * {@return the data of a request's znode, as {@link #of} reads it}
    *
    * @param clientName see {@link #clientName}

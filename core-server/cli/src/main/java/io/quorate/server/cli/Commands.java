@@ -13,6 +13,7 @@ import io.quorate.server.cli.demo.EnsembleCommand;
 import io.quorate.server.cli.members.MemberCommand;
 import io.quorate.server.cli.members.StatusCommand;
 import io.quorate.server.cli.members.TopCommand;
+import io.quorate.server.cli.recipe.BreakCommand;
 import io.quorate.server.cli.recipe.ConfigCommand;
 import io.quorate.server.cli.recipe.ElectCommand;
 import io.quorate.server.cli.recipe.LeaderCommand;
@@ -66,6 +67,7 @@ final class Commands {
         LocksCommand.class,
         WhoCommand.class,
         RecallCommand.class,
+        BreakCommand.class,
         ElectCommand.class,
         LeaderCommand.class,
         ConfigCommand.class,

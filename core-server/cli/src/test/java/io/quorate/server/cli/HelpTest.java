@@ -135,6 +135,7 @@ class HelpTest {
             "config set",
             "config rollback",
             "queue discard",
+            "break",
             "quota set",
             "quota rm");
     assertThat(checked).isGreaterThan(30);

@@ -43,6 +43,8 @@ final class Edits {
           "v1/znodes/set",
           "v1/znodes/delete",
           "v1/config/set",
+          "v1/locks/recall",
+          "v1/locks/break",
           "v1/queues/requeue");
 
   /** The identities to which each permit was given. */

@@ -6,10 +6,12 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
+import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.recipes.internal.lock.RequestNames;
@@ -32,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +51,7 @@ record Recipes(ReadableTree tree, Journal journal) {
   /**
    * @param candidate whether it asks for leadership
    * @param idle whether the holder only caches the lock
+   * @param waiting the further calls that wait inside its client
    * @param heldSinceMillis 0 if it waits, or if the journal does not reach back so far
    */
   record Request(
@@ -57,13 +61,14 @@ record Recipes(ReadableTree tree, Journal journal) {
       boolean candidate,
       boolean holds,
       boolean idle,
+      int waiting,
       long requestedMillis,
       long heldSinceMillis) {}
 
   /**
    * A lock, a semaphore or an election.
    *
-   * @param delayedUntilMillis the end of the lock delay after a lost holder; otherwise 0
+   * @param waiters includes the calls that wait inside clients
    * @param blocks whether a client has waited long
    * @param warnings about requests that do not exclude each other
    */
@@ -72,9 +77,9 @@ record Recipes(ReadableTree tree, Journal journal) {
       LockQueue.Kind kind,
       List<Request> requests,
       int holders,
-      int waiters,
+      long waiters,
       boolean blocks,
-      long delayedUntilMillis,
+      List<LockQueue.Pause> pauses,
       List<String> warnings) {}
 
   record Member(String path, Instance instance, String session, long sinceMillis) {}
@@ -217,6 +222,7 @@ record Recipes(ReadableTree tree, Journal journal) {
   private Lock lock(String path, Timeline timeline) {
     LockQueue queue = LockQueue.inspect(tree, path);
     List<QueueEntry> holders = queue.holders();
+    Map<Long, Integer> inside = waitingInside(tree, path);
     List<Request> requests = new ArrayList<>();
     for (QueueEntry request : queue.requests().stream().limit(LIST_MAX).toList()) {
       boolean holds = holders.contains(request);
@@ -229,28 +235,48 @@ record Recipes(ReadableTree tree, Journal journal) {
               request.type().library(),
               request.kind() == LockQueue.Kind.ELECTION,
               holds,
-              heldSinceMillis));
+              heldSinceMillis,
+              inside));
     }
-    int waiters = queue.requests().size() - holders.size();
     return new Lock(
         path,
         queue.kind(),
         requests,
         holders.size(),
-        waiters,
+        waiters(queue, inside),
         longWaitSinceMillis(tree, path, queue) > 0,
-        queue.delayedUntilMillis(tree, path),
+        queue.pauses(tree, path).stream().limit(LIST_MAX).toList(),
         queue.warnings());
   }
 
-  /** Returns when the first waiter came, if that is long ago; otherwise 0. Candidates may wait. */
+  /** Returns how many calls wait inside the client of each request, by its token. */
+  static Map<Long, Integer> waitingInside(ReadableTree tree, String path) {
+    tree.budget().checkTime();
+    return Holders.describe(tree, path).stream()
+        .map(LockRequest::client)
+        .collect(Collectors.toMap(LockHolder::fencingToken, LockHolder::waiting, Math::max));
+  }
+
+  /** Also counts the requests that the user may not read. */
+  static long waiters(LockQueue queue, Map<Long, Integer> inside) {
+    return inside.values().stream().mapToLong(Integer::longValue).sum()
+        + queue.requests().size()
+        - queue.holders().size();
+  }
+
+  /**
+   * Returns when the first waiter came, if that is long ago; otherwise 0. Candidates may wait.
+   * Calls inside the holder's client count from its request.
+   */
   static long longWaitSinceMillis(ReadableTree tree, String path, LockQueue queue) {
     Set<QueueEntry> holders = Set.copyOf(queue.holders());
-    Stream<String> waiters =
-        queue.requests().stream()
-            .filter(each -> each.kind() != LockQueue.Kind.ELECTION && !holders.contains(each))
-            .map(each -> ZnodePath.child(path, each.name()));
-    return waiters
+    return queue.requests().stream()
+        .filter(
+            each ->
+                holders.contains(each)
+                    ? keepsOwnCallsWaiting(tree, path, each)
+                    : each.kind() != LockQueue.Kind.ELECTION)
+        .map(each -> ZnodePath.child(path, each.name()))
         .limit(1)
         .map(tree::stat)
         .filter(Objects::nonNull)
@@ -260,13 +286,23 @@ record Recipes(ReadableTree tree, Journal journal) {
         .orElse(0);
   }
 
+  /** The request of a cached lock is old even if its calls take turns quickly. */
+  private static boolean keepsOwnCallsWaiting(ReadableTree tree, String path, QueueEntry holder) {
+    Znode znode =
+        holder.label().equals(RequestNames.LOCK)
+            ? tree.get(ZnodePath.child(path, holder.name()))
+            : null;
+    return znode != null && LockHolder.of(znode).waiting() > 0;
+  }
+
   private Request request(
       String path,
       String mode,
       String library,
       boolean candidate,
       boolean holds,
-      long heldSinceMillis) {
+      long heldSinceMillis,
+      Map<Long, Integer> inside) {
     Znode znode = tree.get(path);
     long requestedMillis = znode == null ? 0 : znode.stat().ctimeMillis();
     boolean idle = znode != null && LockHolder.of(znode).idle();
@@ -277,6 +313,7 @@ record Recipes(ReadableTree tree, Journal journal) {
         candidate,
         holds,
         idle,
+        znode == null ? 0 : inside.getOrDefault(znode.stat().czxid(), 0),
         requestedMillis,
         heldSinceMillis);
   }

@@ -92,8 +92,15 @@ final class Summary {
               .findFirst()
               .map(holder -> Timeline.ownerOf(tree, path + "/" + holder.name()).name())
               .map(name -> "Check its holder" + (name.isEmpty() ? "." : ", " + name + "."))
-              .orElse("Nobody holds it. Check its lock delay and its policy.");
-      add(new Finding(kind, path, false, "keeps a client waiting", next, sinceMillis));
+              .or(
+                  () ->
+                      queue.pauses(tree, path).stream()
+                          .findFirst()
+                          .map(pause -> "It waits for " + pause.reason() + "."))
+              .orElse("Nobody holds it. Check the limit of its permits.");
+      long waiters = Recipes.waiters(queue, Recipes.waitingInside(tree, path));
+      String text = "keeps " + (waiters == 1 ? "a client" : waiters + " calls") + " waiting";
+      add(new Finding(kind, path, false, text, next, sinceMillis));
     }
   }
 

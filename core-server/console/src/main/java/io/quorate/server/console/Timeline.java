@@ -1,10 +1,15 @@
 package io.quorate.server.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.data.WatchEvent;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.lock.Placeholder;
 import io.quorate.recipes.internal.lock.QueueEntry;
+import io.quorate.recipes.internal.lock.RequestType;
 import io.quorate.server.audit.Actor;
 import io.quorate.server.audit.Journal;
 import io.quorate.server.audit.JournalEntry;
@@ -22,6 +27,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class Timeline {
   private static final int ROWS_MAX = 30;
   private static final int SPANS_MAX = 300;
+  private static final int NAME_BYTES_MAX = 1_024;
 
   /** Each step looks at all holders of its lock, and a read lock can have thousands. */
   private static final int WORK_MAX = 100_000;
@@ -41,12 +49,16 @@ final class Timeline {
   private static final Owner HIDDEN = new Owner("(hidden)", "", "");
 
   private final ReadableTree tree;
+  private final Journal journal;
   private final long fromMillis;
   private final Map<String, History> histories = new HashMap<>();
   private final List<Election> elections = new ArrayList<>();
 
   /** The paths of the requests that ended in the period, until the replay finds their creation. */
   private final Set<String> unfinished = new HashSet<>();
+
+  /** Null until the replay meets a znode that can be a request or a nested lock. */
+  private @Nullable Set<String> unknownEphemerals;
 
   private long knownFromMillis;
 
@@ -68,7 +80,21 @@ final class Timeline {
   /**
    * @param knownFromMillis earlier spans are missing
    */
-  record Row(String path, LockQueue.Kind kind, List<Span> spans, long knownFromMillis) {}
+  record Row(
+      String path,
+      LockQueue.Kind kind,
+      List<Span> spans,
+      List<Pause> pauses,
+      List<Broken> breaks,
+      long knownFromMillis) {}
+
+  /** The time in which a placeholder kept requests waiting. The times are those of a span. */
+  record Pause(Placeholder kind, String reason, long fromMillis, long toMillis) {}
+
+  /**
+   * @param by the identities of the operator, or else the name of its client
+   */
+  record Broken(long timeMillis, String by, boolean unsafe) {}
 
   record Election(long timeMillis, String text) {}
 
@@ -87,6 +113,7 @@ final class Timeline {
       List<String> present,
       Predicate<String> wanted) {
     this.tree = tree;
+    this.journal = journal;
     this.fromMillis = fromMillis;
     long oldestMillis = fromMillis;
     for (String path : present) {
@@ -102,17 +129,21 @@ final class Timeline {
       JournalEntry entry = entries.next();
       if (entry.operation().equals(JournalEntry.GAP)) {
         knownFromMillis = lastMillis;
-        return;
+        break;
       }
       lastMillis = entry.timeMillis();
       if (entry.zxid() <= tree.state().zxid()) {
         undo(entry, present.size() + ROWS_MAX);
       }
     }
+    histories.values().forEach(History::endTransaction);
   }
 
   private boolean belongsToALock(String path, Predicate<String> wanted) {
     String name = ZnodePath.name(path);
+    if (name.equals(ZnodePath.UNSAFE_BREAK_NAME) && path.lastIndexOf('/') > 0) {
+      return wanted.test(ZnodePath.parent(path));
+    }
     QueueEntry request = QueueEntry.parse(name);
     if (request == null || path.lastIndexOf('/') <= 0) {
       return false;
@@ -156,7 +187,7 @@ final class Timeline {
         fromMillis,
         histories.values().stream()
             .map(History::row)
-            .filter(row -> !row.spans().isEmpty() && wanted.test(row))
+            .filter(row -> !(row.spans().isEmpty() && row.pauses().isEmpty()) && wanted.test(row))
             .sorted(
                 Comparator.comparingInt((Row row) -> -row.spans().size()).thenComparing(Row::path))
             .limit(ROWS_MAX)
@@ -181,15 +212,42 @@ final class Timeline {
 
   private static Owner owner(byte @Nullable [] data, String clientName, long session, long token) {
     return new Owner(
-        data == null || data.length == 0 ? clientName : Value.preview(data),
+        data == null || data.length == 0 ? clientName : nameIn(data),
         session == 0 ? "" : Zxid.format(session),
         token == 0 ? "" : Long.toString(token));
+  }
+
+  private static String nameIn(byte[] data) {
+    boolean isName = data.length <= NAME_BYTES_MAX && Value.textOf(data, data.length) != null;
+    return Value.preview(isName ? LockHolder.nameIn(data).getBytes(UTF_8) : data);
+  }
+
+  /** Returns whether the journal has the creation of an ephemeral znode with an unknown name. */
+  private boolean wasEphemeral(String path) {
+    if (unknownEphemerals == null) {
+      unknownEphemerals =
+          journal
+              .newestFirst(
+                  each -> {
+                    tree.budget().checkTime();
+                    QueueEntry entry =
+                        each.isEmpty() ? null : QueueEntry.parse(ZnodePath.name(each));
+                    return entry != null && entry.type() == RequestType.UNKNOWN;
+                  })
+              .filter(entry -> entry.change() != null && entry.change().createsEphemeral())
+              .map(JournalEntry::path)
+              .collect(Collectors.toSet());
+    }
+    return unknownEphemerals.contains(path);
   }
 
   /** The past of one path. */
   private final class History {
     private final String path;
     private LockQueue queue;
+
+    /** The kind of the newest queue that was not empty. */
+    private LockQueue.Kind kind;
 
     /**
      * The requests at the moment that the replay has reached. A later znode can have the same name.
@@ -204,13 +262,18 @@ final class Timeline {
     private long oldestRequestMillis = Long.MAX_VALUE;
     private long truncatedAtMillis;
     private long work;
+    private final List<Broken> breaks = new ArrayList<>();
 
-    private record Tenure(Requester requester, long fromMillis, long toMillis) {}
+    /** A change of the transaction that is being undone. Nobody saw the states inside it. */
+    private @Nullable JournalEntry undone;
+
+    private record Tenure(QueueEntry entry, Requester requester, long fromMillis, long toMillis) {}
 
     History(String path) {
       this.path = path;
       queue = LockQueue.inspect(tree, path).withLimit(LockQueue.limitAt(tree, path));
-      for (QueueEntry holder : queue.holders()) {
+      kind = queue.kind();
+      for (QueueEntry holder : occupants()) {
         spanEnds.put(holder, 0L);
         FoundZnode znode = tree.at(ZnodePath.child(path, holder.name()));
         if (znode != null) {
@@ -219,15 +282,36 @@ final class Timeline {
       }
     }
 
+    private List<QueueEntry> occupants() {
+      return Stream.concat(queue.holders().stream(), queue.placeholders().stream()).toList();
+    }
+
+    void endTransaction() {
+      if (undone != null) {
+        if (tenures.isEmpty() && spanEnds.isEmpty()) {
+          kind = queue.kind();
+        }
+        setHolders(occupants(), undone.timeMillis());
+        undone = null;
+      }
+    }
+
     void undo(JournalEntry entry) {
+      if (undone != null && undone.zxid() != entry.zxid()) {
+        endTransaction();
+      }
       JournalEntry.Change change = Objects.requireNonNull(entry.change());
       boolean isDeletion = change.type() == WatchEvent.Type.NODE_DELETED;
-      QueueEntry request = QueueEntry.parse(ZnodePath.name(entry.path()));
-      if (request == null) {
+      boolean isCreation = change.type() == WatchEvent.Type.NODE_CREATED;
+      String name = ZnodePath.name(entry.path());
+      if (isCreation && name.startsWith(ZnodePath.BROKEN_LOCK_PREFIX)) {
+        addBreak(entry, name.equals(ZnodePath.UNSAFE_BREAK_NAME));
+      }
+      QueueEntry request = QueueEntry.parse(name);
+      if (request == null || truncatedAtMillis != 0 || isNestedLock(request, entry)) {
         return;
       }
       Actor actor = entry.actor();
-      boolean isCreation = change.type() == WatchEvent.Type.NODE_CREATED;
       if (isCreation) {
         queue = queue.without(Set.of(request));
       } else if (isDeletion) {
@@ -248,16 +332,37 @@ final class Timeline {
                 ? owner(data, actor.clientName(), actor.sessionId(), isCreation ? entry.zxid() : 0)
                 : owner(data, "(unknown)", 0, 0);
       }
-      setHolders(queue.holders(), entry.timeMillis());
+      undone = entry;
     }
 
-    /** Just before this time, these requests were the holders. */
+    private boolean isNestedLock(QueueEntry request, JournalEntry entry) {
+      return request.isRequest()
+          && request.type() == RequestType.UNKNOWN
+          && !wasEphemeral(entry.path());
+    }
+
+    private void addBreak(JournalEntry entry, boolean unsafe) {
+      if (entry.timeMillis() >= fromMillis && breaks.size() < SPANS_MAX) {
+        Actor actor = entry.actor();
+        String by =
+            actor.identities().isEmpty()
+                ? actor.clientName()
+                : String.join(", ", actor.identities());
+        breaks.add(
+            new Broken(
+                entry.timeMillis(),
+                Changes.isVisible(tree, entry) ? Value.shortened(by) : HIDDEN.name(),
+                unsafe));
+      }
+    }
+
+    /** Just before this time, these holders and placeholders occupied the path. */
     private void setHolders(List<QueueEntry> holders, long timeMillis) {
       Set<QueueEntry> began = new LinkedHashSet<>(spanEnds.keySet());
       holders.forEach(began::remove);
       for (QueueEntry request : began) {
         long toMillis = Objects.requireNonNull(spanEnds.remove(request));
-        tenures.add(new Tenure(requesterOf(request), timeMillis, toMillis));
+        tenures.add(new Tenure(request, requesterOf(request), timeMillis, toMillis));
         if (toMillis == 0) {
           heldSince.put(request, timeMillis);
         }
@@ -272,20 +377,27 @@ final class Timeline {
     Row row() {
       List<Tenure> all = new ArrayList<>(tenures);
       spanEnds.forEach(
-          (request, toMillis) -> all.add(new Tenure(requesterOf(request), 0, toMillis)));
-      List<Span> spans =
-          all.stream()
-              .filter(tenure -> tenure.toMillis() == 0 || tenure.toMillis() >= fromMillis)
-              .limit(SPANS_MAX + 1)
-              .map(
-                  tenure ->
-                      new Span(
-                          tenure.requester().owner,
-                          tenure.requester().mode,
-                          tenure.fromMillis(),
-                          tenure.toMillis()))
-              .toList();
-      return new Row(path, queue.kind(), spans, Math.max(knownFromMillis, truncatedAtMillis));
+          (request, toMillis) -> all.add(new Tenure(request, requesterOf(request), 0, toMillis)));
+      all.removeIf(tenure -> tenure.toMillis() != 0 && tenure.toMillis() < fromMillis);
+      List<Span> spans = new ArrayList<>();
+      List<Pause> pauses = new ArrayList<>();
+      for (Tenure each : all.subList(0, Math.min(all.size(), SPANS_MAX + 1))) {
+        Placeholder placeholder = each.entry().placeholder();
+        if (placeholder == null) {
+          spans.add(
+              new Span(
+                  each.requester().owner,
+                  each.requester().mode,
+                  each.fromMillis(),
+                  each.toMillis()));
+        } else {
+          pauses.add(
+              new Pause(
+                  placeholder, placeholder.description(), each.fromMillis(), each.toMillis()));
+        }
+      }
+      return new Row(
+          path, kind, spans, pauses, breaks, Math.max(knownFromMillis, truncatedAtMillis));
     }
 
     private Requester requesterOf(QueueEntry request) {

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -142,7 +143,7 @@ class RecipesTest extends ConsoleFixture {
     var unused = enqueue("/l", connect("second").lock("/l").lockDelay(Duration.ofHours(1)));
     first.client().delete("/l/lock-0000000000");
     Await.until(
-        "the delay", () -> get("recipe?path=/l").at("/locks/0/delayedUntilMillis").asLong() > 0);
+        "the delay", () -> get("recipe?path=/l").at("/locks/0/pauses/0/untilMillis").asLong() > 0);
 
     assertThat(each(requests("/l"), "/holds")).containsExactly("false");
     assertThat(get("recipe?path=/l").at("/locks/0/waiters").asInt()).isOne();
@@ -150,6 +151,60 @@ class RecipesTest extends ConsoleFixture {
         .containsExactly("first");
     assertThat(each(get("changes?traffic=hidden").path("rows"), "/path"))
         .noneMatch(path -> path.contains("lock-") || path.contains("zk."));
+  }
+
+  private String intervene(String action, Map<String, ?> body) {
+    String permit = post("editing", Map.of()).path("permit").asText();
+    return send(
+            "POST /console/api/v1/locks/" + action,
+            "Content-Type: application/json\r\nQuorate-Permit: " + permit + "\r\n",
+            new String(ConsoleJson.write(body), UTF_8))
+        .problem();
+  }
+
+  @Test
+  void breaks_appearInTheTimeline() {
+    CompletableFuture<Boolean> recalled = new CompletableFuture<>();
+    Grant grant =
+        enqueue("/l", connect("first").lock("/l")).join().onRecall(() -> recalled.complete(true));
+    CompletableFuture<Grant> second = enqueue("/l", connect("second").lock("/l"));
+    Map<String, String> seen = Map.of("path", "/l", "fencingToken", "" + grant.fencingToken());
+
+    assertThat(intervene("recall", seen)).isEmpty();
+    Await.until("the recall", recalled::isDone);
+    assertThat(intervene("break", seen)).isEmpty();
+    assertThat(get("recipe?path=/l").at("/locks/0/pauses/0/kind").asText()).isEqualTo("BROKEN");
+    assertThat(second).isNotDone();
+    assertThat(intervene("break", Map.of("path", "/l", "unsafe", true))).isEmpty();
+    Await.until("the next holder", second::isDone);
+    assertThat(intervene("break", seen)).startsWith("No holder");
+
+    JsonNode row = get("recipes").at("/timeline/rows/0");
+    assertThat(each(row.path("spans"), "/owner/name")).containsExactly("second", "first");
+    assertThat(each(row.path("breaks"), "/unsafe")).containsExactly("true", "false");
+    assertThat(each(row.path("pauses"), "/kind")).containsExactly("BROKEN");
+    assertThat(row.at("/pauses/0/fromMillis")).isEqualTo(row.at("/spans/1/toMillis"));
+    assertThat(row.at("/pauses/0/toMillis")).isEqualTo(row.at("/spans/0/fromMillis"));
+  }
+
+  @Test
+  void timeline_ignoresNestedLocksAndTokens_butNotUnknownRequests() throws InterruptedException {
+    Quorate app = connect("app");
+    app.client().create("/l", null);
+    app.client().create("/l/INV0000000000", null);
+    app.client()
+        .delete(
+            app.client().create("/l/x-", bytes("other"), CreateMode.EPHEMERAL_SEQUENTIAL).path());
+    app.lock("/l").lockDelay(Duration.ofHours(1)).acquire().close();
+    app.client().delete("/l/INV0000000000");
+    for (int i = 0; i < 100; i++) {
+      app.lock("/l").cached().acquire().close();
+    }
+
+    JsonNode row = get("recipe?path=/l").at("/timeline/rows/0");
+    assertThat(each(row.path("spans"), "/owner/name")).containsExactly("app", "app", "other");
+    assertThat(row.path("pauses")).isEmpty();
+    assertThat(each(get("changes").path("rows"), "/operation")).doesNotContain("check");
   }
 
   @Test
@@ -199,7 +254,7 @@ class RecipesTest extends ConsoleFixture {
     connect("app").lock("/l").cached().acquire().close();
 
     Await.until("the idle holder", () -> each(requests("/l"), "/idle").equals(List.of("true")));
-    assertThat(each(requests("/l"), "/owner/name")).containsExactly("app (idle)");
+    assertThat(each(requests("/l"), "/owner/name")).containsExactly("app");
 
     assertThat(new InterProcessMutex(curator(), "/l").acquire(20, TimeUnit.SECONDS)).isTrue();
     assertThat(each(requests("/l"), "/idle")).containsExactly("false");

@@ -78,6 +78,23 @@ class SummaryTest extends ConsoleFixture {
   }
 
   @Test
+  void callsInsideTheHolder_countAsWaiters() throws InterruptedException {
+    earlierMillis = Duration.ofHours(1).toMillis();
+    start(1);
+    Quorate app = connect("app");
+    app.lock("/l").acquire();
+    for (int i = 0; i < 3; i++) {
+      var unused = app.lock("/l").acquireAsync();
+    }
+
+    Await.until("the finding", () -> findings().contains("/l keeps 3 calls waiting"));
+    JsonNode lock = get("recipe?path=/l").at("/locks/0");
+    assertThat(lock.path("waiters").asInt()).isEqualTo(3);
+    assertThat(each(lock.path("requests"), "/waiting")).containsExactly("3");
+    assertThat(each(lock.path("requests"), "/owner/name")).containsExactly("app");
+  }
+
+  @Test
   void serviceWithAStrayZnode_isStillChecked() throws InterruptedException {
     start(1);
     Quorate app = connect("app");

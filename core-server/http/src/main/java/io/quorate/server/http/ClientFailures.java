@@ -22,6 +22,7 @@ import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.lock.Holding;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.HttpProblem.Code;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class ClientFailures {
           Map.entry(BadArgumentsException.class, Code.INVALID_REQUEST),
           Map.entry(NoChildrenForEphemeralsException.class, Code.CONFLICT),
           Map.entry(InvalidValueException.class, Code.CONFLICT),
+          Map.entry(Holding.RefusedException.class, Code.CONFLICT),
           Map.entry(AuthFailedException.class, Code.LOGIN_REQUIRED),
           Map.entry(NoAuthException.class, Code.FORBIDDEN),
           Map.entry(NoNodeException.class, Code.NOT_FOUND),

@@ -141,7 +141,8 @@ final class Grants {
             .mapToLong(it -> it.client().waiting())
             .sum();
     long waiters = inClients + queue.requests().size() - queue.holders().size();
-    long until = queue.delayedUntilMillis(tree, path);
+    long until =
+        queue.pauses(tree, path).stream().mapToLong(LockQueue.Pause::untilMillis).max().orElse(0);
     Delay delay =
         queue.placeholders().stream()
             .findFirst()

@@ -32,6 +32,9 @@ final class Routes {
     endpoints.put("acquireLock", locks::acquire);
     endpoints.put("renewLock", locks::renew);
     endpoints.put("releaseLock", locks::release);
+    Interventions interventions = new Interventions(clients);
+    endpoints.put("recallLock", interventions::recall);
+    endpoints.put("breakLock", interventions::breakLock);
     Grants elections = Grants.ofElections(scheduler, clients, leases);
     endpoints.put("getElection", elections::get);
     endpoints.put("acquireLeadership", elections::acquire);

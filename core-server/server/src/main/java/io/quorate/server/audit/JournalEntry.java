@@ -40,7 +40,7 @@ public record JournalEntry(
   private static final List<WatchEvent.Type> TYPES = List.of(WatchEvent.Type.values());
 
   // A request may have a megabyte of path or list, even if it fails.
-  private static final int TEXT_CHARS_MAX = 1 << 10;
+  static final int TEXT_CHARS_MAX = 1 << 10;
   private static final int ID_CHARS_MAX = 256;
   private static final int ACL_ENTRIES_MAX = 16;
   private static final int READERS_MAX = 16;
@@ -54,12 +54,14 @@ public record JournalEntry(
    * @param type null if the operation has left the data as it was
    * @param readers the access control list of the znode. A very long list loses entries, so it
    *     never allows more than the original
+   * @param createsEphemeral whether the operation has created an ephemeral znode
    */
   public record Change(
       WatchEvent.@Nullable Type type,
       List<Acl> readers,
       byte @Nullable [] before,
-      byte @Nullable [] after) {
+      byte @Nullable [] after,
+      boolean createsEphemeral) {
     public Change {
       readers = readersIn(readers);
     }
@@ -87,7 +89,7 @@ public record JournalEntry(
     }
     if (path.length() > TEXT_CHARS_MAX && change != null) {
       // Nobody can look up the present permissions of a shortened path.
-      change = new Change(change.type(), List.of(), null, null);
+      change = new Change(change.type(), List.of(), null, null, change.createsEphemeral());
     }
     path = shortened(path, TEXT_CHARS_MAX);
     detail = shortened(detail, TEXT_CHARS_MAX);
@@ -123,7 +125,7 @@ public record JournalEntry(
         acl,
         result,
         detail,
-        new Change(change.type(), readers, null, null));
+        new Change(change.type(), readers, null, null, change.createsEphemeral()));
   }
 
   private static String shortened(String text, int charsMax) {
@@ -147,7 +149,7 @@ public record JournalEntry(
       WatchEvent.Type type = change.type();
       out.putByte(type == null ? 0 : 1 + TYPES.indexOf(type));
       OperationFormat.putAclOrOpen(out, change.readers());
-      out.putBytes(change.before()).putBytes(change.after());
+      out.putBytes(change.before()).putBytes(change.after()).putBoolean(change.createsEphemeral());
     }
   }
 
@@ -171,6 +173,7 @@ public record JournalEntry(
         type == 0 ? null : TYPES.get(type - 1),
         OperationFormat.readAclOrOpen(in),
         in.readBytesOrNull(),
-        in.readBytesOrNull());
+        in.readBytesOrNull(),
+        in.readBoolean());
   }
 }

@@ -31,10 +31,12 @@ import io.quorate.server.tree.AppliedChange;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private static final String OK = "ok";
   private static final byte[] NO_DATA = {};
+  private static final int CHECKS_MAX = 1_000;
 
   private final AuditConfig config;
   private final AuthConfig auth;
@@ -79,6 +82,11 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private Position lastRecorded = Position.START;
   private String electionCause = "";
   private boolean hadLeader;
+
+  /** The sessions and their successful lone checks in the second {@link #checksSecond}. */
+  private final Set<List<?>> checks = new HashSet<>();
+
+  private long checksSecond;
 
   /**
    * The client of the present command, for the console. It is read early, because the command may
@@ -172,6 +180,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     }
     if (command instanceof Command.Write write) {
       if (result.answerZxid() == zxid) { // otherwise the client has repeated it
+        recordBreak(source, write.op().ops(), result);
         recordWrite(source, write.op().ops(), result);
       }
     } else if (command instanceof Command.RefusedWrite refused) {
@@ -196,6 +205,48 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     return command instanceof Command.ExpireSession expire ? expire.sessionId() : 0;
   }
 
+  /** Gives the break of a lock a line of its own, before those of its operations. */
+  private void recordBreak(Source source, List<WriteOp> ops, ApplyResult result) {
+    if (!source.isAudited() || ops.size() == 1) {
+      return;
+    }
+    for (WriteOp op : ops) {
+      String path = op.path();
+      if (op instanceof WriteOp.Create
+          && path.startsWith(ZnodePath.BROKEN_LOCK_PREFIX, path.lastIndexOf('/') + 1)
+          && ZnodePath.isValid(path)) {
+        String detail =
+            ZnodePath.name(path).equals(ZnodePath.UNSAFE_BREAK_NAME) ? "unsafe" : "safe";
+        if (ops.get(0) instanceof WriteOp.CheckCzxid first) {
+          detail += ", %s with token %d".formatted(first.path(), first.expectedCzxid());
+        }
+        record(
+            source,
+            "break",
+            ZnodePath.parent(path),
+            List.of(),
+            name(result.answer()),
+            detail,
+            null);
+        return;
+      }
+    }
+  }
+
+  /** A busy lock sends hundreds of equal checks in a row, only to use up zxids for its tokens. */
+  private boolean repeatsCheck(Source source, List<WriteOp> ops) {
+    if (!config.reads() || ops.size() != 1 || !(ops.get(0) instanceof WriteOp.CheckVersion check)) {
+      return false;
+    }
+    long second = TimeUnit.MILLISECONDS.toSeconds(source.position().timeMillis());
+    if (second != checksSecond || checks.size() == CHECKS_MAX) {
+      checksSecond = second;
+      checks.clear();
+    }
+    return check.path().length() <= JournalEntry.TEXT_CHARS_MAX
+        && !checks.add(List.of(source.actor().sessionId(), check));
+  }
+
   private void recordWrite(Source source, List<WriteOp> ops, ApplyResult result) {
     if (result.answer() instanceof OpResult.Failure failure) {
       for (int i = 0; i < ops.size(); i++) {
@@ -203,6 +254,9 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
         recordUnchanged(
             source, ops.get(i), name(isAborted ? ErrorCode.MULTI_ABORTED : failure.code()));
       }
+      return;
+    }
+    if (repeatsCheck(source, ops)) {
       return;
     }
     // Nobody could read the data under an access control list from the middle of a transaction.
@@ -226,14 +280,17 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
           readersByAcl = readersByAcl == null ? new IdentityHashMap<>(1) : readersByAcl;
           readers = readersByAcl.computeIfAbsent(readers, JournalEntry.Change::readersIn);
         }
+        boolean isEphemeral =
+            !isParent && op instanceof WriteOp.Create create && create.mode().isEphemeral();
         change =
             applied.type() == null || setsAcl
-                ? new JournalEntry.Change(applied.type(), readers, null, null)
+                ? new JournalEntry.Change(applied.type(), readers, null, null, isEphemeral)
                 : new JournalEntry.Change(
                     applied.type(),
                     readers,
                     copyOf(applied.oldData()),
-                    kept(isParent ? null : op.data()));
+                    kept(isParent ? null : op.data()),
+                    isEphemeral);
       }
       record(source, op.title(), applied.path(), isParent ? List.of() : op.acl(), OK, "", change);
     }
@@ -282,7 +339,9 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     for (AppliedChange change : result.changes()) {
       if (change.type() == WatchEvent.Type.NODE_DELETED) {
         JournalEntry.Change deletion =
-            hasConsole ? new JournalEntry.Change(change.type(), change.acl(), null, NO_DATA) : null;
+            hasConsole
+                ? new JournalEntry.Change(change.type(), change.acl(), null, NO_DATA, false)
+                : null;
         record(source, "delete", change.path(), List.of(), OK, why, deletion);
       }
     }

@@ -77,6 +77,40 @@ class JournalRecorderTest {
   }
 
   @Test
+  void breakOfALock_hasALineOfItsOwn_evenIfItFails() {
+    WriteOp multi =
+        new WriteOp.Multi(
+            List.of(
+                new WriteOp.CheckCzxid("/l/lock-0000000000", 7),
+                new WriteOp.Create("/l/~broken.unsafe", null, CreateMode.PERSISTENT)));
+
+    assertThat(recordedOf(multi, "audit.file", directory.resolve("audit.log")).get(0))
+        .extracting(
+            JournalEntry::operation, JournalEntry::path, JournalEntry::result, JournalEntry::detail)
+        .containsExactly("break", "/l", "no_node", "unsafe, /l/lock-0000000000 with token 7");
+  }
+
+  @Test
+  void emptyWritesForTokens_giveOneLinePerSecond_andOnlyWithAuditedReads() {
+    for (String reads : List.of("off", "on")) {
+      StateMachine state = new StateMachine();
+      state.apply(1, 1, new Command.OpenSession(1, 1, new byte[32], 5_000, "app"));
+      WriteOp empty = new WriteOp.Multi(List.of(new WriteOp.CheckVersion("/", -1)));
+      ServerConfig config =
+          ServerConfig.of("audit.file", directory.resolve(reads), "audit.reads", reads);
+      try (JournalRecorder recorder = new JournalRecorder(config, new RealClock())) {
+        for (long zxid = 2; zxid < 200; zxid++) {
+          Command write = new Command.Write(1, 1, zxid - 1, zxid - 2, empty);
+          recorder.commandApplied(zxid, 10 * zxid, write, state.apply(zxid, 10 * zxid, write));
+        }
+
+        assertThat(recorder.journal().newestFirst(path -> true))
+            .hasSize(reads.equals("on") ? 2 : 0);
+      }
+    }
+  }
+
+  @Test
   void createdParents_haveEntriesOfTheirOwn_withoutTheDataAndListOfTheChild() {
     WriteOp multi =
         new WriteOp.Multi(

@@ -25,7 +25,7 @@ class JournalTest {
         "ok",
         "",
         new JournalEntry.Change(
-            WatchEvent.Type.NODE_DATA_CHANGED, Acl.OPEN, null, new byte[bytes]));
+            WatchEvent.Type.NODE_DATA_CHANGED, Acl.OPEN, null, new byte[bytes], false));
   }
 
   @ParameterizedTest

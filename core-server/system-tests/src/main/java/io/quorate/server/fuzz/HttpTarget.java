@@ -94,7 +94,9 @@ final class HttpTarget implements FuzzTarget {
         if (operation.id().equals("requeue") && damage.random().nextBoolean()) {
           known.get("path").add(deadLetter(root + "-queue-" + i));
         }
-        boolean prepares = operation.takes("lease") && damage.random().nextBoolean();
+        boolean prepares =
+            (operation.takes("lease") || operation.takes("fencingToken"))
+                && damage.random().nextBoolean();
         SchemaValues values =
             new SchemaValues(damage, prepares ? withLeaseFor(operation, known) : known, oddOneIn);
         successes += attempt(operation, damage, values, known) ? 1 : 0;
@@ -153,7 +155,7 @@ final class HttpTarget implements FuzzTarget {
             1));
     String before =
         switch (operation.id()) {
-          case "renewLock", "releaseLock" -> "acquireLock";
+          case "renewLock", "releaseLock", "recallLock", "breakLock" -> "acquireLock";
           case "renewLeadership", "releaseLeadership" -> "acquireLeadership";
           case "drain", "deregister" -> "register";
           default -> "";

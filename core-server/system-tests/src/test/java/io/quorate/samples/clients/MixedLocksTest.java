@@ -12,7 +12,10 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
 import io.quorate.recipes.LockRequest;
+import io.quorate.recipes.internal.lock.Break;
+import io.quorate.recipes.internal.lock.Holding;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -141,6 +144,36 @@ class MixedLocksTest {
     assertThat(seen.stream().allMatch(each -> each.warning().isEmpty()))
         .as("%s", seen)
         .isEqualTo(isSafe && first != KAZOO_READER && second != KAZOO_READER); // it can deadlock
+  }
+
+  static Stream<Arguments> waitingLibraries() {
+    return Stream.of(LockUser.values())
+        .filter(user -> !OURS.contains(user))
+        .map(user -> Arguments.of(user == CURATOR_LATCH ? READER : LOCK, user));
+  }
+
+  @ParameterizedTest(name = "{0} is broken, {1} waits")
+  @MethodSource("waitingLibraries")
+  void waiterOfABrokenLock_waitsForThePlaceholder(LockUser first, LockUser second)
+      throws Exception {
+    String path = "/broken+" + second;
+    QuorateClient operator = parties.get(0).quorate().client();
+    Use holder = new Use(first, parties.get(0), path);
+    holder.granted.get(60, SECONDS);
+    List<String> names = operator.children(path).names();
+    Use next = new Use(second, parties.get(1), path);
+    ensemble.await("the waiter", () -> waits(path + "/", names));
+    Break action = new Break(operator, path);
+
+    operator.join(action.safely(operator.join(Holding.all(operator, path)).get(0)));
+
+    ensemble.await(
+        "a decision", () -> next.granted.isDone() || waits(path + "/", List.of("~broken.")));
+    assertThat(next.granted).isNotDone();
+    holder.release();
+    operator.join(action.unsafely(null));
+    next.granted.get(60, SECONDS);
+    next.release();
   }
 
   /** The names do not show the version of go-zookeeper, so the warnings assume the newest one. */

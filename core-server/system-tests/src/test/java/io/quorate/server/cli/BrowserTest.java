@@ -66,6 +66,7 @@ class BrowserTest {
       visitServicesAndClients(browser);
       search(browser);
       edit(browser);
+      takeAway(browser, leader);
       visitChanges(browser);
       try (Quorate crowd =
           Quorate.on(QuorateClient.builder(leader.clients()).clientName(LONG).build())) {
@@ -157,6 +158,21 @@ class BrowserTest {
         "Choose “Enable editing”");
     browser.click("Configuration");
     check(browser, "/config/checkout\\s+\\d+");
+  }
+
+  private static void takeAway(Browser browser, DemoProcess.Server server) throws Exception {
+    try (Quorate app =
+        Quorate.on(QuorateClient.builder(server.clients()).clientName("stuck").build())) {
+      app.lock("/locks/stuck").acquire();
+      browser.open(server.url() + "/#/lock?path=/locks/stuck");
+      browser.click("Recall");
+      browser.click("Apply");
+      browser.awaitText("Done: Recall");
+      browser.click("Break");
+      check(browser, "This removes stuck");
+      browser.click("Apply");
+      browser.awaitText("Requests wait for the safe time", "broken by");
+    }
   }
 
   private static void edit(Browser browser) throws IOException {

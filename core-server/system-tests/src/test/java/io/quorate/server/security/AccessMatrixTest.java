@@ -157,7 +157,7 @@ class AccessMatrixTest {
     owner.leader("/billing/election", SECRET).start().await(TIMEOUT);
     held = owner.lock("/billing/lock").acquire(TIMEOUT);
     owner.lock("/billing/" + SECRET).acquire(TIMEOUT);
-    var unused = owner.lock("/billing/" + SECRET).acquireAsync();
+    var unused = owner.readWriteLock("/billing/" + SECRET).writeLock().acquireAsync();
     Await.until("a waiter", () -> owner.requestsAsync("/billing/" + SECRET).join().size() == 2);
   }
 
@@ -508,6 +508,7 @@ class AccessMatrixTest {
       READERS    queue ls /billing
       READERS    config ls /billing
       OWNER    ! recall /billing/lock
+      OWNER      break /billing/broken --token $TOKEN
       READERS    leader ls /billing/election
       OWNER    ! leader depose /billing/election
       OWNER      queue put /billing/mail data
@@ -558,6 +559,7 @@ class AccessMatrixTest {
     String[] exporting = arguments(Actor.OWNER, "export /billing/exported", TIMEOUT);
     Files.writeString(export, CommandRun.of(server.connectString(), exporting).out());
     return COMMANDS
+        .replace("$TOKEN", "" + owner.lock("/billing/broken").acquire(TIMEOUT).fencingToken())
         .replace("$DEAD1", mail.deadLetters().get(0).id())
         .replace("$DEAD2", mail.deadLetters().get(1).id())
         .replace("$EXPORT", export.toString())
@@ -683,7 +685,7 @@ class AccessMatrixTest {
       own.putAll(newLease(actor));
       fields.put(actor, own);
     }
-    return HttpAccessMatrix.rows(deadLetter("/billing/letters")).stream()
+    return HttpAccessMatrix.rows(deadLetter("/billing/letters"), "/billing/http/stuck").stream()
         .map(row -> dynamicTest(row.operation().id(), () -> checkOperation(row, fields)));
   }
 
@@ -797,9 +799,20 @@ class AccessMatrixTest {
     Call enable =
         new Call("POST", "/console/api/editing", "Content-Type: application/json\r\n", "{}");
     String permit = ask(Actor.ADMIN, server.adminPort(), enable).json().at("/data/permit").asText();
-    Set<String> edits = Set.of("createZnode", "setZnode", "deleteZnode", "setConfig", "requeue");
-    for (HttpAccessMatrix.Row row : HttpAccessMatrix.rows(deadLetter("/billing/edited"))) {
-      Call direct = row.calls(Map.of("value", SECRET)).get(0);
+    Set<String> edits =
+        Set.of(
+            "createZnode",
+            "setZnode",
+            "deleteZnode",
+            "setConfig",
+            "requeue",
+            "recallLock",
+            "breakLock");
+    Grant stuck = owner.lock("/billing/stuck").acquire(TIMEOUT);
+    for (HttpAccessMatrix.Row row :
+        HttpAccessMatrix.rows(deadLetter("/billing/edited"), stuck.path())) {
+      Call direct =
+          row.calls(Map.of("value", SECRET, "fencingToken", "" + stuck.fencingToken())).get(0);
       Call call =
           new Call(
                   direct.method(),

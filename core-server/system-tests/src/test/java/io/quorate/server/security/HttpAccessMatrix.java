@@ -29,6 +29,10 @@ final class HttpAccessMatrix {
       getElection       -            ok         forbidden /billing/http/election
       renewLeadership   -            grant-lost grant-lost /billing/http/election
       releaseLeadership closeSession no-op      no-op     /billing/http/election
+      acquireLock       create       forbidden  forbidden $STUCK
+      recallLock        set          forbidden  forbidden $STUCK
+      breakLock         break        forbidden  forbidden $STUCK
+      revokeLease       closeSession ok         ok        -
       setConfig         set          forbidden  forbidden /billing/config
       getConfig         -            ok         forbidden /billing/config
       getHistory        -            ok         forbidden /billing/config
@@ -69,9 +73,10 @@ final class HttpAccessMatrix {
   private HttpAccessMatrix() {}
 
   /** Fails if an operation of the description has no row. */
-  static List<Row> rows(String deadLetter) {
+  static List<Row> rows(String deadLetter, String stuckLock) {
     List<Row> rows =
         ROWS.replace("$DEAD", deadLetter)
+            .replace("$STUCK", stuckLock)
             .lines()
             .map(line -> line.split(" +"))
             .map(it -> new Row(Operation.of(it[0]), it[1], it[2], it[3], it[4]))

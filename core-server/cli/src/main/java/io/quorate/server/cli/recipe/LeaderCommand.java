@@ -1,7 +1,9 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.recipes.LockRequest;
+import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.lock.Holders;
+import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.leader.Participant;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
@@ -26,8 +28,13 @@ import picocli.CommandLine.Parameters;
 @Traits(group = Traits.Group.LOCKS)
 public record LeaderCommand(QuorateCommand quorate) {
 
-  /** The leader and its token are empty during a lock delay, and while a lock is held. */
-  record Election(String path, String leader, String token, List<String> candidates) {
+  /** The leader and its token are empty during a pause, and while a lock is held. */
+  record Election(
+      String path,
+      String leader,
+      String token,
+      List<String> candidates,
+      List<LockQueue.Pause> pauses) {
     List<String> row() {
       return List.of(
           path,
@@ -40,10 +47,12 @@ public record LeaderCommand(QuorateCommand quorate) {
   record Elections(List<Election> elections, List<String> unreadable) implements Display.View {
     @Override
     public List<String> lines() {
-      return RecipeSearch.withWarnings(
-          TextTable.lines(
-              List.of("PATH", "LEADER", "TOKEN", "CANDIDATES"), elections, Election::row),
-          unreadable);
+      List<String> lines =
+          new ArrayList<>(
+              TextTable.lines(
+                  List.of("PATH", "LEADER", "TOKEN", "CANDIDATES"), elections, Election::row));
+      elections.forEach(each -> lines.addAll(LocksCommand.linesOf(each.path(), each.pauses())));
+      return RecipeSearch.withWarnings(lines, unreadable);
     }
   }
 
@@ -68,14 +77,14 @@ public record LeaderCommand(QuorateCommand quorate) {
 
   private RecipeSearch<Election> search(String root) throws InterruptedException {
     return RecipeSearch.of(
-        quorate.client.connect(),
-        root,
-        RecipeSearch.Among.LOCKS,
-        (tree, path) -> election(path, Holders.describe(tree, path)));
+        quorate.client.connect(), root, RecipeSearch.Among.LOCKS, LeaderCommand::election);
   }
 
-  private static Optional<Election> election(String path, List<LockRequest> requests) {
-    if (requests.stream().noneMatch(each -> each.kind().equals(LockRequest.LEADERSHIP))) {
+  private static Optional<Election> election(ZnodeReader tree, String path) {
+    List<LockRequest> requests = Holders.describe(tree, path);
+    LockQueue queue = LockQueue.inspect(tree, path);
+    if (queue.kind() != LockQueue.Kind.ELECTION
+        && requests.stream().noneMatch(each -> each.kind().equals(LockRequest.LEADERSHIP))) {
       return Optional.empty();
     }
     String leader = "";
@@ -94,7 +103,7 @@ public record LeaderCommand(QuorateCommand quorate) {
         candidates.add(request.client().clientName());
       }
     }
-    return Optional.of(new Election(path, leader, token, candidates));
+    return Optional.of(new Election(path, leader, token, candidates, queue.pauses(tree, path)));
   }
 
   @KeepsData
@@ -104,7 +113,7 @@ public record LeaderCommand(QuorateCommand quorate) {
       footer = "quorate leader depose /leaders/billing",
       description = {
         "Asks the leader of an election to step down, and prints its id. It becomes a candidate"
-            + " again.",
+            + " again. If it does not react, use quorate break.",
         "The exit code is 1 if there is no leader, or if it uses another library, such as Curator."
       })
   void depose(@Parameters(paramLabel = "PATH") String path) throws InterruptedException {

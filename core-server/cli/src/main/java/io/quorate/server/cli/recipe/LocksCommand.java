@@ -12,6 +12,7 @@ import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Parameters;
       "Lists the locks, semaphores and elections at or below a path, with a row for each holder. It"
           + " reads the whole subtree, and names the parts that you may not read.",
       "HELD-FOR counts from the request, so it includes the time that the holder has waited."
+          + " WAITERS includes the calls that wait inside clients."
     })
 @Traits(group = Traits.Group.LOCKS)
 @KeepsData
@@ -50,14 +52,16 @@ public final class LocksCommand implements Callable<Integer> {
       String path,
       String kind,
       List<WhoCommand.Request> holders,
-      int waiters,
+      long waiters,
+      List<LockQueue.Pause> pauses,
       List<String> warnings) {
     static Optional<Lock> at(ZnodeReader tree, String path) {
       List<LockRequest> requests = Holders.describe(tree, path);
-      if (requests.isEmpty()) {
+      LockQueue queue = LockQueue.inspect(tree, path);
+      List<LockQueue.Pause> pauses = queue.pauses(tree, path);
+      if (requests.isEmpty() && pauses.isEmpty()) {
         return Optional.empty();
       }
-      LockQueue queue = LockQueue.inspect(tree, path);
       String kind =
           switch (queue.kind()) {
             case LOCK -> "lock";
@@ -68,7 +72,7 @@ public final class LocksCommand implements Callable<Integer> {
       List<WhoCommand.Request> holders =
           requests.stream().filter(LockRequest::granted).map(WhoCommand.Request::of).toList();
       return Optional.of(
-          new Lock(path, kind, holders, requests.size() - holders.size(), queue.warnings()));
+          new Lock(path, kind, holders, Holders.waiting(requests), pauses, queue.warnings()));
     }
 
     List<List<String>> rows() {
@@ -108,12 +112,28 @@ public final class LocksCommand implements Callable<Integer> {
       locks.forEach(lock -> rows.addAll(lock.rows()));
       List<String> lines = new ArrayList<>(TextTable.lines(rows));
       for (Lock lock : locks) {
+        lines.addAll(linesOf(lock.path(), lock.pauses()));
         lock.warnings()
             .forEach(
                 text -> lines.add(TextTable.printable("Warning: " + lock.path() + ": " + text)));
       }
       return RecipeSearch.withWarnings(lines, unreadable);
     }
+  }
+
+  /** Returns a sentence for each placeholder that keeps the requests of a path waiting. */
+  static List<String> linesOf(String path, List<LockQueue.Pause> pauses) {
+    List<String> lines = new ArrayList<>();
+    for (LockQueue.Pause pause : pauses) {
+      String end =
+          pause.untilMillis() == 0
+              ? ", which has not begun yet"
+              : " until " + Instant.ofEpochMilli(pause.untilMillis());
+      lines.add(
+          TextTable.printable(
+              "%s waits for %s (%s)%s.".formatted(path, pause.reason(), pause.znode(), end)));
+    }
+    return lines;
   }
 
   static RecipeSearch<Lock> search(Quorate recipes, String root) throws InterruptedException {

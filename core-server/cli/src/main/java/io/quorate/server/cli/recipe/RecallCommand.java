@@ -1,12 +1,14 @@
 package io.quorate.server.cli.recipe;
 
-import io.quorate.recipes.LockHolder;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.internal.lock.Holding;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,8 +20,10 @@ import picocli.CommandLine.Parameters;
     header = "Ask the holder of a lock to release it",
     footer = "quorate recall /locks/backup",
     description = {
-      "Asks the holder of a lock to release it, and prints the holder. The holder may keep it.",
-      "quorate lock --yield ends its command. The exit code is 1 if the lock is free."
+      "Asks the holders of a lock or of permits to release them, and prints each holder. A holder"
+          + " may refuse.",
+      "quorate lock --yield ends its command. The exit code is 1 if the lock is free, or if a"
+          + " holder uses another library."
     })
 @Traits(group = Traits.Group.LOCKS)
 @KeepsData
@@ -35,8 +39,23 @@ public final class RecallCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    List<LockHolder> asked = quorate.recipes().lock(path).recall();
-    if (asked.isEmpty()) {
+    QuorateClient client = quorate.client.connect();
+    // A holder of another library ends the command, so it comes last.
+    for (Holding each :
+        holders(quorate, path).stream()
+            .sorted(Comparator.comparing(it -> !it.listens()))
+            .toList()) {
+      client.join(each.recall(client));
+      quorate.print(TextTable.printable("asked " + each.holder()));
+    }
+    return ExitCodes.OK;
+  }
+
+  /** Returns the holders of a path, and fails if there are none. */
+  static List<Holding> holders(QuorateCommand quorate, String path) throws InterruptedException {
+    QuorateClient client = quorate.client.connect();
+    List<Holding> holders = client.join(Holding.all(client, path));
+    if (holders.isEmpty()) {
       throw new CommandFailure(
           ExitCodes.FAILED,
           "nobody holds lock "
@@ -44,7 +63,6 @@ public final class RecallCommand implements Callable<Integer> {
               + LocksCommand.search(quorate.recipes(), path)
                   .hint("Locks", LocksCommand.Lock::path));
     }
-    quorate.print(TextTable.printable("asked " + asked.get(0)));
-    return ExitCodes.OK;
+    return holders;
   }
 }

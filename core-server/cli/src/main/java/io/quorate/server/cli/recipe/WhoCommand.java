@@ -1,9 +1,12 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
+import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
@@ -24,7 +27,8 @@ import picocli.CommandLine.Parameters;
     footer = {"quorate who /locks/backup", "quorate who --watch /locks/backup"},
     description = {
       "Prints the holders of a lock, a read-write lock, a semaphore or an election, then the"
-          + " waiters in the order in which they came.",
+          + " waiters in the order in which they came. QUEUED counts the further calls that wait"
+          + " inside a client.",
       "If the path has no requests, it lists the locks below it.",
       "Also prints the requests of Curator, kazoo and go-zookeeper, and warns if requests on the"
           + " path do not exclude each other."
@@ -53,6 +57,7 @@ public final class WhoCommand implements Callable<Integer> {
       String token,
       long sinceMillis,
       boolean idle,
+      int waiting,
       String library) {
     static Request of(LockRequest request) {
       LockHolder client = request.client();
@@ -64,13 +69,21 @@ public final class WhoCommand implements Callable<Integer> {
           Long.toString(client.fencingToken()),
           client.sinceMillis(),
           client.idle(),
+          client.waiting(),
           request.library());
     }
 
     List<String> row() {
       String state = idle ? "idle" : holds ? "holds" : "waits";
       String recipe = library.equals(LockRequest.QUORATE) ? kind : kind + " (" + library + ")";
-      return List.of(state, recipe, client, session, token, Display.time(sinceMillis));
+      return List.of(
+          state,
+          recipe,
+          client,
+          session,
+          token,
+          String.valueOf(waiting),
+          Display.time(sinceMillis));
     }
   }
 
@@ -81,6 +94,7 @@ public final class WhoCommand implements Callable<Integer> {
       String path,
       boolean exists,
       List<Request> requests,
+      List<LockQueue.Pause> pauses,
       List<String> warnings,
       List<LocksCommand.Lock> below,
       List<String> unreadable)
@@ -89,7 +103,8 @@ public final class WhoCommand implements Callable<Integer> {
     public List<String> lines() {
       List<String> lines = new ArrayList<>();
       if (!requests.isEmpty()) {
-        List<String> heading = List.of("STATE", "KIND", "CLIENT", "SESSION", "TOKEN", "REQUESTED");
+        List<String> heading =
+            List.of("STATE", "KIND", "CLIENT", "SESSION", "TOKEN", "QUEUED", "REQUESTED");
         lines.addAll(TextTable.lines(heading, requests, Request::row));
       } else if (!exists) {
         lines.add(path + " does not exist. Either nobody uses this lock, or the path is wrong.");
@@ -99,6 +114,7 @@ public final class WhoCommand implements Callable<Integer> {
       } else {
         lines.add("Nobody holds or waits for " + path + ".");
       }
+      lines.addAll(LocksCommand.linesOf(path, pauses));
       warnings.forEach(warning -> lines.add("Warning: " + warning));
       return lines;
     }
@@ -113,14 +129,19 @@ public final class WhoCommand implements Callable<Integer> {
   private Requests read() throws InterruptedException {
     Quorate recipes = quorate.recipes();
     List<LockRequest> found = recipes.requests(path);
+    QuorateClient client = recipes.client();
+    List<LockQueue.Pause> pauses =
+        client.join(
+            RemoteTree.read(client, tree -> LockQueue.inspect(tree, path).pauses(tree, path)));
     RecipeSearch<LocksCommand.Lock> search =
-        found.isEmpty()
+        found.isEmpty() && pauses.isEmpty()
             ? LocksCommand.search(recipes, path)
             : new RecipeSearch<>(path, true, List.of(), List.of());
     return new Requests(
         path,
         search.exists(),
         found.stream().map(Request::of).toList(),
+        pauses,
         found.stream()
             .map(LockRequest::warning)
             .filter(text -> !text.isEmpty())

@@ -45,16 +45,18 @@ class RecipeCommandsTest {
   }
 
   @Test
-  @Tag("smoke")
   void who_showsTheHolderThenTheWaiters() throws InterruptedException {
     assertThat(succeed("who", "/lock")).startsWith("/lock does not exist.");
     succeed("create", "/lock");
     assertThat(succeed("who", "/lock")).isEqualTo("Nobody holds or waits for /lock.\n");
     Grant grant = ann.lock("/lock").acquire();
     enqueue(bob.lock("/lock"), "/lock", 2);
-    enqueue(ann.lock("/lock"), "/lock", 3);
+    enqueue(ann.lock("/lock"), "/lock", 2);
+    enqueue(bob.lock("/lock"), "/lock", 2);
+    ensemble.await("the counts", () -> succeed("locks", "/lock").endsWith(" 3\n"));
 
-    assertThat(who("/lock")).containsExactly("holds lock ann", "waits lock bob", "waits lock ann");
+    assertThat(who("/lock")).containsExactly("holds lock ann", "waits lock bob");
+    assertThat(succeed("who", "/lock")).containsPattern(grant.fencingToken() + " +1 ");
     assertThat(succeed("who", "--json", "/lock"))
         .hasLineCount(1)
         .contains("{\"holds\":true,\"kind\":\"lock\",\"client\":\"ann\"")
@@ -165,14 +167,48 @@ class RecipeCommandsTest {
   }
 
   @Test
-  void who_showsAPersistentChildThatBlocksTheLock() {
-    succeed("create", "-p", "--sequential", "/blocked/report-");
+  void who_ignoresAPersistentChild() {
+    succeed("create", "-p", "--sequential", "/reports/report-");
 
-    assertThat(run("lock", "--wait", "0s", "/blocked", "--", "true").exitCode())
-        .isEqualTo(ExitCodes.FAILED);
-    assertThat(succeed("who", "/blocked"))
-        .contains("each one blocks all requests", "\n  /blocked/report-0000000000\n")
-        .doesNotContain("Nobody");
+    succeed("lock", "--wait", "0s", "/reports", "--", "true");
+    assertThat(succeed("who", "/reports")).startsWith("Nobody holds");
+  }
+
+  @Test
+  @Tag("smoke")
+  void break_needsTheToken_andEachListShowsThePause() throws InterruptedException {
+    String token = "" + ann.leader("/stuck/e", "a").start().await(TIMEOUT).fencingToken();
+    assertThat(run("break", "/stuck/e").err()).contains("--token " + token + " for client 'a'");
+    assertThat(run("break", "/stuck/e", "--token", "1").exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run("break", "/stuck/e", "--unsafe").exitCode()).isEqualTo(ExitCodes.FAILED);
+
+    assertThat(succeed("break", "/stuck/e", "--token", token)).contains("'a'", "in 10000 ms");
+
+    for (String list : List.of("who /stuck/e", "who /stuck", "locks /stuck", "leader ls /stuck")) {
+      assertThat(succeed(list.split(" ")))
+          .containsPattern("/stuck/e waits for the safe time .*~broken.* until 2");
+    }
+    succeed("break", "/stuck/e", "--unsafe");
+    ensemble.await("the next term", () -> who("/stuck/e").equals(List.of("holds leadership a")));
+  }
+
+  @Test
+  void lockWithoutRequests_showsItsMinimumHold() throws InterruptedException {
+    ann.lock("/nightly").minHold(Duration.ofHours(1)).acquire().close();
+
+    for (String list : List.of("who", "locks")) {
+      assertThat(succeed(list, "/nightly")).contains("/nightly waits for the minimum hold");
+    }
+  }
+
+  @Test
+  void recall_asksEachHolderOfPermits() throws InterruptedException {
+    ann.semaphore("/recalled", 2).acquire();
+    Grant grant = bob.semaphore("/recalled", 2).acquire();
+    grant.onRecall(grant::close);
+
+    assertThat(succeed("recall", "/recalled")).contains("asked client 'ann'", "asked client 'bob'");
+    ensemble.await("the release", () -> !grant.isHeld());
   }
 
   @Test
@@ -258,6 +294,7 @@ class RecipeCommandsTest {
     enqueue(bob.lock("/delay").lockDelay(Duration.ofHours(1)), "/delay", 2);
     ensemble.expireSession(ann.client());
     ensemble.await("the delay", () -> who("/delay").equals(List.of("waits lock bob")));
+    assertThat(succeed("who", "/delay")).contains("/delay waits for the lock delay");
   }
 
   /** The console's {@code RecipesTest} checks these names against Curator itself. */
@@ -406,7 +443,7 @@ class RecipeCommandsTest {
   private List<String> who(String path) {
     return succeed("who", path)
         .lines()
-        .skip(1)
+        .filter(row -> row.contains(" 0x"))
         .map(row -> row.replaceAll(" +0x.*", "").replaceAll(" +", " "))
         .toList();
   }

@@ -45,11 +45,58 @@ async function send({ action, path, data, inheritedAcl, revision, hasHistory }) 
     : { problem: 'The access control list of the parent has changed since the preview. Look at the difference again.' };
 }
 
+export const EditDialog = ({ edit }) =>
+  html`<${['RECALL', 'BREAK'].includes(edit.action) ? LockDialog : DataDialog} edit=${edit} />`;
+
+/** An edit is { title, action, path, owner }. Only this owner is affected, even if the lock has moved on since. */
+function LockDialog({ edit: { title, action, path, owner } }) {
+  const dialog = useRef();
+  const [unsafe, setUnsafe] = useState(false);
+  const [problem, setProblem] = useState();
+  const [busy, setBusy] = useState(false);
+  const breaks = action === 'BREAK';
+  useEffect(() => dialog.current.showModal(), []);
+
+  async function apply() {
+    setBusy(true);
+    const holder = { path, fencingToken: owner?.token };
+    const { problem } = await (breaks
+      ? call('v1/locks/break', { ...holder, unsafe })
+      : call('v1/locks/recall', holder));
+    setBusy(false);
+    setProblem(problem);
+    if (problem) return;
+    dialog.current.close();
+    announce(`Done: ${title}, ${path}`);
+    reload();
+  }
+
+  const who = owner && html`<strong>${owner.name}</strong> (token ${owner.token})`;
+  return html`<dialog ref=${dialog} aria-labelledby="edit-title" onClose=${() => update({ edit: null })}>
+    <h2 id="edit-title">${title} <span class="path">${path}</span></h2>
+    ${problem && html`<p class="problem" role="alert">${problem}</p>`}
+    ${!breaks && html`<p>This asks ${who} to give it up. If the client does not react, use Break.</p>`}
+    ${breaks && !owner && html`<p>This ends the wait for all former holders of this path.</p>`}
+    ${breaks && owner && html`<p>This removes ${who}. ${!unsafe && 'The next holder waits for its safe time.'}</p>`}
+    ${
+      breaks &&
+      html`<p><label class="choice">
+        <input type="checkbox" checked=${unsafe} onChange=${() => setUnsafe(!unsafe)} />
+        Unsafe: let the next holder begin at once, although the former one may still work
+      </label></p>`
+    }
+    <p class="buttons">
+      <button onClick=${() => dialog.current.close()}>Cancel</button>
+      <button class="primary" disabled=${busy || !(owner || unsafe)} onClick=${apply}>Apply</button>
+    </p>
+  </dialog>`;
+}
+
 /**
  * An edit is { title, action, path, data, asks }. With asks, the user first types the data, and
  * the name of a new znode. The data is in Base64.
  */
-export function EditDialog({ edit }) {
+function DataDialog({ edit }) {
   const dialog = useRef();
   const [draft, setDraft] = useState({ name: '', text: edit.asks && edit.data ? fromBase64(edit.data) : '' });
   const [previewed, setPreviewed] = useState();

@@ -1,8 +1,10 @@
 // Locks, semaphores and elections. They all consist of holders and waiters.
-import { useApi } from './api.js';
+import { useApi, useShared } from './api.js';
 import {
   Badge,
   ClientLink,
+  EditButton,
+  EditHint,
   Empty,
   Filters,
   Notice,
@@ -16,7 +18,7 @@ import {
   since,
 } from './parts.js';
 import { RecipeDetail, RecipeList, pathColumn, pathOf } from './recipes.js';
-import { LongestHold, Timeline, lengthOf, longestFirst, modeOf } from './timeline.js';
+import { LongestHold, PAUSES, Timeline, lengthOf, longestFirst, modeOf } from './timeline.js';
 
 const KINDS = { LOCK: 'lock', READ_WRITE_LOCK: 'read-write lock', SEMAPHORE: 'semaphore', ELECTION: 'election' };
 const PERIODS = { 1: 'Last minute', 5: 'Last 5 minutes', 60: 'Last hour', 360: 'Last 6 hours' };
@@ -111,8 +113,8 @@ function State({ lock }) {
   const [tone, text] =
     lock.warnings.length > 0
       ? ['bad', 'unsafe']
-      : lock.delayedUntilMillis
-        ? ['weak', 'lock delay']
+      : lock.pauses.length > 0
+        ? ['weak', PAUSES[lock.pauses.at(-1).kind]]
         : lock.blocks
           ? ['weak', 'long wait']
           : holders.length === 0
@@ -133,7 +135,10 @@ const Owners = ({ requests, total }) =>
   html`${requests
     .slice(0, NAMED_MAX)
     .map((request, index) => html`${index > 0 && ', '}<${Owner} request=${request} />`)}${
-    total > NAMED_MAX && ` and ${number(total - NAMED_MAX)} more`
+    total > Math.min(requests.length, NAMED_MAX) &&
+    (requests.length > 0
+      ? ` and ${number(total - Math.min(requests.length, NAMED_MAX))} more`
+      : `${count(total, 'call')} in the holder’s process`)
   }`;
 
 /** If the journal does not reach back to the grant, the time of the request is an upper limit. */
@@ -159,7 +164,7 @@ export function Lock({ parameters, view }) {
         <${Timeline} chart=${timeline} locks=${lock ? [lock] : []} />
       <//>`
       }
-      ${lock && html`<${Requests} lock=${lock} />`}`}
+      ${lock?.requests.length > 0 && html`<${Requests} lock=${lock} />`}`}
   <//>`;
 }
 
@@ -171,12 +176,12 @@ function Present({ lock }) {
   const [waiter] = waitersOf(lock);
   return html`
     ${lock.warnings.slice(0, NAMED_MAX).map((warning) => html`<${Notice} tone="bad">${warning}<//>`)}
-    ${
-      lock.delayedUntilMillis > 0 &&
-      html`<${Notice} tone="weak">
-      The last holder was lost. The lock delay keeps the others out until ${clock(lock.delayedUntilMillis)}.
-    <//>`
-    }
+    ${lock.pauses.slice(0, NAMED_MAX).map(
+      ({ reason, untilMillis }) => html`<${Notice} tone="weak">
+        Requests wait for ${reason}, ${untilMillis ? `until ${clock(untilMillis)}` : 'which has not begun yet'}.${' '}
+        <${EditButton} edit=${{ title: 'End the wait', action: 'BREAK', path: lock.path }}>End the wait<//>
+      <//>`,
+    )}
     <${Tiles} tiles=${[
       {
         label: leads ? 'Leader' : 'Holder',
@@ -211,7 +216,18 @@ const Requests = ({ lock }) => html`<${Section} title="Requests, in order">
       (request) => html`<${Badge} tone=${request.holds && !request.idle ? 'holds' : ''}>${roleOf(request)}<//>`,
     ],
     ['For', timeOf],
+    lock.requests.some((request) => request.waiting > 0) && ['Further calls', (request) => number(request.waiting)],
     ['Fencing token', (request) => request.owner.token, 'data extra'],
     ['Session', (request) => request.owner.session, 'data extra'],
-  ]} />
+    useShared().editing && ['Take away', (request) => html`<${Actions} lock=${lock} request=${request} />`, 'wide'],
+  ].filter(Boolean)} />
+  <${EditHint}>${lock.kind === 'ELECTION' ? 'depose the leader' : 'recall or break this lock'}<//>
 <//>`;
+
+function Actions({ lock: { path }, request: { owner, holds, candidate } }) {
+  if (!holds || !owner.token) return null;
+  const title = candidate ? 'Depose' : 'Recall';
+  return html`
+    <${EditButton} edit=${{ title, action: 'RECALL', path, owner }}>${title}<//>${' '}
+    <${EditButton} edit=${{ title: 'Break', action: 'BREAK', path, owner }}>Break<//>`;
+}

@@ -4,6 +4,9 @@ import { ClientLink, RecipeLink, Table, clock, count, duration, html, to, usePag
 
 const { useLayoutEffect, useRef, useState } = preactHooks;
 
+export const PAUSES = { BROKEN: 'broken', DELAY: 'lock delay', HOLD: 'minimum hold' };
+
+const BREAKS_NAMED_MAX = 3;
 const LEVELS_MAX = 4;
 const LEGEND_MAX = 8;
 const ELECTIONS_NAMED_MAX = 2;
@@ -63,6 +66,8 @@ function shortNames(names) {
   );
 }
 
+const textOfBreak = ({ by, unsafe }) => `broken ${unsafe ? 'unsafely ' : ''}by ${by}`;
+
 const millisOf = (span) => (span.toMillis || now()) - span.fromMillis;
 
 /** Leaves out the spans that began before the journal. */
@@ -103,12 +108,16 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
     [8, 4],
   );
   const all = rows.flatMap((row) => row.spans.map((span) => ({ ...span, path: row.path })));
+  const pauses = rows.flatMap((row) => row.pauses);
+  const breaks = rows
+    .flatMap((row) => row.breaks.map((mark) => ({ ...mark, path: row.path })))
+    .sort((one, other) => other.timeMillis - one.timeMillis);
 
   // The time before the first span stays out, so that the bars are as wide as possible.
   const endMillis = now();
   const startMillis = Math.max(
     fromMillis,
-    Math.min(endMillis - SHOWN_MILLIS_MIN, ...all.map((span) => span.fromMillis)),
+    Math.min(endMillis - SHOWN_MILLIS_MIN, ...[...all, ...pauses].map((span) => span.fromMillis)),
   );
   const share = (millis) => Math.min(1, Math.max(0, (millis - startMillis) / (endMillis - startMillis)));
   const place = (from, until) => ({ left: `${100 * share(from)}%`, width: `${100 * (share(until) - share(from))}%` });
@@ -146,9 +155,17 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
       </a>`;
   }
 
+  function pauseBar(row, pause) {
+    const [from, until] = [pause.fromMillis || row.knownFromMillis, pause.toMillis || endMillis];
+    return html`<span class="span pause" title=${`Waiting for ${pause.reason}: ${lengthOf(pause)}`}
+      style=${{ ...place(from, until), '--level': pause.level }}>
+        ${labelOf(PAUSES[pause.kind], '', width * (share(until) - share(from)))}
+      </span>`;
+  }
+
   const tracks = shown.map((row) => {
-    const spans = inLevels(row.spans);
-    const sharer = spans.find(isShared);
+    const spans = inLevels([...row.spans, ...row.pauses]);
+    const sharer = row.spans.find(isShared);
     return html`<div class="row" key=${row.path}>
       ${
         kind &&
@@ -163,7 +180,12 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
           row.knownFromMillis > startMillis &&
           html`<span class="unrecorded" title="Not recorded" style=${place(startMillis, row.knownFromMillis)} />`
         }
-        ${spans.map((span) => bar(row, span))}
+        ${spans.map((span) => (span.owner ? bar(row, span) : pauseBar(row, span)))}
+        ${row.breaks.map(
+          (mark) =>
+            html`<span class="election break" title=${textOfBreak(mark)}
+              style=${{ left: `${100 * share(mark.timeMillis)}%` }} />`,
+        )}
         ${marks.map(
           (election) =>
             html`<span class="election" title=${election.text}
@@ -210,6 +232,7 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
         ${blocking.size > 0 && html`<span><span class="swatch weak" /> keeps others waiting long</span>`}
         <span><span class="swatch" /> ${leads ? 'led' : 'held'} earlier</span>
         ${all.some(isShared) && html`<span><span class="swatch shared" /> shared, may overlap</span>`}
+        ${pauses.length > 0 && html`<span><span class="swatch pause" /> kept for a former holder</span>`}
         ${[...shortened]
           .sort()
           .slice(0, LEGEND_MAX)
@@ -220,6 +243,11 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
               </span>`,
         )}`
       }
+      ${breaks.slice(0, BREAKS_NAMED_MAX).map(
+        (mark) =>
+          html`<span class="breaker"><span class="swatch election break" />${' '}
+            ${clock(mark.timeMillis)}: ${kind && mark.path} ${textOfBreak(mark)}</span>`,
+      )}
       <button class="quiet" onClick=${() => setListed(!listed)}>${listed ? 'Show as bars' : 'Show as a table'}</button>
     </div>`;
 }

@@ -69,6 +69,13 @@ public record Holders(QuorateClient client, String path) {
     return List.copyOf(found);
   }
 
+  /** Counts the calls that wait, at the servers and inside the clients. */
+  public static long waiting(List<LockRequest> described) {
+    return described.stream()
+        .mapToLong(each -> each.client().waiting() + (each.granted() ? 0L : 1L))
+        .sum();
+  }
+
   private static LockHolder withoutCount(LockHolder it) {
     return new LockHolder(
         it.clientName(), it.sessionId(), it.fencingToken(), it.sinceMillis(), 0, it.idle());
@@ -93,12 +100,12 @@ public record Holders(QuorateClient client, String path) {
    */
   public CompletableFuture<List<LockHolder>> recall(Function<LockQueue, List<QueueEntry>> choice) {
     // One attempt, because the next holder is not the one that the caller wanted to ask.
-    return each(
-        choice,
-        (child, znode) ->
-            client.multiAsync(
-                Op.checkCzxid(child, znode.stat().czxid()), Op.set(child, znode.data())),
-        1);
+    return each(choice, (child, znode) -> recall(client, child, znode), 1);
+  }
+
+  static CompletableFuture<?> recall(QuorateClient client, String request, Znode znode) {
+    return client.multiAsync(
+        Op.checkCzxid(request, znode.stat().czxid()), Op.set(request, znode.data()));
   }
 
   /**

@@ -181,6 +181,8 @@ public final class LockQueue {
   private static Comparator<QueueEntry> orderFrom(int origin) {
     return SequentialNames.orderAround(origin, QueueEntry::number)
         .thenComparing(QueueEntry::isRequest)
+        // The nearest entry is awaited first, so a lock delay begins after the safe time.
+        .thenComparing(entry -> entry.placeholder() == Placeholder.BROKEN)
         .thenComparing(entry -> entry.type().reads())
         .thenComparing(QueueEntry::name);
   }
@@ -331,16 +333,24 @@ public final class LockQueue {
   }
 
   /**
-   * Returns when the last of the {@link #placeholders} expires, by the leader's wall clock. Returns
-   * 0 if there is none, or if no waiter has started the lock delay yet.
+   * A time in which a placeholder keeps requests waiting.
+   *
+   * @param reason see {@link Placeholder#description}
+   * @param untilMillis by the leader's wall clock; 0 if no waiter has started the lock delay yet
    */
-  public long delayedUntilMillis(ZnodeReader tree, String path) {
-    long until = 0;
-    for (QueueEntry placeholder : placeholders()) {
-      ZnodeStat stat = tree.stat(ZnodePath.child(path, placeholder.name()));
-      until = Math.max(until, stat == null ? 0 : stat.expiresAtMillis());
+  public record Pause(Placeholder kind, String znode, String reason, long untilMillis) {}
+
+  /** Describes the {@link #placeholders}. */
+  public List<Pause> pauses(ZnodeReader tree, String path) {
+    List<Pause> pauses = new ArrayList<>();
+    for (QueueEntry entry : placeholders()) {
+      ZnodeStat stat = tree.stat(ZnodePath.child(path, entry.name()));
+      Placeholder kind = entry.placeholder();
+      if (stat != null && kind != null) {
+        pauses.add(new Pause(kind, entry.name(), kind.description(), stat.expiresAtMillis()));
+      }
     }
-    return until;
+    return pauses;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.recipes.internal.lock;
 
+import io.quorate.data.ZnodePath;
 import io.quorate.recipes.internal.RecipePaths;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -91,7 +92,7 @@ public final class RequestNames {
   public static boolean isReserved(String name) {
     QueueEntry entry = QueueEntry.parse(name);
     return entry == null
-        ? isAlias(name)
+        ? isAlias(name) || name.equals(ZnodePath.UNSAFE_BREAK_NAME)
         : !entry.isRequest() || entry.type() != RequestType.UNKNOWN;
   }
 

@@ -11,6 +11,7 @@
  *   <li>{@code Cohort} lets all threads of a client share one request for an exclusive lock. A
  *       {@code Turn} passes the lock among them, and {@code Tokens} numbers their grants.
  *   <li>{@code Window} limits the waiting requests of a client for the other recipes.
+ *   <li>{@code Break} lets an operator take a lock away from its holder.
  * </ol>
  */
 @NullMarked

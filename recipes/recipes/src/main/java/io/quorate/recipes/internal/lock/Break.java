@@ -1,0 +1,127 @@
+package io.quorate.recipes.internal.lock;
+
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.RemoteTree;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a lock, permits or a leadership away from one holder. The futures fail with a {@link
+ * Holding.RefusedException} if that holder has left.
+ */
+public record Break(QuorateClient client, String path) {
+  /**
+   * An expiry counts from the proposal of its transaction, but the holder can renew its safe time
+   * until the commit. So a placeholder has this much more time until the commit is known.
+   */
+  private static final Duration TIME_TO_COMMIT = Duration.ofMinutes(10);
+
+  /**
+   * Replaces a holder by {@linkplain Placeholder#BROKEN placeholders}, which outlast its safe time.
+   *
+   * @return how long the next holder waits, which is the session timeout of this one
+   */
+  public CompletableFuture<Duration> safely(Holding holding) {
+    if (!holding.listens()) {
+      return holding.refuse(
+          "would not notice a break. Stop its process, and the lock is free when its session"
+              + " expires. An unsafe break removes it at once.");
+    }
+    return unlessChanged(
+        client
+            .getLifetimeAsync(holding.path())
+            .thenCompose(lifetime -> replace(holding, lifetime.sessionTimeout())));
+  }
+
+  private CompletableFuture<Duration> replace(Holding holding, Duration timeout) {
+    Ephemeral request = holding.request();
+    List<Op> ops = new ArrayList<>();
+    ops.add(Op.checkCzxid(request.path(), request.czxid()));
+    ops.add(Op.delete(request.path()));
+    request.aliases().forEach(alias -> ops.add(Op.delete(alias.path())));
+    ops.addAll(Placeholder.BROKEN.create(request, null, timeout.plus(TIME_TO_COMMIT)));
+    return client.multiAsync(ops).thenCompose(done -> startPause(request, done.zxid(), timeout));
+  }
+
+  private CompletableFuture<Duration> startPause(Ephemeral request, long czxid, Duration timeout) {
+    List<Op> ops = new ArrayList<>();
+    for (String placeholder : Placeholder.BROKEN.pathsFor(request)) {
+      ops.add(Op.checkCzxid(placeholder, czxid));
+      // An expiry of zero would mean "never".
+      ops.add(Op.setExpiry(placeholder, timeout.plusMillis(1)));
+    }
+    // The lock is broken even if this fails.
+    return client
+        .multiAsync(ops)
+        .handle((done, failure) -> failure == null ? timeout : timeout.plus(TIME_TO_COMMIT));
+  }
+
+  /**
+   * Deletes a holder of any library, its placeholders and those of former holders. The next holder
+   * begins at once, while this one may still work.
+   *
+   * @param holding null to delete only the placeholders of former holders
+   */
+  public CompletableFuture<?> unsafely(@Nullable Holding holding) {
+    return unlessChanged(
+        RemoteTree.read(client, tree -> deletions(tree, holding))
+            .thenCompose(
+                ops -> {
+                  if (ops.isEmpty()) {
+                    throw new Holding.RefusedException(
+                        path
+                            + " does not wait for a former holder. To remove a present holder, pass"
+                            + " its token.");
+                  }
+                  // It shows the audit log and the console that these deletions are a break.
+                  String marker = ZnodePath.child(path, ZnodePath.UNSAFE_BREAK_NAME);
+                  ops.add(Op.create(marker, null));
+                  ops.add(Op.delete(marker));
+                  return client.multiAsync(ops);
+                }));
+  }
+
+  private List<Op> deletions(ZnodeReader tree, @Nullable Holding holding) {
+    LockQueue queue = LockQueue.inspect(tree, path);
+    List<Op> ops = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    if (holding != null) {
+      ops.add(Op.checkCzxid(holding.path(), holding.request().czxid()));
+      ops.add(Op.delete(holding.path()));
+      names.addAll(RequestNames.aliasesOf(holding.entry().name()));
+      queue = queue.without(Set.of(holding.entry()));
+    }
+    for (QueueEntry placeholder : queue.placeholders()) {
+      names.add(placeholder.name());
+      names.addAll(RequestNames.aliasesOf(placeholder.name()));
+    }
+    for (String name : names) {
+      String child = ZnodePath.child(path, name);
+      ZnodeStat stat = tree.stat(child);
+      if (stat != null) {
+        ops.add(Op.checkCzxid(child, stat.czxid()));
+        ops.add(Op.delete(child));
+      }
+    }
+    return ops;
+  }
+
+  private <T> CompletableFuture<T> unlessChanged(CompletableFuture<T> attempt) {
+    return attempt.exceptionallyCompose(
+        failure ->
+            CompletableFuture.failedFuture(
+                Futures.isGone(Futures.unwrap(failure))
+                    ? new Holding.RefusedException(
+                        "The holders of " + path + " have just changed. Look at them again.")
+                    : failure));
+  }
+}

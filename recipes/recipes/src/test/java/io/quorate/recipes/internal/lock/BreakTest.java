@@ -1,0 +1,218 @@
+package io.quorate.recipes.internal.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Quorate;
+import io.quorate.client.ClientSpi;
+import io.quorate.client.GrantLostException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
+import io.quorate.data.CreateMode;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.GrantLoss;
+import io.quorate.recipes.internal.EnsembleFixture;
+import io.quorate.recipes.internal.FakeClient;
+import io.quorate.recipes.lock.Acquirable;
+import java.lang.reflect.InvocationHandler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: a break removes only the chosen holder, and the next one begins after its safe time. */
+@Tag("slow")
+class BreakTest extends EnsembleFixture {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private static Duration breakSafely(QuorateClient operator, Grant grant) {
+    return get(new Break(operator, grant.path()).safely(seen(operator, grant)));
+  }
+
+  private static Holding seen(QuorateClient operator, Grant grant) {
+    get(operator.syncAsync());
+    return get(Holding.withToken(operator, grant.path(), grant.fencingToken()));
+  }
+
+  private Acquirable<? extends Grant> lock(QuorateClient client, String kind) {
+    Quorate quorate = Quorate.on(client);
+    return switch (kind) {
+      case "cached" -> quorate.lock(path + "-cached").cached();
+      case "read" -> quorate.readWriteLock(path + "-read").readLock();
+      case "write" -> quorate.readWriteLock(path + "-write").writeLock();
+      case "permits" -> quorate.semaphore(path + "-permits", 3).permits(2);
+      default -> quorate.lock(path);
+    };
+  }
+
+  @Test
+  void nextHolder_beginsAfterTheSafeTimeOfAFrozenOne() throws Exception {
+    QuorateClient holder = client("holder");
+    QuorateClient waiter = client("waiter");
+    QuorateClient operator =
+        kept(
+            ensemble.client(
+                ensemble.clientBuilder("operator").sessionTimeout(Duration.ofSeconds(5))));
+    List<Grant> grants = new ArrayList<>();
+    List<CompletableFuture<Boolean>> overlaps = new ArrayList<>();
+    for (String kind : List.of("lock", "cached", "read", "write", "permits")) {
+      Grant grant = lock(holder, kind).acquire(LONG);
+      Acquirable<?> next =
+          kind.equals("permits") ? lock(waiter, kind) : Quorate.on(waiter).lock(grant.path());
+      grants.add(grant);
+      overlaps.add(next.acquireAsync().thenApply(granted -> grant.isHeld()));
+    }
+
+    try (Subscription frozen = ensemble.freeze(holder)) {
+      for (Grant grant : grants) {
+        assertThat(breakSafely(operator, grant)).isEqualTo(STEADY_SESSION);
+        assertThat(get(Holding.all(operator, grant.path()))).isEmpty();
+        assertThatThrownBy(() -> operator.multi(grant.guard()))
+            .isInstanceOf(GrantLostException.class);
+      }
+      ensemble.advance(STEADY_SESSION);
+
+      assertThat(overlaps).map(EnsembleFixture::get).containsOnly(false);
+    }
+  }
+
+  /** A client whose pings succeed, but whose reads of a stat go through a function. */
+  private static InvocationHandler withExists(Object target, Function<String, Object> exists) {
+    return (self, method, arguments) -> {
+      if (method.getName().equals("existsAsync")) {
+        return exists.apply((String) arguments[0]);
+      }
+      Object result = FakeClient.call(target, method, arguments);
+      if (result instanceof ClientSpi spi) {
+        return FakeClient.spi(withExists(spi, exists));
+      }
+      return result instanceof QuorateClient view
+          ? FakeClient.of(withExists(view, exists))
+          : result;
+    };
+  }
+
+  @Test
+  void holderWithoutAWatch_getsNoFurtherSafeTimeFromPings() throws Exception {
+    QuorateClient deaf =
+        FakeClient.of(withExists(client("holder"), any -> new CompletableFuture<>()));
+    CompletableFuture<GrantLoss> loss = new CompletableFuture<>();
+    Grant grant = lock(deaf, "lock").acquire(LONG).onLost(loss::complete);
+    Grant reader =
+        Quorate.on(deaf).readWriteLock(path + "-rw").writeLock().acquire(LONG).downgrade();
+    QuorateClient other = client("other");
+    Grant watching = lock(other, "cached").acquire(LONG);
+    CompletableFuture<Boolean> overlap =
+        lock(other, "lock").acquireAsync().thenApply(next -> grant.isHeld());
+
+    breakSafely(other, grant);
+    ensemble.advance(STEADY_SESSION);
+
+    assertThat(get(overlap)).isFalse();
+    assertThat(get(loss).reason()).contains("not confirmed");
+    assertThat(reader.isHeld()).isFalse();
+    assertThat(watching.isHeld()).isTrue();
+    await("the removal of the reader", () -> get(Holding.all(other, reader.path())).isEmpty());
+  }
+
+  /** On a new connection, a pong can overtake the events that the client has missed. */
+  @Test
+  void holderThatReconnects_doesNotRelyOnItsWatch() throws Exception {
+    int server = ensemble.followers().get(0);
+    QuorateClient holder = clientOf(server, "holder");
+    CompletableFuture<Boolean> read = new CompletableFuture<>();
+    QuorateClient withoutEvents =
+        FakeClient.of(
+            withExists(
+                holder,
+                znode ->
+                    holder
+                        .existsAsync(znode)
+                        .whenComplete((stat, failure) -> read.complete(true))));
+    CompletableFuture<GrantLoss> loss = new CompletableFuture<>();
+    Grant grant = lock(withoutEvents, "lock").acquire(LONG).onLost(loss::complete);
+    get(read);
+
+    ensemble.kill(server);
+    breakSafely(clientOf(ensemble.leader(), "operator"), grant);
+    ensemble.restart(server);
+
+    assertThat(get(loss).fencingToken()).isEqualTo(grant.fencingToken());
+  }
+
+  /** ORESoftware/live-mutex#131: a forced unlock with a wrong id evicted the rightful holder. */
+  @Test
+  void laterHolderWithTheSameName_isNotHit() throws Exception {
+    QuorateClient client = client("app");
+    client.create("/reused", null);
+    Grant first = Quorate.on(client).lock("/reused").acquire(LONG);
+    Holding seen = seen(client, first);
+    first.close();
+    client.delete("/reused");
+    Grant second = Quorate.on(client).lock("/reused").acquire(LONG);
+    Break action = new Break(client, "/reused");
+
+    for (CompletableFuture<?> late :
+        List.of(
+            action.safely(seen),
+            action.unsafely(seen),
+            action.unsafely(null),
+            Holding.withToken(client, "/reused", first.fencingToken()))) {
+      assertThatThrownBy(() -> get(late)).isInstanceOf(Holding.RefusedException.class);
+    }
+    get(seen.recall(client));
+
+    assertThat(seen(client, second).path()).isEqualTo(seen.path());
+    assertThat(seen(client, second).znode().stat().version()).isZero();
+  }
+
+  @Test
+  void holderOfAnotherLibrary_isOnlyBrokenUnsafely() throws Exception {
+    QuorateClient client = client("app");
+    client.create("/foreign", null);
+    Break action = new Break(client, "/foreign");
+    for (String label : List.of("_c_" + new UUID(1, 2) + "-lock-", "0af1__lock__", "lock-", "x-")) {
+      client.create("/foreign/" + label, null, CreateMode.EPHEMERAL_SEQUENTIAL);
+      Holding holder = get(Holding.all(client, "/foreign")).get(0);
+
+      assertThatThrownBy(() -> get(action.safely(holder))).hasMessageContaining("Stop its process");
+      get(action.unsafely(holder));
+      assertThat(client.children("/foreign").names()).isEmpty();
+    }
+  }
+
+  @Test
+  void unsafeBreak_clearsAllPlaceholders() throws Exception {
+    QuorateClient client = client("app");
+    Break action = new Break(client, path);
+    var lock = Quorate.on(client).lock(path).lockDelay(HOUR).minHold(HOUR);
+
+    get(action.unsafely(seen(client, lock.acquire(LONG))));
+    breakSafely(client, lock.acquire(LONG));
+    assertThat(get(LockQueue.read(client, path)).placeholders())
+        .map(QueueEntry::placeholder)
+        .containsExactly(Placeholder.DELAY, Placeholder.HOLD, Placeholder.BROKEN);
+    get(action.unsafely(null));
+
+    lock(client, "lock").acquire(LONG);
+    assertThat(client.children(path).names()).noneMatch(name -> name.startsWith("~"));
+  }
+
+  @Test
+  void permitBeyondASmallerLimit_canBeBroken_andTheOtherStays() throws Exception {
+    QuorateClient client = client("app");
+    var pool = Quorate.on(client).semaphore(path, 2);
+    Grant first = pool.acquire(LONG);
+    Grant second = pool.acquire(LONG);
+    pool.setLimit(1);
+
+    breakSafely(client, second);
+
+    await("the loss", () -> !second.isHeld());
+    client.multi(first.guard());
+  }
+}
