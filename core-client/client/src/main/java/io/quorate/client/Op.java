@@ -56,14 +56,17 @@ public final class Op {
   }
 
   /**
-   * Makes the multi fail with {@link GrantLostException} unless a grant is still held.
+   * Makes the multi fail with {@link GrantLostException} unless the znode of a grant still exists.
+   *
+   * <p>This is for authors of recipes. With a lock, call {@code Grant.guard()} instead, because
+   * several grants can use one znode.
    *
    * @param path the znode of the grant
-   * @param fencingToken the czxid of this znode
+   * @param czxid the zxid at which this znode was created
    * @return the operation
    */
-  public static Op guard(String path, long fencingToken) {
-    return new Op(Paths.valid(path), at -> new WriteOp.CheckCzxid(at, fencingToken), true);
+  public static Op guard(String path, long czxid) {
+    return new Op(Paths.valid(path), at -> new WriteOp.CheckCzxid(at, czxid), true);
   }
 
   /**

@@ -10,10 +10,15 @@ import io.quorate.client.GrantLostException;
 import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
 import io.quorate.data.CreateMode;
+import io.quorate.data.WriteOp;
+import io.quorate.protocol.message.ClientMessage;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.faults.FaultProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -301,6 +307,62 @@ class TurnTest extends LockTestBase {
     for (String key :
         List.of("lock-0000000009", "zk.__lock__0000000009", "~hold.lock-0000000001/a")) {
       assertThatThrownBy(() -> ann.lock(path + "/" + key)).hasMessageContaining("cannot contain");
+    }
+  }
+
+  @Test
+  void callsWithDifferentOptions_reserveNoTokensInVain() throws InterruptedException {
+    Quorate ann = recipes("ann");
+    List<Long> tokens = Collections.synchronizedList(new ArrayList<>());
+    long before = zxidNow(ann.client());
+
+    IntStream.range(0, 60)
+        .mapToObj(i -> use(ann.lock(path).maxHold(LONG.multipliedBy(i % 2)), tokens))
+        .toList()
+        .forEach(TurnTest::get);
+
+    assertThat(zxidNow(ann.client()) - before).isLessThan(4 * 60);
+  }
+
+  @Test
+  void grantThatExpiresOnItsWay_doesNotReachTheCaller() throws Exception {
+    try (FaultProxy proxy = new FaultProxy(ensemble.connectString(ensemble.leader()));
+        Quorate ann = Quorate.on(client(ensemble.clock().clientBuilder(proxy.address())))) {
+      Duration maxHold = Duration.ofSeconds(2);
+      for (Acquirable<Grant> lock :
+          List.of(
+              ann.lock(path).maxHold(maxHold),
+              ann.semaphore(path + "-permits", 1).maxHold(maxHold))) {
+        FaultProxy.Fault expiry =
+            proxy.on(
+                message ->
+                    message instanceof ClientMessage.Write write
+                        && write.op().ops().stream().anyMatch(WriteOp.SetExpiry.class::isInstance),
+                1,
+                FaultProxy.Verb.DELAY_REPLY);
+        CompletableFuture<Boolean> isHeld = lock.acquireAsync().thenApply(Grant::isHeld);
+        await("the grant", expiry::hasHappened);
+        ensemble.clock().skip(maxHold);
+        expiry.release();
+
+        assertThat(get(isHeld)).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void rateLimit_keepsTheWritesForTokensFew() throws InterruptedException {
+    try (EmbeddedEnsemble limited =
+        EmbeddedEnsemble.builder().servers(1).setting("limits.identity.requests", "50").start()) {
+      DistributedLock lock = Quorate.on(limited.client("ann")).lock(path);
+      List<CompletableFuture<Grant>> calls;
+      try (Subscription frozen = limited.freeze(lock.client)) {
+        assertThat(frozen).isNotNull();
+        calls = ask(lock, 300);
+      }
+      long first = get(calls.get(0)).fencingToken();
+
+      assertThat(zxidNow(lock.client) - first).isLessThan(128);
     }
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.data.ZnodePath;
@@ -88,6 +89,8 @@ final class Acquisition {
     }
   }
 
+  private static final int EXPIRIES_MAX = 3;
+
   private final QuorateClient client;
   private final QuorateClient untimed;
   private final Executor executor;
@@ -96,6 +99,7 @@ final class Acquisition {
   private final Listener listener;
   private volatile CompletableFuture<?> enqueued = CompletableFuture.completedFuture(null);
   private volatile boolean over;
+  private int expiries;
 
   /** Null while the request has no znode. */
   private volatile @Nullable Place place;
@@ -302,6 +306,10 @@ final class Acquisition {
       after(mine, mine.presence.confirm(), done -> onGranted(mine, granted, holdUntil));
       return;
     }
+    if (holdUntil != null && holdUntil.hasPassed()) {
+      onExpired();
+      return;
+    }
     over = true;
     place = null;
     mine.stopWatching();
@@ -319,6 +327,19 @@ final class Acquisition {
       grant.wakeNext(request.dataFor(client, 0));
     }
     listener.onGranted(grant);
+  }
+
+  /** The answer took longer than the grant may last. Once, that can be an election. */
+  private void onExpired() {
+    if (++expiries < EXPIRIES_MAX) {
+      requeue();
+    } else {
+      fail(
+          new UnavailableException(
+              "%s was granted %d times, but each answer took longer than its maxHold of %d ms."
+                      .formatted(request.what, expiries, request.maxHold.toMillis())
+                  + " Choose a longer maxHold."));
+    }
   }
 
   // ---- failures and the end ---------------------------------------------------------------------

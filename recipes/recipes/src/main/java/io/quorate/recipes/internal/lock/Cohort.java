@@ -57,8 +57,21 @@ final class Cohort extends LocalQueue<LockOptions, TurnGrant> {
       request.acquisition.begin();
     }
     if (request != null && request.granted == null) {
-      request.tokens.reserve(Math.min(capacity, Math.max(waiters.size(), lastGrants)));
+      request.tokens.reserve(Math.min(capacity, Math.max(nextWith(request.options), lastGrants)));
+      lastGrants = 0;
     }
+  }
+
+  /** Counts the waiters at the front that one turn with these options could serve. */
+  private int nextWith(LockOptions options) {
+    int count = 0;
+    for (Waiter<LockOptions, TurnGrant> waiter : waiters) {
+      if (count == capacity || !waiter.request.equals(options)) {
+        break;
+      }
+      count++;
+    }
+    return count;
   }
 
   /** A turn begins when it has its tokens, so that a slow network does not use up its time. */

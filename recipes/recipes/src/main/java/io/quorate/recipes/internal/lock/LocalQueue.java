@@ -49,6 +49,9 @@ abstract class LocalQueue<R, G extends AbstractGrant> {
   private final Consumer<LocalQueue<R, G>> whenUnused;
   private @Nullable Subscription tick;
 
+  /** The time of the last grant, or else of the creation of this queue. */
+  private long progressNanos;
+
   /** All timeouts during one read of the holder share that read. */
   private CompletableFuture<String> explanation = CompletableFuture.completedFuture("");
 
@@ -57,6 +60,7 @@ abstract class LocalQueue<R, G extends AbstractGrant> {
     this.client = queues.client;
     this.path = path;
     this.whenUnused = whenUnused;
+    this.progressNanos = client.spi().nanoTime();
   }
 
   /** Does whatever the state of the queue allows. */
@@ -118,7 +122,7 @@ abstract class LocalQueue<R, G extends AbstractGrant> {
     }
     waiter.counted = waiter.meters.waiting();
     if (!waiter.timeout.equals(Waits.ENDLESS)) {
-      setTimer(waiter, waiter.isOverdue ? waiter.timeToAnswer() : waiter.timeout);
+      setTimer(waiter, waiter.isOverdue ? waiter.timeToAnswer(progressNanos) : waiter.timeout);
     }
     var unused =
         waiter.result.whenComplete(
@@ -137,6 +141,7 @@ abstract class LocalQueue<R, G extends AbstractGrant> {
   }
 
   final void grant(Waiter<R, G> waiter, G grant, boolean listed) {
+    progressNanos = client.spi().nanoTime();
     remove(waiter);
     queues.defer(
         () -> {
@@ -183,7 +188,7 @@ abstract class LocalQueue<R, G extends AbstractGrant> {
 
   private void onTimer(Waiter<R, G> waiter) {
     waiter.isOverdue = true;
-    Duration rest = waiter.timeToAnswer();
+    Duration rest = waiter.timeToAnswer(progressNanos);
     if (waiter.wasBlocked) {
       timeOut(waiter);
     } else if (rest.compareTo(Duration.ZERO) <= 0) {

@@ -33,8 +33,7 @@ public final class LocalQueues {
   /** The cohorts whose turn has no grant in use, the oldest first. */
   final Set<Cohort> idle = new LinkedHashSet<>();
 
-  /** The empty writes of all {@link Tokens} that have no answer yet. */
-  int emptyWritesInFlight;
+  final WriteBudget emptyWrites;
 
   /** By path. Like the windows, it has only queues that are in use. */
   private final Map<String, Cohort> cohorts = new HashMap<>();
@@ -46,6 +45,7 @@ public final class LocalQueues {
 
   private LocalQueues(QuorateClient client) {
     this.client = client.spi().onIoThread().spi().withoutRequestTimeout();
+    this.emptyWrites = new WriteBudget(client.spi());
   }
 
   private static LocalQueues of(QuorateClient client) {

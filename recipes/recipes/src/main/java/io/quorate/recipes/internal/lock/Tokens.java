@@ -2,6 +2,7 @@ package io.quorate.recipes.internal.lock;
 
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
@@ -27,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class Tokens {
   /** The largest number of tokens that a request asks for in advance. */
   static final int RESERVE_MAX = 256;
-
-  /** For all locks of a client together, so that its other requests do not wait for long. */
-  private static final int WRITES_IN_FLIGHT_MAX = 2 * RESERVE_MAX;
 
   /** How many of the later requests one read examines, because some may have just left. */
   private static final int SUCCESSORS_READ = 4;
@@ -105,28 +103,28 @@ final class Tokens {
 
   /** Tries to have this number of tokens available soon. */
   void reserve(int wanted) {
-    LocalQueues queues = cohort.queues;
-    long missing = Math.max(0, wanted - expected());
-    int writes = (int) Math.min(missing, WRITES_IN_FLIGHT_MAX - queues.emptyWritesInFlight);
-    if (stopped || writes == 0) {
+    WriteBudget budget = cohort.queues.emptyWrites;
+    // One write at a time is always allowed, because queueing again would cost more.
+    long writes = Math.min(wanted - expected(), Math.max(budget.free(), sent == counted ? 1 : 0));
+    if (stopped || writes <= 0) {
       return;
     }
     List<Op> empty = List.of(Op.check(cohort.path, WriteOp.ANY_VERSION));
-    for (int i = 1; i < writes; i++) {
+    for (long i = 1; i < writes; i++) {
       var unused = client.multiAsync(empty);
     }
     sent += writes;
-    queues.emptyWritesInFlight += writes;
+    Subscription spent = budget.spend(writes);
     cohort.after(
         client.multiAsync(empty),
         last -> {
-          queues.emptyWritesInFlight -= writes;
+          spent.close();
           answered += writes;
           answeredZxid = last.zxid();
           count();
         },
         () -> {
-          queues.emptyWritesInFlight -= writes;
+          spent.close();
           stop();
         });
   }

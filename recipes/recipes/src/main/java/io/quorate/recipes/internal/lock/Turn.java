@@ -79,8 +79,7 @@ final class Turn {
       return false;
     }
     if (grants == 0) {
-      // If maxHold is shorter than a round trip, queueing again would never end.
-      return znode.isHeld() || znode.hasExpired();
+      return znode.isHeld();
     }
     boolean isItsTurn = waiter.ticket <= lastTicket && elapsedNanos() < lengthNanos;
     return mayContinue() && tokens.available() > 0 && (isItsTurn || caching.isAlone());

@@ -61,9 +61,14 @@ final class Waiter<R, G extends AbstractGrant> {
     return client.spi().nanoTime() - begunNanos;
   }
 
-  /** Returns how much longer the servers may take to answer. */
-  Duration timeToAnswer() {
-    return client.requestTimeout().minusNanos(elapsedNanos());
+  /**
+   * Returns how much longer the servers may take to answer.
+   *
+   * @param progressNanos when they last granted an earlier call of its queue
+   */
+  Duration timeToAnswer(long progressNanos) {
+    long silentNanos = Math.min(elapsedNanos(), client.spi().nanoTime() - progressNanos);
+    return client.requestTimeout().minusNanos(silentNanos);
   }
 
   /** Gives the caller its grant. Releases it if the caller has just given up. */

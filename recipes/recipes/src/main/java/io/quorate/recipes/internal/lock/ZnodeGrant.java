@@ -209,7 +209,7 @@ public final class ZnodeGrant extends AbstractGrant {
   }
 
   /** Returns whether the longest time to hold it has passed. */
-  boolean hasExpired() {
+  private boolean hasExpired() {
     Deadline hold = holdUntil;
     return hold != null && hold.hasPassed();
   }
