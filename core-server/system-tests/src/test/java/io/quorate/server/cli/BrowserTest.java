@@ -94,8 +94,7 @@ class BrowserTest {
 
   private static void takePictures(Browser browser) throws IOException {
     browser.resize(1280, 856);
-    Await.until(
-        "a long wait", () -> browser.text().contains("/locks/invoices keeps a client waiting"));
+    Await.until("a long wait", () -> browser.text().contains("/locks/invoices keeps "));
     browser.saveScreenshot(PICTURES.resolve("overview.png"));
     browser.resize(1280, 760);
     browser.click("Locks");

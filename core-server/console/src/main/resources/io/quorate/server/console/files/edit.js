@@ -55,7 +55,10 @@ function LockDialog({ edit: { title, action, path, owner } }) {
   const [problem, setProblem] = useState();
   const [busy, setBusy] = useState(false);
   const breaks = action === 'BREAK';
-  useEffect(() => dialog.current.showModal(), []);
+  useEffect(() => {
+    dialog.current.showModal();
+    dialog.current.querySelector('button').focus();
+  }, []);
 
   async function apply() {
     setBusy(true);
