@@ -133,7 +133,7 @@ final class Crowd {
         switch (choice) {
           case 0 -> held.guard();
           case 1, 2 -> held.lookForWaiter();
-          case 5 -> held.isPassedOn() ? context.stall() : CompletableFuture.completedFuture(null);
+          case 5 -> held.isPassedOn() ? held.stall() : CompletableFuture.completedFuture(null);
           default -> CompletableFuture.completedFuture(null);
         };
     // Faults hit the long grants, and the medium ones use up the time of a turn.

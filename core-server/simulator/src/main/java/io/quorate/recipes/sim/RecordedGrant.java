@@ -112,6 +112,15 @@ final class RecordedGrant {
         .thenAccept(children -> sawWaiter = LockQueue.of(children.names()).requests().size() > 1);
   }
 
+  /** Pauses the holder. If that ends the grant, it continues only when it learns of the loss. */
+  CompletableFuture<Void> stall() {
+    CompletableFuture<Void> told = new CompletableFuture<>();
+    grant.onLost(loss -> told.complete(null));
+    return context
+        .stall()
+        .thenCompose(awake -> isPromised() ? CompletableFuture.completedFuture(null) : told);
+  }
+
   boolean hasSeenWaiter() {
     return sawWaiter;
   }

@@ -125,7 +125,7 @@ public record RecipeMutant(Mutant mutant, String test) {
               KERNEL + "LockQueue.java",
               "isCachedHolder ? TIME_TO_YIELD : Duration.ZERO",
               "Duration.ZERO",
-              "recipes.lock.CachedLockTest#tryAcquire_waitsForAnIdleHolderToYield"),
+              "recipes.lock.ShortWaitTest#idleHolderThatYieldsSlowly_isWaitedFor"),
           mutant(
               "idle-mark-is-a-recall",
               KERNEL + "OwnZnode.java",
