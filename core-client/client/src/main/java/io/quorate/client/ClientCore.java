@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.SessionDriver;
 import io.quorate.client.connection.SessionIo;
@@ -53,6 +54,7 @@ final class ClientCore {
       Duration requestTimeout,
       List<Consumer<AuthFailedException>> credentialRefused,
       @Nullable MeterRegistry meters,
+      ObservationRegistry observations,
       @Nullable Executor executor) {}
 
   final Paths paths;
@@ -74,6 +76,8 @@ final class ClientCore {
 
   /** The registry from the settings, or an empty one that records nothing. */
   final MeterRegistry registry;
+
+  final ObservationRegistry observations;
 
   /** See {@link ClientSpi#shared}. */
   final ConcurrentMap<Class<?>, Object> shared = new ConcurrentHashMap<>();
@@ -131,6 +135,7 @@ final class ClientCore {
     this.clock = () -> platformClock.getAsLong() - originNanos;
     this.disconnectedNanos = clock.getAsLong();
     this.random = platform.random();
+    this.observations = settings.observations();
     MeterRegistry given = settings.meters();
     this.registry = given == null ? new CompositeMeterRegistry() : given;
     this.meters =

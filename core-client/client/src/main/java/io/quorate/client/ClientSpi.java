@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.ConnectionSecurity;
 import java.time.Duration;
@@ -151,6 +152,9 @@ public interface ClientSpi {
 
   /** {@return the meter registry of the client; an empty one if the builder got none} */
   MeterRegistry meters();
+
+  /** {@return the observation registry of the client; a no-op if the builder got none} */
+  ObservationRegistry observations();
 
   /**
    * {@return the object of a type that all views of the client share}

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.quorate.client.dispatch.SerialExecutor;
 import io.quorate.client.session.SessionMachine;
 import java.time.Duration;
@@ -138,6 +139,11 @@ final class DefaultClientSpi implements ClientSpi {
   @Override
   public MeterRegistry meters() {
     return core.registry;
+  }
+
+  @Override
+  public ObservationRegistry observations() {
+    return core.observations;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.ConnectString;
 import io.quorate.client.connection.ConnectionSecurity;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -48,6 +50,7 @@ public final class QuorateClientBuilder {
   private @Nullable Supplier<SSLContext> tls;
   private @Nullable Supplier<Credential> login;
   private @Nullable MeterRegistry meters;
+  private ObservationRegistry observations = ObservationRegistry.NOOP;
   private @Nullable Executor executor;
 
   QuorateClientBuilder(String servers, Function<ConnectionSecurity, ClientPlatform> platform) {
@@ -238,6 +241,17 @@ public final class QuorateClientBuilder {
   }
 
   /**
+   * Sets the registry that shows locks and permits in traces. Default: none.
+   *
+   * @param registry receives {@code quorate.lock.wait} and {@code quorate.lock.hold}
+   * @return this builder
+   */
+  public QuorateClientBuilder observations(ObservationRegistry registry) {
+    this.observations = Objects.requireNonNull(registry, "registry");
+    return this;
+  }
+
+  /**
    * Sets the executor for your listeners and the futures of this client. By default the client uses
    * its own threads.
    *
@@ -276,6 +290,7 @@ public final class QuorateClientBuilder {
                 requestTimeout,
                 List.copyOf(credentialRefused),
                 meters,
+                observations,
                 executor),
             platform.apply(new ConnectionSecurity(tls, login)));
     core.start();

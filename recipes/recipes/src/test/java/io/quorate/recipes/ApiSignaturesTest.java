@@ -3,6 +3,7 @@ package io.quorate.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import java.io.IOException;
@@ -40,13 +41,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Goal: the public API of the client and the recipes uses only types of the JDK, {@code io.quorate}
- * and {@link MeterRegistry}. Its only checked exception is {@link InterruptedException}. Method:
- * reads every signature that another package can see.
+ * and Micrometer's two registries. Its only checked exception is {@link InterruptedException}.
+ * Method: reads every signature that another package can see.
  */
 class ApiSignaturesTest {
 
   @Test
-  void publicSignatures_nameOnlyTheJdkQuorateAndMeterRegistry() throws Exception {
+  void publicSignatures_nameOnlyTheJdkQuorateAndMicrometersRegistries() throws Exception {
     List<String> strangers = new ArrayList<>();
 
     for (Class<?> type : api()) {
@@ -143,7 +144,8 @@ class ApiSignaturesTest {
         || name.startsWith("io.quorate.client.")
         || name.startsWith("io.quorate.data.")
         || isOfRecipes(name)
-        || named == MeterRegistry.class;
+        || named == MeterRegistry.class
+        || named == ObservationRegistry.class;
   }
 
   /** Callbacks that users implement may throw any exception. */

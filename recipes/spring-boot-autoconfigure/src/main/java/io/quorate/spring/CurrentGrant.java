@@ -1,8 +1,10 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
+import io.quorate.client.Subscription;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.lock.LockObservation;
 import io.quorate.recipes.internal.lock.ThreadHolds;
 import io.quorate.recipes.internal.lock.ThreadHolds.Use;
 import java.util.List;
@@ -60,7 +62,7 @@ public final class CurrentGrant {
     ThreadHolds table = table();
     Thread thread = Thread.currentThread();
     with.forEach(hold -> table.enter(thread, Use.METHOD, hold));
-    try {
+    try (Subscription scope = LockObservation.scope(with.get(with.size() - 1).grant())) {
       return call.proceed();
     } finally {
       with.forEach(hold -> table.exit(thread, Use.METHOD, hold));

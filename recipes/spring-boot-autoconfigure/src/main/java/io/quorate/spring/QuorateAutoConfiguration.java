@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
@@ -34,10 +35,12 @@ public class QuorateAutoConfiguration {
       QuorateProperties properties,
       Environment environment,
       ObjectProvider<MeterRegistry> meters,
+      ObjectProvider<ObservationRegistry> observations,
       ObjectProvider<QuorateClientCustomizer> customizers) {
     QuorateClientBuilder builder =
         properties.clientBuilder(environment.getProperty("spring.application.name"));
     meters.ifUnique(builder::meters);
+    observations.ifUnique(builder::observations);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return builder.build();
   }

@@ -1,7 +1,9 @@
 package io.quorate.spring;
 
+import io.micrometer.observation.Observation;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.lock.LockObservation;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +23,9 @@ import reactor.util.context.ContextView;
  * method, and holds the grant until it ends. Needs Reactor.
  */
 final class ReactiveInterceptor implements MethodInterceptor {
+  /** The key of the current observation in Reactor's context. */
+  private static final String OBSERVATION = "micrometer.observation";
+
   private final GrantSource source;
   private final CurrentGrant current;
   private final ReactorTasks tasks;
@@ -58,7 +63,12 @@ final class ReactiveInterceptor implements MethodInterceptor {
     List<Hold> outer = Objects.requireNonNull(context.getOrDefault(current, List.<Hold>of()));
     List<Hold> enclosing = Stream.concat(current.shareable().stream(), outer.stream()).toList();
     return Flux.using(
-        () -> request.acquireAsync(enclosing),
+        () -> {
+          Observation parent = context.getOrDefault(OBSERVATION, null);
+          try (Subscription scope = LockObservation.scope(parent)) {
+            return request.acquireAsync(enclosing);
+          }
+        },
         acquired ->
             Mono.fromFuture(acquired, true)
                 // The future completes on a callback thread, which must not run the method.
@@ -72,6 +82,13 @@ final class ReactiveInterceptor implements MethodInterceptor {
     return tasks
         .track(Flux.defer(() -> proceed(call, hold, holds)), hold)
         .contextWrite(context -> context.put(current, holds))
+        .contextWrite(
+            context -> {
+              Observation parent =
+                  LockObservation.parentOfWork(
+                      hold.grant(), context.getOrDefault(OBSERVATION, null));
+              return parent == null ? context : context.put(OBSERVATION, parent);
+            })
         .takeUntilOther(Mono.fromFuture(revoked, true).publishOn(Schedulers.boundedElastic()))
         .concatWith(
             Mono.defer(

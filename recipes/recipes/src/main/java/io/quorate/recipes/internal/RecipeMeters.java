@@ -69,13 +69,16 @@ public final class RecipeMeters {
    * @param failure null if it succeeded
    */
   public void attempted(@Nullable Throwable failure, long nanos) {
-    count(
-        failure == null
-            ? "granted"
-            : failure instanceof WaitTimeoutException || failure instanceof UnavailableException
-                ? "timed_out"
-                : failure instanceof CancellationException ? "cancelled" : "failed",
-        nanos);
+    count(outcome(failure), nanos);
+  }
+
+  /** Returns the name for the end of an attempt. */
+  public static String outcome(@Nullable Throwable failure) {
+    return failure == null
+        ? "granted"
+        : failure instanceof WaitTimeoutException || failure instanceof UnavailableException
+            ? "timed_out"
+            : failure instanceof CancellationException ? "cancelled" : "failed";
   }
 
   /** An attempt ended without a result because its time was over. */

@@ -1,11 +1,15 @@
 package io.quorate.recipes.lock;
 
+import io.micrometer.observation.ObservationRegistry;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.lock.AbstractGrant;
+import io.quorate.recipes.internal.lock.LockObservation;
 import io.quorate.recipes.internal.lock.RunningWork;
 import java.time.Duration;
 import java.util.List;
@@ -28,9 +32,14 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Acquirable<G extends AutoCloseable> {
   final QuorateClient client;
+  private final String type;
+  private final List<String> paths;
 
-  Acquirable(QuorateClient client) {
+  /** The type and the paths appear in traces. */
+  Acquirable(QuorateClient client, String type, List<String> paths) {
     this.client = client;
+    this.type = type;
+    this.paths = paths;
   }
 
   /**
@@ -56,11 +65,78 @@ public abstract class Acquirable<G extends AutoCloseable> {
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public G acquire(Duration timeout) throws InterruptedException {
-    return usedByThisThread(Waits.forAnswer(client, toString(), () -> begin(timeout)));
+    return await(timeout, () -> Waits.forAnswer(client, toString(), () -> begin(timeout)));
+  }
+
+  /** As {@link #acquire(Duration)}. An interrupt does not end the wait, and stays set. */
+  final G acquireUninterruptibly(Duration timeout) {
+    return await(timeout, () -> Waits.uninterrupted(client, toString(), () -> begin(timeout)));
+  }
+
+  private interface Wait<T, E extends Exception> {
+    T get() throws E;
+  }
+
+  private <E extends Exception> G await(Duration timeout, Wait<G, E> wait) throws E {
+    LockObservation observation = observe(timeout);
+    if (observation == null) {
+      return usedByThisThread(wait.get());
+    }
+    try {
+      G acquired = usedByThisThread(wait.get());
+      observation.granted(kernelGrants(acquired));
+      return acquired;
+    } catch (Exception e) {
+      observation.failed(e);
+      throw e;
+    }
+  }
+
+  /** As {@link #begin}, for a caller that does not wait on its thread. */
+  private CompletableFuture<G> beginObserved(Duration timeout) {
+    CompletableFuture<G> request = begin(timeout);
+    LockObservation observation = observe(timeout);
+    if (observation == null) {
+      return request;
+    }
+    CompletableFuture<G> result = new CompletableFuture<>();
+    Futures.then(
+        request,
+        client.spi().newSerialExecutor("an observation handler"),
+        acquired -> {
+          observation.granted(kernelGrants(acquired));
+          if (!result.complete(acquired)) {
+            giveBack(acquired);
+          }
+        },
+        failure -> {
+          observation.failed(failure);
+          result.completeExceptionally(failure);
+        });
+    var unused = result.whenComplete((acquired, failure) -> request.cancel(false));
+    return result;
+  }
+
+  private @Nullable LockObservation observe(Duration timeout) {
+    ObservationRegistry registry = client.spi().observations();
+    return registry.isNoop() ? null : new LockObservation(registry, type, paths, timeout);
+  }
+
+  /** Makes the work of this thread a child of the hold, until it closes the result. */
+  private Subscription scope(G acquired) {
+    return client.spi().observations().isNoop()
+        ? () -> {}
+        : LockObservation.scope(kernelGrants(acquired).get(0));
+  }
+
+  private List<AbstractGrant> kernelGrants(G acquired) {
+    return grants(acquired).grants().stream()
+        .map(grant -> grant instanceof WriteGrant write ? write.grant : (AbstractGrant) grant)
+        .toList();
   }
 
   /** Keeps the session open while the current thread has these grants. */
-  final G usedByThisThread(G acquired) {
+  private G usedByThisThread(G acquired) {
     return admit(acquired, RunningWork.of(client)::addThread);
   }
 
@@ -86,7 +162,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
    * @param timeout the longest time to wait; with zero or less, the request does not queue
    */
   public final CompletableFuture<G> acquireAsync(Duration timeout) {
-    return Waits.forCaller(client, begin(timeout), this::giveBack);
+    return Waits.forCaller(client, beginObserved(timeout), this::giveBack);
   }
 
   /**
@@ -134,7 +210,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
   public final CompletableFuture<@Nullable G> tryAcquireAsync(Duration timeout) {
     return Waits.forCaller(
         client,
-        begin(timeout),
+        beginObserved(timeout),
         this::giveBack,
         (result, failure) -> {
           if (!(failure instanceof WaitTimeoutException)) {
@@ -159,7 +235,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
   public final <T> T call(Duration timeout, Call<? super G, ? extends T> work)
       throws InterruptedException {
     G acquired = acquire(timeout);
-    try {
+    try (Subscription scope = scope(acquired)) {
       T result = work.call(acquired);
       if (!grants(acquired).isHeld()) {
         throw lost(acquired);
@@ -229,7 +305,12 @@ public abstract class Acquirable<G extends AutoCloseable> {
     CompletableFuture<T> done =
         CompletableFuture.completedFuture(acquired)
             .thenApply(it -> admit(it, grant -> RunningWork.of(client).addTask(grant, () -> {})))
-            .<T>thenCompose(work)
+            .<T>thenCompose(
+                it -> {
+                  try (Subscription scope = scope(it)) {
+                    return work.apply(it);
+                  }
+                })
             .whenComplete(
                 (value, failure) -> {
                   boolean held = grants(acquired).isHeld();

@@ -52,7 +52,7 @@ public final class DistributedLock extends Acquirable<Grant> {
   }
 
   private DistributedLock(QuorateClient client, LockOptions options, Duration minHold) {
-    super(client);
+    super(client, "exclusive", List.of(options.path()));
     if (options.cached() && !options.maxHold().isZero()) {
       throw new IllegalStateException(
           "The cached lock "

@@ -87,7 +87,7 @@ public final class DistributedReadWriteLock {
 
   private final class ReadLock extends Acquirable<Grant> {
     ReadLock(QuorateClient client) {
-      super(client);
+      super(client, "read", List.of(path));
     }
 
     @Override
@@ -115,7 +115,7 @@ public final class DistributedReadWriteLock {
 
   private final class WriteLock extends Acquirable<WriteGrant> {
     WriteLock(QuorateClient client) {
-      super(client);
+      super(client, "write", List.of(path));
     }
 
     @Override

@@ -77,7 +77,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
       int permits,
       Duration maxHold,
       AtomicInteger expected) {
-    super(client);
+    super(client, "semaphore", List.of(path));
     this.path = path;
     this.limit = limit;
     this.permits = permits;

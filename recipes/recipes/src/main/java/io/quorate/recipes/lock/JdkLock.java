@@ -26,7 +26,7 @@ final class JdkLock implements Lock {
   @Override
   public void lock() {
     if (!lockAgain()) {
-      own(acquireUninterruptibly(Waits.ENDLESS));
+      own(lock.acquireUninterruptibly(Waits.ENDLESS));
     }
   }
 
@@ -41,7 +41,7 @@ final class JdkLock implements Lock {
   @Override
   public boolean tryLock() {
     try {
-      return lockAgain() || own(acquireUninterruptibly(Duration.ZERO));
+      return lockAgain() || own(lock.acquireUninterruptibly(Duration.ZERO));
     } catch (WaitTimeoutException e) {
       return false;
     }
@@ -51,11 +51,6 @@ final class JdkLock implements Lock {
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
     throwIfInterrupted();
     return lockAgain() || own(lock.tryAcquire(Duration.ofNanos(unit.toNanos(time))));
-  }
-
-  private Grant acquireUninterruptibly(Duration timeout) {
-    return lock.usedByThisThread(
-        Waits.uninterrupted(lock.client, lock.toString(), () -> lock.begin(timeout)));
   }
 
   private static void throwIfInterrupted() throws InterruptedException {

@@ -22,7 +22,7 @@ public final class MultiLock extends Acquirable<MultiGrant> {
    * @param paths the paths of the locks, in any order
    */
   public MultiLock(QuorateClient client, List<String> paths) {
-    super(client);
+    super(client, "multi", List.copyOf(new TreeSet<>(paths)));
     if (paths.isEmpty()) {
       throw new IllegalArgumentException("at least one path is needed");
     }

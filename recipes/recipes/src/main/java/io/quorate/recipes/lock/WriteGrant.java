@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriteGrant extends ForwardingGrant {
   private final QuorateClient client;
   private final String lockPath;
-  private final ZnodeGrant grant;
+  final ZnodeGrant grant;
 
   /** The thread that waited for this grant; null if it came through a future. */
   private volatile @Nullable Thread holder;

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a grant that ends once, by a release or by a loss, and calls the listeners. */
 public abstract class AbstractGrant implements Grant {
@@ -22,6 +23,13 @@ public abstract class AbstractGrant implements Grant {
   final RecipeMeters meters;
   final CompletableFuture<GrantLoss> lost = new CompletableFuture<>();
   final CompletableFuture<Void> recalled = new CompletableFuture<>();
+
+  /** Set when the application gets this grant; null without an observation registry. */
+  volatile @Nullable LockObservation observation;
+
+  /** The end of the {@link MinimumHold}; null if there is none. */
+  volatile @Nullable Deadline keptUntil;
+
   private final String path;
   private final long token;
   private final AtomicBoolean over = new AtomicBoolean();
@@ -110,13 +118,22 @@ public abstract class AbstractGrant implements Grant {
 
   @Override
   public final CompletableFuture<Void> releaseAsync() {
+    endObservation();
     CompletableFuture<Void> released = release().copy();
     return released.isDone() ? released : Waits.forCaller(client, released, done -> {});
   }
 
   @Override
   public final void close() {
+    endObservation();
     Waits.forEnsemble(client, release());
+  }
+
+  private void endObservation() {
+    LockObservation observed = observation;
+    if (observed != null) {
+      observed.end();
+    }
   }
 
   /** Returns the znode whose end is the end of the grant. */

@@ -262,9 +262,15 @@ public final class ZnodeGrant extends AbstractGrant {
       return;
     }
     released.complete(null);
+    LockObservation observed = observation;
+    if (observed != null) {
+      observation = null;
+      observed.follow(List.of(grant));
+    }
     prepare.accept(grant);
     if (!moved.complete(grant)) {
-      grant.close();
+      // The release can run observation handlers, which must stay off the I/O thread.
+      client.spi().newSerialExecutor("the release of " + path()).execute(grant::close);
     }
   }
 }
