@@ -66,6 +66,7 @@
     <caffeine.version>3.3.1</caffeine.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <micrometer.version>1.18.1</micrometer.version>
+    <shedlock.version>6.6.1</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>

@@ -55,6 +55,8 @@
           <ignoredUnusedDeclaredDependencies combine.children="append">
             <!-- This module packages it. -->
             <ignore>*:quorate-recipes</ignore>
+            <!-- For Javadoc. -->
+            <ignore>*:shedlock-core</ignore>
           </ignoredUnusedDeclaredDependencies>
         </configuration>
       </plugin>
@@ -64,6 +66,15 @@
   <profiles>
     <profile>
       <id>release</id>
+      <dependencies>
+        <!-- Javadoc reads the sources of the recipes, whose optional dependencies are not inherited. -->
+        <dependency>
+          <groupId>net.javacrumbs.shedlock</groupId>
+          <artifactId>shedlock-core</artifactId>
+          <version>${shedlock.version}</version>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>

@@ -16,7 +16,16 @@ final class Arrows {
   private static final String ROOT = "io.quorate";
   private static final String SERVER = ROOT + ".server";
   private static final Set<String> TOP =
-      Set.of("data", "protocol", "tls", "client", "recipes", "spring", "samples", "server");
+      Set.of(
+          "data",
+          "protocol",
+          "tls",
+          "client",
+          "recipes",
+          "shedlock",
+          "spring",
+          "samples",
+          "server");
 
   /** These packages wire the others together, so they are exempt from the layering. */
   private static final Set<String> UNORDERED = Set.of("server", "console", "embedded", "cli");

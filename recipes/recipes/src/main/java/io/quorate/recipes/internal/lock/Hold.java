@@ -108,8 +108,13 @@ public final class Hold {
       }
       minimum = time;
     }
+    return keepFromNow(time);
+  }
+
+  /** As {@link #keepAtLeast}, but the part of the minimum that has passed does not count. */
+  public CompletableFuture<?> keepFromNow(Duration time) {
     return grant instanceof AbstractGrant lock
-        ? MinimumHold.replace(lock, time)
+        ? MinimumHold.extend(lock, time)
         : CompletableFuture.failedFuture(
             new IllegalStateException(
                 "The election "

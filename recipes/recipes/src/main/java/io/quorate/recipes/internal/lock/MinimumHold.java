@@ -1,5 +1,6 @@
 package io.quorate.recipes.internal.lock;
 
+import io.quorate.client.Deadline;
 import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
@@ -31,8 +32,12 @@ public final class MinimumHold {
     return result;
   }
 
-  /** Gives a held grant a new minimum time, which counts from now. */
-  static CompletableFuture<?> replace(AbstractGrant grant, Duration minimum) {
+  /** Keeps a held grant for a minimum time from now, unless its present minimum ends later. */
+  static CompletableFuture<?> extend(AbstractGrant grant, Duration minimum) {
+    Deadline kept = grant.keptUntil;
+    if (minimum.compareTo(kept == null ? Duration.ZERO : kept.remaining()) <= 0) {
+      return CompletableFuture.completedFuture(true);
+    }
     // This fails if the grant has no placeholders. The servers apply both writes in order.
     List<Op> ops = new ArrayList<>(List.of(grant.guard()));
     Placeholder.HOLD.pathsFor(grant.node).forEach(path -> ops.add(Op.delete(path)));
@@ -55,6 +60,7 @@ public final class MinimumHold {
               // The servers delete an expired znode a moment late, which could skip a scheduled
               // job.
               client.spi().schedule(minimum, () -> remove(grant, created.zxid()));
+              grant.keptUntil = Deadline.after(minimum, client.spi()::nanoTime);
               return created;
             });
   }
