@@ -39,7 +39,7 @@ public record RecipeMutant(Mutant mutant, String test) {
           mutant(
               "lost-by-wall-clock",
               KERNEL + "ZnodeGrant.java",
-              "    Deadline session = client.safeUntil();\n",
+              "    Deadline session = presence.safeUntil();\n",
               """
                   Deadline session =
                       Deadline.after(
