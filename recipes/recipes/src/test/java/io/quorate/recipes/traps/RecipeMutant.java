@@ -43,7 +43,7 @@ public record RecipeMutant(Mutant mutant, String test) {
               """
                   Deadline session =
                       Deadline.after(
-                          client.safeUntil().remaining(),
+                          presence.safeUntil().remaining(),
                           () -> System.currentTimeMillis() * 1_000_000);
               """,
               "recipes.traps.WallClockTest#nobodyReadsIt"),
