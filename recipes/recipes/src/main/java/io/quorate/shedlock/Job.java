@@ -17,7 +17,7 @@ final class Job extends HeldLock {
   /** Takes over one call of the hold, and leaves it if the client is closing. */
   Job(QuorateClient client, Hold hold) {
     super(client, hold);
-    if (!RunningWork.of(client).addTask(hold.grant(), hold::revoke)) {
+    if (!RunningWork.of(client).addHold(hold)) {
       hold.leave();
       throw RunningWork.refusal("lock " + hold.grant().path());
     }

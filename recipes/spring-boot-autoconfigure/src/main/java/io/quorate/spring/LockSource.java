@@ -119,7 +119,7 @@ final class LockSource implements GrantSource {
   }
 
   private Hold admit(Hold hold) {
-    if (!RunningWork.of(quorate.get().client()).addTask(hold.grant(), hold::revoke)) {
+    if (!RunningWork.of(quorate.get().client()).addHold(hold)) {
       hold.leave();
       throw RunningWork.refusal("lock " + hold.grant().path());
     }

@@ -140,8 +140,8 @@ public abstract class Acquirable<G extends AutoCloseable> {
     return admit(acquired, RunningWork.of(client)::addThread);
   }
 
-  private G admit(G acquired, Predicate<Grant> add) {
-    if (!grants(acquired).grants().stream().allMatch(add)) {
+  private G admit(G acquired, Predicate<AbstractGrant> add) {
+    if (!kernelGrants(acquired).stream().allMatch(add)) {
       giveBack(acquired);
       throw RunningWork.refusal(this);
     }

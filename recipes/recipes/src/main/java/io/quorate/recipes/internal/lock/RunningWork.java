@@ -31,7 +31,6 @@ public final class RunningWork {
   /** Work that can move between threads, with the action that asks it to stop. */
   private final IdentityHashMap<Grant, Runnable> tasks = new IdentityHashMap<>();
 
-  private int sizeAfterPurge;
   private boolean closing;
 
   private RunningWork(QuorateClient client) {
@@ -47,10 +46,11 @@ public final class RunningWork {
    *
    * @return false if the work must not begin, because the client is closing
    */
-  public synchronized boolean addThread(Grant grant) {
+  public synchronized boolean addThread(AbstractGrant grant) {
     boolean admitted = admits();
     if (admitted) {
       threads.put(grant, Thread.currentThread());
+      grant.closeAtEnd(() -> remove(grant));
     }
     return admitted;
   }
@@ -61,12 +61,19 @@ public final class RunningWork {
    * @param stop asks the work to end when the close begins; must not block
    * @return false if the work must not begin, because the client is closing
    */
-  public synchronized boolean addTask(Grant grant, Runnable stop) {
+  public synchronized boolean addTask(AbstractGrant grant, Runnable stop) {
     boolean admitted = admits();
     if (admitted) {
       tasks.put(grant, stop);
+      grant.closeAtEnd(() -> remove(grant));
     }
     return admitted;
+  }
+
+  /** Like {@link #addTask}, for the calls that share the hold of a lock. */
+  public boolean addHold(Hold hold) {
+    // A lock on the path of an enclosing leadership shares its term, which is recorded already.
+    return !(hold.grant() instanceof AbstractGrant grant) || addTask(grant, hold::revoke);
   }
 
   /** Returns the exception for work that was not admitted. */
@@ -75,20 +82,20 @@ public final class RunningWork {
   }
 
   private boolean admits() {
-    // Doubling keeps the cost of a grant constant.
-    if (closing || threads.size() + tasks.size() > 2 * sizeAfterPurge + 16) {
-      purge();
-    }
     // Running work may need further locks in order to finish.
     return !closing
         || threads.containsValue(Thread.currentThread())
         || ThreadHolds.of(client).all().stream().map(Hold::grant).anyMatch(Grant::isHeld);
   }
 
+  private synchronized void remove(Grant grant) {
+    threads.remove(grant);
+    tasks.remove(grant);
+  }
+
   private void purge() {
     threads.entrySet().removeIf(each -> !each.getKey().isHeld() || !each.getValue().isAlive());
     tasks.keySet().removeIf(grant -> !grant.isHeld());
-    sizeAfterPurge = threads.size() + tasks.size();
   }
 
   private synchronized List<String> pathsInUse() {
