@@ -127,8 +127,8 @@ public final class Quorate implements AutoCloseable {
   }
 
   /**
-   * {@return a fair lock for processes} Its znode and the missing parents are created when first
-   * needed.
+   * {@return a lock that processes take in turns} Its znode and the missing parents are created
+   * when first needed.
    *
    * @param path the path of the lock; all clients that use it compete
    */
@@ -151,9 +151,10 @@ public final class Quorate implements AutoCloseable {
   }
 
   /**
-   * {@return the holders and the waiters at a path} The holders come first, then the waiters in the
-   * order in which they came. The result is for display only, because clients can come and go
-   * during the read.
+   * {@return the holders and the waiters at a path} The holders come first, then the waiting
+   * requests in their order. The threads of one client share one request for an exclusive lock, and
+   * {@code LockHolder.waiting()} counts them. The result is for display only, because clients can
+   * come and go during the read.
    *
    * @param path the path of a lock, read-write lock, semaphore or election
    * @throws InterruptedException if the thread is interrupted while it waits

@@ -28,8 +28,9 @@ public interface Grant extends AutoCloseable {
    * {@return the time until which no other client can have the grant} It moves on while the session
    * is alive, and has passed once the grant is over. It is measured by the monotonic clock.
    *
-   * <p>There is one exception: if the leader's wall clock jumps ahead, a lock with {@code maxHold}
-   * or a queue item can go to another client earlier.
+   * <p>Another client can get the grant earlier if somebody deletes its znode or runs {@code
+   * quorate break --unsafe}. A forward jump of the leader's clock also shortens {@code maxHold},
+   * the pause after a break, and the time for a queue item.
    */
   Deadline safeUntil();
 

@@ -159,7 +159,8 @@ public final class LeaderLatch implements AutoCloseable {
    * Sets for how long nobody leads after a leader has lost its session, so that its {@code
    * onDeposed} can finish.
    *
-   * @param delay zero by default; all participants should set the same delay
+   * @param delay zero by default. It applies to the terms of this participant, and all others wait
+   *     for it
    * @return this
    * @throws IllegalArgumentException if the time is negative
    * @throws IllegalStateException if this participant has been started or closed
@@ -402,7 +403,8 @@ public final class LeaderLatch implements AutoCloseable {
 
   /**
    * Leaves the election. If this process leads, {@code onDeposed} runs first. Waits at most the
-   * hand-over time and the request timeout. Never throws.
+   * hand-over time and the request timeout. If a {@link #whileLeading} task still runs then, this
+   * process keeps its place until the task returns. Never throws.
    */
   @Override
   public void close() {
