@@ -7,7 +7,9 @@ import io.micrometer.core.instrument.Timer;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.WaitTimeoutException;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,7 @@ public final class RecipeMeters {
   private final LongTaskTimer waiting;
   private final LongTaskTimer held;
   private final Counter lost;
+  private final Map<String, Timer> attempts = new ConcurrentHashMap<>();
 
   /**
    * @param recipe one word: lock, semaphore, leader, config, queue, discovery, value, ids, cache,
@@ -87,10 +90,13 @@ public final class RecipeMeters {
   }
 
   private void count(String outcome, long nanos) {
-    Timer.builder("quorate.recipes.attempts")
+    attempts.computeIfAbsent(outcome, this::attemptTimer).record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private Timer attemptTimer(String outcome) {
+    return Timer.builder("quorate.recipes.attempts")
         .description("Time from the call to its end, by outcome.")
         .tags("recipe", recipe, "outcome", outcome)
-        .register(registry)
-        .record(nanos, TimeUnit.NANOSECONDS);
+        .register(registry);
   }
 }

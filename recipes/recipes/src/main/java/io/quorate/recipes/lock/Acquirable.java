@@ -130,6 +130,9 @@ public abstract class Acquirable<G extends AutoCloseable> {
   }
 
   private List<AbstractGrant> kernelGrants(G acquired) {
+    if (acquired instanceof AbstractGrant only) {
+      return List.of(only);
+    }
     return grants(acquired).grants().stream()
         .map(grant -> grant instanceof WriteGrant write ? write.grant : (AbstractGrant) grant)
         .toList();
@@ -141,9 +144,11 @@ public abstract class Acquirable<G extends AutoCloseable> {
   }
 
   private G admit(G acquired, Predicate<AbstractGrant> add) {
-    if (!kernelGrants(acquired).stream().allMatch(add)) {
-      giveBack(acquired);
-      throw RunningWork.refusal(this);
+    for (AbstractGrant grant : kernelGrants(acquired)) {
+      if (!add.test(grant)) {
+        giveBack(acquired);
+        throw RunningWork.refusal(this);
+      }
     }
     return acquired;
   }

@@ -45,7 +45,13 @@ public final class Removal {
     this.whenGone = whenGone;
   }
 
+  /** Sends the deletion before it returns. */
   public void begin() {
+    // Nearly every release succeeds at once, and should not pay for building a retry.
+    Futures.then(delete(), Runnable::run, this::removeSeparately, failure -> repeat());
+  }
+
+  private void repeat() {
     Retry retry = Retries.withBackoff(client.spi(), PAUSE_FIRST, PAUSE_LONGEST, failure -> true);
     Futures.then(
         Retries.run(retry, Retries.whileInSession(client), this::delete),
