@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 final class PublicSignaturesTest {
   private static final Set<String> PACKAGES = Set.of("io.quorate.client", "io.quorate.data");
   private static final String SPI_BUILDER = ClientSpi.class.getName() + ".builder(";
-  private static final String REGISTRY = "io.micrometer.core.instrument.MeterRegistry";
+  private static final Set<String> REGISTRIES =
+      Set.of(
+          "io.micrometer.core.instrument.MeterRegistry",
+          "io.micrometer.observation.ObservationRegistry");
 
   @Test
   void publicSignatures_nameTheJdkTheClientAndTheRegistryOnly() {
@@ -63,6 +66,6 @@ final class PublicSignaturesTest {
     return type.isPrimitive()
         || type.getPackageName().matches("javax?\\..*")
         || PACKAGES.contains(type.getPackageName())
-        || type.getName().equals(REGISTRY);
+        || REGISTRIES.contains(type.getName());
   }
 }

@@ -23,7 +23,7 @@ final class Job extends HeldLock {
     }
     ThreadHolds.of(client).enter(thread, ThreadHolds.Use.METHOD, hold);
     this.scope = LockObservation.scope(hold.grant());
-    this.interruptible = hold.interruptible();
+    this.interruptible = hold.interruptible(ThreadHolds.of(client).all());
   }
 
   @Override

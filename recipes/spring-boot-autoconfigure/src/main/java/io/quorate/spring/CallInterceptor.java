@@ -105,7 +105,7 @@ final class CallInterceptor implements MethodInterceptor {
   }
 
   private @Nullable Object proceed(MethodInvocation call, Hold hold) throws Throwable {
-    try (Subscription interruptible = hold.interruptible()) {
+    try (Subscription interruptible = hold.interruptible(current.holds())) {
       Object result = current.proceed(call, List.of(hold));
       if (returnsFuture && result instanceof Future<?> work && !(work instanceof CompletionStage)) {
         // Only @Async methods get here, and Spring would wait on this thread as well.

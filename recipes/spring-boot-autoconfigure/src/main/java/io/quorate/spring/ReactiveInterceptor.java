@@ -99,7 +99,7 @@ final class ReactiveInterceptor implements MethodInterceptor {
   }
 
   private Publisher<Object> proceed(ProxyMethodInvocation call, Hold hold, List<Hold> holds) {
-    try (Subscription interruptible = hold.interruptible()) {
+    try (Subscription interruptible = hold.interruptible(current.holds())) {
       hold.requireHeld();
       return adapter.toPublisher(current.proceed(call.invocableClone(), holds));
     } catch (Throwable e) {

@@ -1,14 +1,17 @@
 package io.quorate.spring;
 
 import io.quorate.recipes.internal.lock.Hold;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
@@ -21,6 +24,9 @@ import reactor.util.context.Context;
  * Reactor scheduler works for the same pipelines as the thread that has scheduled it. Thread-safe.
  */
 final class ReactorTasks {
+  /** How long the completion of a pipeline waits for its other threads. */
+  private static final Duration TIME_TO_RETURN = Duration.ofMillis(200);
+
   private final String hook = "quorate-" + UUID.randomUUID();
 
   @SuppressWarnings("ThreadLocalUsage") // Each application has its own hook.
@@ -75,6 +81,8 @@ final class ReactorTasks {
     /** The enclosing pipelines and this one. */
     private final List<Pipeline> nested;
 
+    private final CompletableFuture<Boolean> left = new CompletableFuture<>();
+
     // Guarded by this.
     private final List<Thread> working = new ArrayList<>();
     private boolean stopped;
@@ -124,9 +132,15 @@ final class ReactorTasks {
 
     @Override
     public void onComplete() {
-      // The subscriber must find the lock free, even if a finished task has not returned yet.
-      stop(thread -> true);
-      workFor(enclosing, subscriber::onComplete);
+      // A fallback completes while other threads still work. Usually they are only about to return,
+      // and the subscriber should find the lock free.
+      stop(Thread.currentThread()::equals);
+      workFor(
+          enclosing,
+          () ->
+              Mono.fromFuture(left, true)
+                  .or(Mono.delay(TIME_TO_RETURN).thenReturn(false))
+                  .subscribe(any -> workFor(enclosing, subscriber::onComplete)));
     }
 
     synchronized boolean enter() {
@@ -156,6 +170,7 @@ final class ReactorTasks {
         ended = true;
       }
       hold.leave();
+      left.complete(true);
     }
   }
 }

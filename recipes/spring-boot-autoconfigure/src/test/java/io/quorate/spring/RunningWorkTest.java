@@ -86,6 +86,11 @@ class RunningWorkTest {
       return work.get();
     }
 
+    @Locked("/work/b")
+    public void other(Runnable work) {
+      work.run();
+    }
+
     @Async
     @Locked("/work/a")
     public Future<?> async(Supplier<Future<?>> work) {
@@ -134,6 +139,7 @@ class RunningWorkTest {
     RUN,
     CALL_ASYNC,
     READ_LOCK,
+    DOWNGRADE,
     MULTI_LOCK,
     LEADER_TASK,
     LEADER_ONLY,
@@ -175,6 +181,11 @@ class RunningWorkTest {
           lock.callAsync(TIMEOUT, grant -> CompletableFuture.runAsync(work, threads));
       case READ_LOCK ->
           quorate.readWriteLock("/work/a").readLock().run(TIMEOUT, grant -> work.run());
+      case DOWNGRADE -> {
+        try (Grant grant = quorate.readWriteLock("/work/a").writeLock().acquire().downgrade()) {
+          work.run();
+        }
+      }
       case MULTI_LOCK -> quorate.lockAll("/work/a", "/work/b").run(TIMEOUT, grants -> work.run());
       case LEADER_TASK ->
           quorate
@@ -331,5 +342,37 @@ class RunningWorkTest {
       subscription.dispose();
       assertHeldUntilItEnds(running, other);
     }
+  }
+
+  @Test
+  void pipelineWithAFallback_keepsItsLockWhileItsCodeRuns(QuorateClient other) throws Exception {
+    Methods methods = applications.start(ensemble, Methods.class).getBean(Methods.class);
+    Mono<?> timeout = Mono.fromFuture(work.begun).delayElement(Duration.ofMillis(1));
+
+    Object result =
+        methods.mono("a", work.mono().timeout(timeout).onErrorReturn("fallback")).block(TIMEOUT);
+
+    assertThat(result).isEqualTo("fallback");
+    assertHeldUntilItEnds(work, other);
+  }
+
+  @Test
+  void interruptOfAShutdown_outlastsANestedCall() {
+    ConfigurableApplicationContext shop = applications.start(ensemble, Methods.class);
+    Methods methods = shop.getBean(Methods.class);
+    CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+    threads.execute(
+        () ->
+            methods.locked(
+                () -> {
+                  methods.other(work);
+                  interrupted.complete(Thread.currentThread().isInterrupted());
+                }));
+    assertThat(work.begun).succeedsWithin(TIMEOUT);
+
+    closeWithoutWaiting(shop);
+    work.mayEnd.complete(true);
+
+    assertThat(interrupted).succeedsWithin(TIMEOUT).isEqualTo(true);
   }
 }

@@ -137,8 +137,12 @@ public final class Hold {
     return revoked.copy();
   }
 
-  /** Lets {@link #revoke} interrupt the calling thread, until it closes the result. */
-  public synchronized Subscription interruptible() {
+  /**
+   * Lets {@link #revoke} interrupt the calling thread, until it closes the result.
+   *
+   * @param enclosing the holds of the enclosing calls, whose interrupts must outlast this call
+   */
+  public synchronized Subscription interruptible(List<Hold> enclosing) {
     Thread thread = Thread.currentThread();
     running.add(thread);
     if (stopping) {
@@ -146,14 +150,20 @@ public final class Hold {
       interrupted.add(thread);
     }
     return () -> {
-      synchronized (this) {
-        running.remove(thread);
-        // The interrupt must not reach the caller's code, or the next task of a pool.
-        if (!running.contains(thread) && interrupted.remove(thread)) {
-          Thread.interrupted();
-        }
+      if (clearInterrupt(thread) && enclosing.stream().anyMatch(it -> it.hasInterrupted(thread))) {
+        thread.interrupt();
       }
     };
+  }
+
+  /** The interrupt must not reach the caller's code, or the next task of a pool. */
+  private synchronized boolean clearInterrupt(Thread thread) {
+    running.remove(thread);
+    return !running.contains(thread) && interrupted.remove(thread) && Thread.interrupted();
+  }
+
+  private synchronized boolean hasInterrupted(Thread thread) {
+    return interrupted.contains(thread);
   }
 
   public void requireHeld() {

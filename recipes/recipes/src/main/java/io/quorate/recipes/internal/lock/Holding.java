@@ -62,7 +62,7 @@ public record Holding(String path, Znode znode, QueueEntry entry, boolean listen
                     .orElseThrow(
                         () ->
                             new RefusedException(
-                                "No holder of %s has the token %d. It may have released the lock. Look at the holders again."
+                                "No holder of %s has the token %d. It may have released the lock, or this is a later token of its turn. Pass the token that the list of holders shows."
                                     .formatted(directory, token))));
   }
 

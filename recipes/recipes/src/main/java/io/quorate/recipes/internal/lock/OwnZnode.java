@@ -149,7 +149,18 @@ final class OwnZnode implements Subscription {
     if (whenUnconfirmed != null && connection == null) {
       connection = client.onStateChange(this::onStateChange);
     }
-    return check(() -> client.existsAsync(znode.path(), this::onEvent));
+    return check(
+        () ->
+            client
+                .existsAsync(znode.path(), this::onEvent)
+                .whenComplete((stat, failure) -> pollIfRefused(failure)));
+  }
+
+  /** A server without memory for the watch still answers plain reads, which keep the grant safe. */
+  private void pollIfRefused(@Nullable Throwable failure) {
+    if (failure != null && readsInFlight == 1 && shouldRetry(Futures.unwrap(failure))) {
+      var unused = check(() -> client.existsAsync(znode.path()));
+    }
   }
 
   private void onStateChange(ConnectionState state) {

@@ -76,6 +76,13 @@ public final class RunningWork {
     return !(hold.grant() instanceof AbstractGrant grant) || addTask(grant, hold::revoke);
   }
 
+  /** Records that the work under a grant goes on under its replacement, even during the close. */
+  synchronized void continueUnder(AbstractGrant replacement, Grant former) {
+    threads.computeIfAbsent(replacement, absent -> threads.get(former));
+    tasks.computeIfAbsent(replacement, absent -> tasks.get(former));
+    replacement.closeAtEnd(() -> remove(replacement));
+  }
+
   /** Returns the exception for work that was not admitted. */
   public static ClientClosedException refusal(Object what) {
     return new ClientClosedException("Cannot acquire " + what + ", because the client is closing.");

@@ -253,6 +253,7 @@ public final class ZnodeGrant extends AbstractGrant {
     ZnodeGrant grant = new ZnodeGrant(client, path(), there, token, holdUntil, atRelease, meters);
     grant.presence.limitSafeTime(presence.safeUntil(), grant::onUnconfirmed);
     grant.begin();
+    RunningWork.of(client).continueUnder(grant, this);
     if (!end()) {
       // It was released or lost in the meantime, which did not delete the new znode.
       grant.close();

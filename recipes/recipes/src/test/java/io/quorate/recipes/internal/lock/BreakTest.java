@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.client.ClientSpi;
+import io.quorate.client.Deadline;
 import io.quorate.client.GrantLostException;
+import io.quorate.client.OverloadedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.client.WatchListener;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
@@ -20,13 +23,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: a break removes only the chosen holder, and the next one begins after its safe time. */
 @Tag("slow")
 class BreakTest extends EnsembleFixture {
+  private interface Exists {
+    CompletableFuture<?> answer(String path, boolean watches);
+  }
+
   private static final Duration HOUR = Duration.ofHours(1);
 
   private static Duration breakSafely(QuorateClient operator, Grant grant) {
@@ -81,10 +87,11 @@ class BreakTest extends EnsembleFixture {
   }
 
   /** A client whose pings succeed, but whose reads of a stat go through a function. */
-  private static InvocationHandler withExists(Object target, Function<String, Object> exists) {
+  private static InvocationHandler withExists(Object target, Exists exists) {
     return (self, method, arguments) -> {
       if (method.getName().equals("existsAsync")) {
-        return exists.apply((String) arguments[0]);
+        return exists.answer(
+            (String) arguments[0], arguments[arguments.length - 1] instanceof WatchListener);
       }
       Object result = FakeClient.call(target, method, arguments);
       if (result instanceof ClientSpi spi) {
@@ -99,7 +106,7 @@ class BreakTest extends EnsembleFixture {
   @Test
   void holderWithoutAWatch_getsNoFurtherSafeTimeFromPings() throws Exception {
     QuorateClient deaf =
-        FakeClient.of(withExists(client("holder"), any -> new CompletableFuture<>()));
+        FakeClient.of(withExists(client("holder"), (znode, watches) -> new CompletableFuture<>()));
     CompletableFuture<GrantLoss> loss = new CompletableFuture<>();
     Grant grant = lock(deaf, "lock").acquire(LONG).onLost(loss::complete);
     Grant reader =
@@ -119,6 +126,25 @@ class BreakTest extends EnsembleFixture {
     await("the removal of the reader", () -> get(Holding.all(other, reader.path())).isEmpty());
   }
 
+  @Test
+  void holderWhoseWatchIsRefused_staysSafeByPlainReads() throws Exception {
+    QuorateClient holder = client("holder");
+    QuorateClient refused =
+        FakeClient.of(
+            withExists(
+                holder,
+                (znode, watches) ->
+                    watches
+                        ? CompletableFuture.failedFuture(new OverloadedException("no memory"))
+                        : holder.existsAsync(znode)));
+    Grant grant = lock(refused, "lock").acquire(LONG);
+    Deadline first = grant.safeUntil();
+
+    ensemble.advance(STEADY_SESSION.dividedBy(2));
+
+    await("a later safe time", () -> grant.isHeld() && first.isBefore(grant.safeUntil()));
+  }
+
   /** On a new connection, a pong can overtake the events that the client has missed. */
   @Test
   void holderThatReconnects_doesNotRelyOnItsWatch() throws Exception {
@@ -129,7 +155,7 @@ class BreakTest extends EnsembleFixture {
         FakeClient.of(
             withExists(
                 holder,
-                znode ->
+                (znode, watches) ->
                     holder
                         .existsAsync(znode)
                         .whenComplete((stat, failure) -> read.complete(true))));
