@@ -37,6 +37,12 @@ class CachedLockContractTest extends RecipeContract {
     Quorate.on(client).lock(path).cached().acquire(timeout).close();
   }
 
+  /** It reserves the next token. */
+  @Override
+  int writesInBackground() {
+    return 1;
+  }
+
   @Override
   boolean exclusive() {
     return true;

@@ -100,6 +100,11 @@ abstract class RecipeContract extends EnsembleFixture {
   /** Whether a second use at the same path waits until the first has ended. */
   abstract boolean exclusive();
 
+  /** The number of writes that a use sends when it takes effect, without waiting for them. */
+  int writesInBackground() {
+    return 0;
+  }
+
   /** Creates the znodes that a use needs, with a client that suffers no faults. */
   void prepare(QuorateClient client, String path) {}
 
@@ -276,12 +281,19 @@ abstract class RecipeContract extends EnsembleFixture {
     get(admin.createAsync(parent, null)); // so that it is not among the writes
     prepare(admin, path + "-calm");
     Use use = begin(client, path + "-calm");
-    get(use.begun());
+    awaitAllWrites(use, client);
     int begin = (int) proxy.writes();
     use.close();
     int all = (int) proxy.writes();
     awaitZnodes(admin, path + "-calm", znodesLeft());
-    return new Writes(begin, all - begin);
+    return new Writes(begin - writesInBackground(), all - begin);
+  }
+
+  private void awaitAllWrites(Use use, QuorateClient client) {
+    get(use.begun());
+    if (writesInBackground() > 0) {
+      get(client.syncAsync());
+    }
   }
 
   // --- C1 to C9: acks, sessions, connections ---
@@ -373,8 +385,9 @@ abstract class RecipeContract extends EnsembleFixture {
       String where = path + i;
       prepare(admin, where);
       FaultProxy proxy = proxy();
-      Use use = begin(withLongSession(proxy), where);
-      get(use.begun());
+      QuorateClient client = withLongSession(proxy);
+      Use use = begin(client, where);
+      awaitAllWrites(use, client);
       Fault fault = proxy.on(FaultProxy::isWrite, i, Verb.DROP_REPLY);
 
       use.close();
