@@ -313,6 +313,8 @@ class LocksTest extends HttpFixture {
           Map.of("path", "/a/" + name, "lease", lease, "owner", "o", "fencingToken", "1");
       assertThat(Operation.all())
           .filteredOn(it -> it.path().matches("/v1/(locks|elections).*"))
+          // An operator can also act on the lock of another library, which can have any path.
+          .filteredOn(it -> !it.path().matches(".*/(recall|break)"))
           .hasSize(8)
           .allSatisfy(it -> assertThat(connection.ask(it.with(fields)).status()).isEqualTo(400));
     }

@@ -384,9 +384,7 @@ public final class LeaderLatch implements AutoCloseable {
   /** {@return the result of {@link #depose} as a future} */
   public CompletableFuture<Optional<Participant>> deposeAsync() {
     return queue(client)
-        .recall(
-            all ->
-                all.holders().stream().filter(each -> each.type() == RequestType.ELECTION).toList())
+        .recall(type -> type == RequestType.ELECTION)
         .thenApply(asked -> asked.stream().findFirst().map(LeaderLatch::participant));
   }
 

@@ -200,7 +200,7 @@ public final class DistributedLock extends Acquirable<Grant> {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return queue().recall(Holders::ofLock);
+    return queue().recall(type -> type != RequestType.PERMITS);
   }
 
   private Holders queue() {

@@ -11,6 +11,7 @@ import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.internal.lock.LockPolicy;
 import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.lock.RequestType;
 import io.quorate.recipes.internal.lock.ThreadHolds;
 import io.quorate.recipes.internal.lock.ThreadHolds.Side;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
@@ -155,7 +156,7 @@ public final class DistributedReadWriteLock {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return new Holders(client, path).recall(Holders::ofLock);
+    return new Holders(client, path).recall(type -> type != RequestType.PERMITS);
   }
 
   @Override

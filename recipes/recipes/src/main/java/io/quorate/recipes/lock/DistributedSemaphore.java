@@ -16,7 +16,6 @@ import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.PermitPolicy;
-import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.lock.RequestType;
 import io.quorate.recipes.internal.lock.StoredLimit;
@@ -220,16 +219,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    Holders queue = new Holders(client, path);
-    return Futures.orIfGone(
-        Parents.value(client, path)
-            .thenCompose(
-                znode -> queue.recall(all -> holders(all.withLimit(stored(znode).highest())))),
-        List.of());
-  }
-
-  private static List<QueueEntry> holders(LockQueue queue) {
-    return queue.holders().stream().filter(each -> each.type() == RequestType.PERMITS).toList();
+    return new Holders(client, path).recall(type -> type == RequestType.PERMITS);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.quorate.recipes.internal.lock;
 
-import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
@@ -17,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -28,11 +26,6 @@ public record Holders(QuorateClient client, String path) {
 
   /** How often a read begins again if all the clients that it chose have just left. */
   private static final int ATTEMPTS = 8;
-
-  /** Chooses the holders of the lock or the leadership, but not those of permits. */
-  public static List<QueueEntry> ofLock(LockQueue queue) {
-    return queue.holders().stream().filter(each -> each.type() != RequestType.PERMITS).toList();
-  }
 
   /** Reads all requests with their clients, in their order. Leaves out clients that have left. */
   public static List<LockRequest> describe(ZnodeReader tree, String path) {
@@ -89,56 +82,45 @@ public record Holders(QuorateClient client, String path) {
 
   /** Returns the clients of the chosen requests. Leaves out clients that have left. */
   public CompletableFuture<List<LockHolder>> read(Function<LockQueue, List<QueueEntry>> choice) {
-    return each(choice, (child, znode) -> CompletableFuture.completedFuture(null), ATTEMPTS);
+    return read(choice, ATTEMPTS);
   }
 
-  /**
-   * Asks clients to release what they hold, by writing the data of their znodes again. A holder
-   * watches its znode anyway.
-   *
-   * @return the clients that were asked, in the order of the queue
-   */
-  public CompletableFuture<List<LockHolder>> recall(Function<LockQueue, List<QueueEntry>> choice) {
-    // One attempt, because the next holder is not the one that the caller wanted to ask.
-    return each(choice, (child, znode) -> recall(client, child, znode), 1);
-  }
-
-  static CompletableFuture<?> recall(QuorateClient client, String request, Znode znode) {
-    return client.multiAsync(
-        Op.checkCzxid(request, znode.stat().czxid()), Op.set(request, znode.data()));
-  }
-
-  /**
-   * @param action does something with the path and the znode of a request
-   */
-  private CompletableFuture<List<LockHolder>> each(
-      Function<LockQueue, List<QueueEntry>> choice,
-      BiFunction<String, Znode, CompletableFuture<?>> action,
-      int attempts) {
+  private CompletableFuture<List<LockHolder>> read(
+      Function<LockQueue, List<QueueEntry>> choice, int attempts) {
     return LockQueue.read(client, path)
-        .thenCompose(
-            queue -> Futures.all(choice.apply(queue).stream().map(it -> one(it, action)).toList()))
+        .thenCompose(queue -> Futures.all(choice.apply(queue).stream().map(this::one).toList()))
         .thenCompose(
             chosen -> {
               List<LockHolder> found = chosen.stream().flatMap(Optional::stream).toList();
               return found.isEmpty() && !chosen.isEmpty() && attempts > 1
-                  ? each(choice, action, attempts - 1)
+                  ? read(choice, attempts - 1)
                   : CompletableFuture.completedFuture(found);
             });
   }
 
-  private CompletableFuture<Optional<LockHolder>> one(
-      QueueEntry request, BiFunction<String, Znode, CompletableFuture<?>> action) {
-    String child = ZnodePath.child(path, request.name());
-    CompletableFuture<Optional<LockHolder>> found =
+  private CompletableFuture<Optional<LockHolder>> one(QueueEntry request) {
+    return Futures.orIfGone(
         client
-            .getAsync(child)
-            .thenCompose(
-                znode ->
-                    action
-                        .apply(child, znode)
-                        .thenApply(done -> Optional.of(LockHolder.of(znode))));
-    return Futures.orIfGone(found, Optional.empty());
+            .getAsync(ZnodePath.child(path, request.name()))
+            .thenApply(znode -> Optional.of(LockHolder.of(znode))),
+        Optional.empty());
+  }
+
+  /**
+   * Asks the holders of some types to release what they hold.
+   *
+   * @return the clients that were asked, in the order of the queue
+   */
+  public CompletableFuture<List<LockHolder>> recall(Predicate<RequestType> types) {
+    return Holding.all(client, path)
+        .thenCompose(
+            all ->
+                Futures.all(
+                    all.stream()
+                        .filter(it -> types.test(it.entry().type()))
+                        .map(it -> it.touch(client))
+                        .toList()))
+        .thenApply(asked -> asked.stream().flatMap(Optional::stream).toList());
   }
 
   /**
@@ -153,7 +135,7 @@ public record Holders(QuorateClient client, String path) {
     }
     String others =
         ahead.size() == 1 ? "" : ", with " + (ahead.size() - 1) + " more before in the queue";
-    return one(ahead.get(0), (child, znode) -> CompletableFuture.completedFuture(null))
+    return one(ahead.get(0))
         .thenCompose(
             first ->
                 first

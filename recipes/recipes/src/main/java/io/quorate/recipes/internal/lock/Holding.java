@@ -1,5 +1,6 @@
 package io.quorate.recipes.internal.lock;
 
+import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Znode;
@@ -10,6 +11,7 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -77,8 +79,17 @@ public record Holding(String path, Znode znode, QueueEntry entry, boolean listen
   /** Asks it to release what it holds, unless it has just done so. A leader steps down. */
   public CompletableFuture<?> recall(QuorateClient client) {
     return listens
-        ? Futures.orIfGone(Holders.recall(client, path, znode), null)
+        ? touch(client)
         : refuse("cannot be asked to release it. Stop it in its application instead.");
+  }
+
+  /** Writes the data of its znode again, which the holder watches. Empty if it has left. */
+  CompletableFuture<Optional<LockHolder>> touch(QuorateClient client) {
+    return Futures.orIfGone(
+        client
+            .multiAsync(Op.checkCzxid(path, znode.stat().czxid()), Op.set(path, znode.data()))
+            .thenApply(done -> Optional.of(holder())),
+        Optional.empty());
   }
 
   <T> CompletableFuture<T> refuse(String why) {

@@ -94,7 +94,8 @@ public final class LeasedQueue {
 
   /** Returns a sentence that tells why the requests of a queue wait. The future does not fail. */
   public CompletableFuture<String> explain(QuorateClient client, LockQueue queue) {
-    List<QueueEntry> holders = Holders.ofLock(queue);
+    List<QueueEntry> holders =
+        queue.holders().stream().filter(each -> each.type() != RequestType.PERMITS).toList();
     if (holders.isEmpty()) {
       return completedFuture(
           queue.placeholders().stream()
