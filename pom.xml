@@ -85,7 +85,8 @@
     <spring-integration.version>6.5.10</spring-integration.version>
     <!-- Only for the classes that Spring Boot 4 has elsewhere. -->
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
-    <asm.version>9.11.1</asm.version>
+    <!-- An application can have an older asm, with which asm-analysis 9.11 fails to load. -->
+    <asm.version>9.10.1</asm.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
