@@ -26,6 +26,7 @@ import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.recipes.internal.lock.HeldGrants;
 import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LockKeys;
@@ -36,6 +37,7 @@ import io.quorate.recipes.lock.DistributedReadWriteLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
 import io.quorate.recipes.lock.MultiLock;
 import io.quorate.recipes.queue.WorkQueue;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -89,6 +91,24 @@ public final class Quorate implements AutoCloseable {
     return new Quorate(client);
   }
 
+  /**
+   * Keeps configuration and service instances in files, so that the process can start while no
+   * server answers. Call it before you start a recipe. It applies to all users of the client.
+   *
+   * <p>After 2 s without an answer, each {@link Config}, {@link ConfigTree} and {@link Discovery}
+   * starts with its file, and {@link #services} returns its last result. Data from the servers
+   * replaces the copy as soon as it arrives. Writes never rely on the copy.
+   *
+   * @param directory created if it is missing; processes of one user can share it
+   * @return this
+   * @throws java.io.UncheckedIOException if the directory is not writable
+   * @throws IllegalStateException if the client already uses another directory
+   */
+  public Quorate keepLocalCopy(Path directory) {
+    CopyDirectory.open(internal, directory);
+    return this;
+  }
+
   /** {@return the client, which reads and writes single znodes} */
   public QuorateClient client() {
     return client;
@@ -124,6 +144,7 @@ public final class Quorate implements AutoCloseable {
   @Override
   public void close() {
     RunningWork.of(internal).closeClient();
+    CopyDirectory.of(internal).ifPresent(CopyDirectory::flush);
   }
 
   /**

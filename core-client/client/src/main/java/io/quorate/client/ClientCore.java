@@ -68,7 +68,7 @@ final class ClientCore {
 
   final SessionIo io;
   final String clientName;
-  private final Settings settings;
+  final Settings settings;
   final LongSupplier random;
   final Listeners<ConnectionState> stateListeners = new Listeners<>("onStateChange");
   final Listeners<SessionLoss> lossListeners = new Listeners<>("onSessionLost");

@@ -132,6 +132,9 @@ public interface ClientSpi {
    */
   boolean isOutOfReach();
 
+  /** {@return the servers that the client was built with, each as {@code host:port}} */
+  List<String> servers();
+
   /**
    * Returns when the client sent the newest ping or write that a server has confirmed. The client
    * has received the events of all changes before this time.

@@ -124,6 +124,11 @@ final class DefaultClientSpi implements ClientSpi {
   }
 
   @Override
+  public List<String> servers() {
+    return core.settings.session().servers();
+  }
+
+  @Override
   public long lastContactNanos() {
     return core.originNanos + core.contactNanos;
   }

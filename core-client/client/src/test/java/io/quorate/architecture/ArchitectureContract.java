@@ -91,7 +91,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
           "io.quorate.server.backup",
           "io.quorate.server.audit",
           "io.quorate.tls",
-          "io.quorate.spring.config",
+          "io.quorate.recipes.internal.disk",
           "io.quorate.server.zookeeper.config",
           "io.quorate.server.zookeeper.migration");
 
@@ -108,6 +108,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
           "io.quorate.server.embedded..",
           "io.quorate.server.cli..",
           "io.quorate.client.dispatch..",
+          "io.quorate.recipes.internal.disk",
           "io.quorate.spring", // listeners and reloads may block, so they get threads of their own
           "io.quorate.spring.config",
           "io.quorate.samples..");
@@ -255,7 +256,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
                             "java\\.io\\.(File|RandomAccessFile|File(In|Out)putStream|FileReader|FileWriter)")))
             .as(
                 "A4: files are touched in storage.file, config, tls, audit, backup,"
-                    + " zookeeper.migration, spring.config and the composition root only"));
+                    + " zookeeper.migration, recipes.internal.disk and the composition root only"));
   }
 
   @Test

@@ -5,8 +5,10 @@ import io.micrometer.observation.ObservationRegistry;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
+import java.nio.file.Path;
 import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -49,6 +51,23 @@ public class QuorateAutoConfiguration {
   @ConditionalOnMissingBean
   Quorate quorateRecipes(QuorateClient client) {
     return Quorate.on(client);
+  }
+
+  /** A post-processor, so that the property also applies to a bean of the application. */
+  @Bean
+  static BeanPostProcessor quorateLocalCopy(Environment environment) {
+    return new BeanPostProcessor() {
+      @Override
+      public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof Quorate quorate) {
+          String directory = environment.getProperty("quorate.local-copy", "");
+          if (!directory.isEmpty()) {
+            quorate.keepLocalCopy(Path.of(directory));
+          }
+        }
+        return bean;
+      }
+    };
   }
 
   @Bean

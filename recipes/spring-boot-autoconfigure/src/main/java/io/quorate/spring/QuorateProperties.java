@@ -30,7 +30,8 @@ import org.springframework.util.StringUtils;
  * @param credentials Credentials as user:password, under the key password or digest.
  * @param locks Settings of the LockRegistry for Spring Integration.
  * @param leader Settings of the leader election.
- * @param config Settings of the configuration import.
+ * @param localCopy Directory for a copy of the last valid configuration and of the instances of
+ *     other services. The application starts with this copy if no server answers.
  * @param registration Settings for the registration of this instance.
  * @param discovery Settings for finding other services.
  */
@@ -47,7 +48,7 @@ public record QuorateProperties(
     @DefaultValue Map<String, String> credentials,
     @DefaultValue Locks locks,
     @DefaultValue Leader leader,
-    @DefaultValue Config config,
+    @Nullable String localCopy,
     @DefaultValue Registration registration,
     @DefaultValue Discovery discovery) {
 
@@ -65,14 +66,6 @@ public record QuorateProperties(
    * @param handOver Time that running methods get at shutdown before they are interrupted.
    */
   public record Leader(@Nullable String path, @DefaultValue("10s") Duration handOver) {}
-
-  /**
-   * Settings of the configuration import.
-   *
-   * @param localCopy File for a copy of the last valid configuration. The application starts with
-   *     this copy if no server answers.
-   */
-  public record Config(@Nullable String localCopy) {}
 
   /**
    * Settings of the registration.

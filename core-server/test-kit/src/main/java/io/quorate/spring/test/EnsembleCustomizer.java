@@ -53,7 +53,7 @@ record EnsembleCustomizer(EmbeddedQuorate wanted) implements ContextCustomizer {
     settings.put("quorate.tls", wanted.tls() ? ensemble.certificate("CN=test").toString() : "");
     settings.put("quorate.token-file", "");
     settings.put("quorate.credentials.password", "");
-    settings.put("quorate.config.local-copy", "");
+    settings.put("quorate.local-copy", "");
     settings.put("quorate.registration.drain-time", "0s");
     context
         .getEnvironment()

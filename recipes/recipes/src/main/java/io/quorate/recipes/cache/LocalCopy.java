@@ -12,11 +12,15 @@ import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.internal.ConflatingListener;
 import io.quorate.recipes.internal.CurrentProblem;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.SubtreeFollower;
 import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.disk.CopyDirectory;
+import io.quorate.recipes.internal.disk.CopyFile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +58,12 @@ public abstract class LocalCopy<C> implements AutoCloseable {
   private final CurrentProblem problem;
   private volatile boolean closed;
 
+  /** Completes, always empty, when a server has sent data or has refused it. */
+  private final CompletableFuture<Optional<CopyFile.Content>> answered = new CompletableFuture<>();
+
+  /** When the data from the file was current; null unless that data is in use. */
+  private volatile @Nullable Long restoredAsOfNanos;
+
   // ---- confined to the executor
   private final List<ConflatingListener<C>> changeListeners = new ArrayList<>();
 
@@ -64,6 +75,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
 
   private long shownZxid;
   private boolean started;
+  private Runnable save = () -> {};
 
   /**
    * Creates a copy that is not started.
@@ -92,7 +104,10 @@ public abstract class LocalCopy<C> implements AutoCloseable {
 
   /** {@return the time since this copy was last known to be current} It can be older, not newer. */
   public final Duration age() {
-    return follower.age();
+    Long asOfNanos = restoredAsOfNanos;
+    return asOfNanos == null
+        ? follower.age()
+        : Duration.ofNanos(client.spi().nanoTime() - asOfNanos);
   }
 
   /**
@@ -138,6 +153,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    answered.complete(Optional.empty());
     ready.completeExceptionally(new IllegalStateException(name + " is closed"));
     execute(
         () -> {
@@ -181,6 +197,49 @@ public abstract class LocalCopy<C> implements AutoCloseable {
           started = true;
           follower.start(levels);
         });
+  }
+
+  /**
+   * Keeps the data in a file, if the client has a directory for its local copy. Call it before
+   * {@link #begin}.
+   *
+   * @param entries returns the texts to save, or empty to leave the file unchanged. It runs on
+   *     another thread, some time after an {@link #update}
+   * @param restore takes over saved texts if no server answers. It runs at most once, before the
+   *     first {@link #update}, which must replace all of them
+   */
+  protected final void keepOnDisk(
+      Supplier<Optional<Map<String, String>>> entries, Consumer<Map<String, String>> restore) {
+    CopyFile file = CopyDirectory.of(client).map(directory -> directory.file(name)).orElse(null);
+    if (file == null) {
+      return;
+    }
+    Supplier<Optional<CopyFile.Content>> content =
+        () -> {
+          Duration age = age();
+          return entries.get().map(texts -> new CopyFile.Content(texts, age));
+        };
+    execute(() -> save = () -> file.save(content));
+    Futures.then(
+        file.fallBack(answered, Optional::of),
+        executor,
+        saved -> saved.ifPresent(found -> startFrom(found, restore)),
+        ready::completeExceptionally);
+  }
+
+  private void startFrom(CopyFile.Content saved, Consumer<Map<String, String>> restore) {
+    if (answered.isDone() || isReady()) {
+      return;
+    }
+    restoredAsOfNanos = client.spi().nanoTime() - saved.age().toNanos();
+    restore.accept(saved.entries());
+    if (isComplete()) {
+      ready.complete(null);
+      C now = present();
+      if (now != null) {
+        tell(now);
+      }
+    }
   }
 
   /**
@@ -334,6 +393,9 @@ public abstract class LocalCopy<C> implements AutoCloseable {
     @Override
     public void changed(long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes) {
       C change = update(zxid, znodes, changes);
+      answered.complete(Optional.empty());
+      restoredAsOfNanos = null;
+      save.run();
       shownZxid = zxid;
       SortedMap<Long, CompletableFuture<Void>> shown = writes.headMap(zxid, true);
       shown.values().forEach(write -> write.complete(null));
@@ -348,6 +410,9 @@ public abstract class LocalCopy<C> implements AutoCloseable {
 
     @Override
     public void refused(String where, @Nullable QuorateException refusal) {
+      if (where.equals(path)) {
+        answered.complete(Optional.empty());
+      }
       String place = "refused " + where;
       if (refusal == null || !problems.containsKey(place)) {
         checked(place, refusal);

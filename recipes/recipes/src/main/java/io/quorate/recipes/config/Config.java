@@ -1,5 +1,7 @@
 package io.quorate.recipes.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -13,7 +15,9 @@ import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Waits;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -54,6 +58,15 @@ public final class Config<T> extends LocalCopy<T> {
   /** Whether the value was read; confined to the executor. */
   private boolean stored;
 
+  /** The newest valid value from the servers, or the initial one. Never from the local copy. */
+  private volatile @Nullable T trusted;
+
+  /** The entries for the local copy; null before the first valid or missing value. */
+  private volatile @Nullable Map<String, byte[]> lastValid;
+
+  /** Whether the value is from the local copy; confined to the executor. */
+  private boolean restored;
+
   /**
    * Use {@code Quorate.config}.
    *
@@ -76,6 +89,7 @@ public final class Config<T> extends LocalCopy<T> {
   public Config<T> initially(T initialValue) {
     initial = Objects.requireNonNull(initialValue, "initialValue");
     value = initialValue;
+    trusted = initialValue;
     return this;
   }
 
@@ -109,8 +123,34 @@ public final class Config<T> extends LocalCopy<T> {
    * @return this
    */
   public Config<T> start() {
+    keepOnDisk(this::entries, this::restore);
     begin(0);
     return this;
+  }
+
+  private Optional<Map<String, String>> entries() {
+    return Optional.ofNullable(lastValid)
+        .map(
+            valid -> {
+              byte[] data = valid.get(path());
+              return data == null ? Map.of() : Map.of(path(), new String(data, ISO_8859_1));
+            });
+  }
+
+  private void restore(Map<String, String> entries) {
+    String saved = entries.get(path());
+    if (saved == null) {
+      return;
+    }
+    try {
+      // The application can have stricter rules than when it saved the value.
+      value = valid(codec.decode(saved.getBytes(ISO_8859_1)));
+      stored = true;
+      restored = true;
+    } catch (RuntimeException | Error e) {
+      checked(
+          path(), new InvalidValueException(path(), 0, "in the local copy: " + e.getMessage(), e));
+    }
   }
 
   /**
@@ -147,21 +187,29 @@ public final class Config<T> extends LocalCopy<T> {
     copied = found;
     if (found == null || isUnset(found)) {
       checked(path(), initial == null ? absent() : null);
+      lastValid = Map.of();
+      if (restored && initial != null) {
+        restored = false;
+        value = initial;
+        return initial;
+      }
       return null;
     }
     if (changes.isEmpty()) {
       return null;
     }
-    T next = read(path(), found, this::valid);
+    T next = read(path(), found, each -> valid(decode(codec, each)));
     if (next != null) {
       value = next;
+      trusted = next;
+      restored = false;
+      lastValid = Map.of(path(), Objects.requireNonNullElse(found.data(), new byte[0]));
       stored = true;
     }
     return next;
   }
 
-  private T valid(Znode found) {
-    T read = decode(codec, found);
+  private T valid(T read) {
     check.accept(read);
     return read;
   }
@@ -232,7 +280,7 @@ public final class Config<T> extends LocalCopy<T> {
     return write(
             slow(),
             current -> {
-              T before = current == null || isUnset(current) ? value : decode(codec, current);
+              T before = current == null || isUnset(current) ? trusted : decode(codec, current);
               if (before == null) {
                 throw absent();
               }

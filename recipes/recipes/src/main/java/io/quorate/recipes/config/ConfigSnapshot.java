@@ -12,7 +12,8 @@ import java.util.TreeMap;
 /**
  * A consistent snapshot of all keys of a {@link ConfigTree}. Immutable.
  *
- * @param zxid the id of the last transaction that this snapshot includes
+ * @param zxid the id of the last transaction that this snapshot includes; 0 if it is from the local
+ *     copy
  * @param values the texts by key, for example {@code db/url}, in the order of the keys
  */
 public record ConfigSnapshot(long zxid, SortedMap<String, String> values) {

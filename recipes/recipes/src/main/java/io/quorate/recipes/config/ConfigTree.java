@@ -53,6 +53,11 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
    */
   private Set<Long> folders = Set.of();
 
+  /** The newest texts among which no key was left out as invalid. */
+  private volatile @Nullable Map<String, String> lastComplete;
+
+  private boolean usesLocalCopy = true;
+
   /**
    * Use {@code Quorate.configTree}.
    *
@@ -64,11 +69,27 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
   }
 
   /**
+   * Keeps this tree out of the files of {@code Quorate.keepLocalCopy}. Call this before {@link
+   * #start}.
+   *
+   * @return this
+   */
+  public ConfigTree withoutLocalCopy() {
+    usesLocalCopy = false;
+    return this;
+  }
+
+  /**
    * Begins to load the texts in the background.
    *
    * @return this
    */
   public ConfigTree start() {
+    if (usesLocalCopy) {
+      keepOnDisk(
+          () -> Optional.ofNullable(lastComplete),
+          saved -> snapshot = new ConfigSnapshot(0, new TreeMap<>(saved)));
+    }
     begin(Integer.MAX_VALUE);
     return this;
   }
@@ -136,7 +157,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
   protected @Nullable ConfigSnapshot update(
       long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes) {
     ConfigSnapshot was = snapshot;
-    if (was != null && changes.isEmpty()) {
+    if (was != null && lastComplete != null && changes.isEmpty()) {
       snapshot = new ConfigSnapshot(zxid, was.values());
       return null;
     }
@@ -159,6 +180,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
       SortedMap<String, Znode> znodes, @Nullable ConfigSnapshot was) {
     SortedMap<String, String> values = new TreeMap<>();
     Set<Long> found = new HashSet<>();
+    Set<String> invalid = new HashSet<>();
     znodes.forEach(
         (at, znode) -> {
           String key = keyOf(at);
@@ -172,11 +194,17 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
           String text = read(at, znode, each -> decode(Codec.TEXT, each));
           if (text != null) {
             values.put(key, text);
-          } else if (was != null) {
-            was.value(key).ifPresent(last -> values.put(key, last));
+          } else {
+            invalid.add(key);
+            if (was != null) {
+              was.value(key).ifPresent(last -> values.put(key, last));
+            }
           }
         });
     folders = found;
+    if (values.keySet().containsAll(invalid)) {
+      lastComplete = values;
+    }
     return values;
   }
 

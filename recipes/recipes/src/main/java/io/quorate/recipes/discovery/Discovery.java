@@ -9,13 +9,18 @@ import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.disk.CopyDirectory;
+import io.quorate.recipes.internal.disk.CopyFile;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,6 +204,24 @@ public final class Discovery extends LocalCopy<Instances> {
    * @return a future of the names, in their order
    */
   public static CompletableFuture<List<String>> services(QuorateClient client, String root) {
+    CompletableFuture<List<String>> live = listServices(client, root);
+    CopyFile file =
+        CopyDirectory.of(client).map(directory -> directory.file("services " + root)).orElse(null);
+    if (file == null) {
+      return live;
+    }
+    return file.fallBack(
+        live.thenApply(
+            names -> {
+              Map<String, String> entries =
+                  names.stream().collect(Collectors.toMap(name -> name, name -> ""));
+              file.save(() -> Optional.of(new CopyFile.Content(entries, Duration.ZERO)));
+              return names;
+            }),
+        saved -> List.copyOf(saved.entries().keySet()));
+  }
+
+  private static CompletableFuture<List<String>> listServices(QuorateClient client, String root) {
     return children(client, root)
         .thenCompose(
             services ->

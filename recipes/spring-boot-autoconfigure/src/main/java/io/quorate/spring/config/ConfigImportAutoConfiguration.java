@@ -1,12 +1,13 @@
 package io.quorate.spring.config;
 
 import io.quorate.Quorate;
+import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.spring.QuorateAutoConfiguration;
 import io.quorate.spring.QuorateEvents;
-import io.quorate.spring.QuorateProperties;
 import org.springframework.beans.factory.InjectionPoint;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -45,6 +46,21 @@ public class ConfigImportAutoConfiguration {
     return propertiesBeans.live((Class<T>) type);
   }
 
+  /** The import has waited for the servers, so the application's client does not wait again. */
+  @Bean
+  @ConditionalOnBean(InitialLoad.Result.class)
+  static BeanPostProcessor quorateImportOutage(InitialLoad.Result imported) {
+    return new BeanPostProcessor() {
+      @Override
+      public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof Quorate quorate && !imported.isLive()) {
+          CopyDirectory.of(quorate.client()).ifPresent(CopyDirectory::noServerAnswers);
+        }
+        return bean;
+      }
+    };
+  }
+
   @Bean
   @ConditionalOnBean({InitialLoad.Result.class, QuorateEvents.class})
   Reloader quorateConfigReloader(
@@ -53,20 +69,12 @@ public class ConfigImportAutoConfiguration {
       ConfigurableListableBeanFactory beans,
       PropertiesBeans propertiesBeans,
       Quorate quorate,
-      QuorateProperties properties,
       QuorateEvents events) {
     if (!imported.namespace().equals(quorate.client().namespace())) {
       throw new IllegalStateException(
           "The import has read the namespace %s, but the application's client uses %s. Set it with quorate.namespace."
               .formatted(imported.namespace(), quorate.client().namespace()));
     }
-    return new Reloader(
-        imported.central(),
-        environment,
-        beans,
-        propertiesBeans,
-        quorate.client(),
-        properties,
-        events);
+    return new Reloader(imported, environment, beans, propertiesBeans, quorate.client(), events);
   }
 }

@@ -2,13 +2,18 @@ package io.quorate.spring.config;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
+import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
+import io.quorate.recipes.internal.disk.CopyDirectory;
+import io.quorate.recipes.internal.disk.CopyFile;
 import io.quorate.spring.QuorateProperties;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,15 +41,16 @@ final class InitialLoad implements ApplicationListener<SpringApplicationEvent> {
 
   private static final Logger LOG = LoggerFactory.getLogger(InitialLoad.class);
 
-  /** How long an application that can start without servers waits for them. */
+  /** How long an optional import waits for the servers. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(5);
 
   /**
    * What the import has read. Other libraries can wrap the property source, so this is a bean.
    *
    * @param namespace of the client that has read it
+   * @param isLive whether a server has answered
    */
-  record Result(CentralProperties central, String namespace) {}
+  record Result(CentralProperties central, String namespace, boolean isLive) {}
 
   @Override
   public void onApplicationEvent(SpringApplicationEvent event) {
@@ -107,43 +113,53 @@ final class InitialLoad implements ApplicationListener<SpringApplicationEvent> {
       Levels levels,
       QuorateProperties properties,
       @Nullable String application) {
-    LocalFile copy = LocalFile.of(properties);
-    boolean hasFallback = location.optional || (copy != null && Files.exists(copy.file()));
     QuorateClientBuilder builder = properties.clientBuilder(application);
-    if (hasFallback && properties.requestTimeout().compareTo(SHORT_WAIT) > 0) {
+    if (location.optional && properties.requestTimeout().compareTo(SHORT_WAIT) > 0) {
       builder.requestTimeout(SHORT_WAIT);
     }
     try (QuorateClient client = builder.build()) {
-      Map<String, String> texts = readOrFallBack(client, location, levels, properties);
-      return new Result(new CentralProperties(levels, texts), client.namespace());
-    }
-  }
-
-  private static Map<String, String> readOrFallBack(
-      QuorateClient client, ImportLocation location, Levels levels, QuorateProperties properties) {
-    try {
-      Map<String, String> texts = levels.read(client, Map.of());
-      LOG.info("Read {} configuration znodes from {}.", texts.size(), levels.paths());
-      return texts;
-    } catch (UnavailableException e) {
-      LocalFile copy = LocalFile.of(properties);
-      Map<String, String> copied = copy == null ? null : copy.read(levels, properties);
-      if (copied == null && !location.optional) {
-        throw new IllegalStateException(
-            ("Cannot import the configuration %s, because no server answers. Check quorate.connect."
-                    + " To start without servers, set quorate.config.local-copy or import"
-                    + " optional:quorate:. %s")
-                .formatted(location, e.getMessage()),
-            e);
+      String directory = properties.localCopy();
+      if (directory != null && !directory.isEmpty()) {
+        CopyDirectory.open(client, Path.of(directory));
       }
-      LOG.warn(
-          "No server answers, so the application starts {}. {}",
-          copied == null ? "without its central configuration" : "with its local copy",
-          e.getMessage());
-      return copied == null ? Map.of() : copied;
+      return readOrFallBack(client, location, levels);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("The import of " + location + " was interrupted.", e);
     }
+  }
+
+  private static Result readOrFallBack(QuorateClient client, ImportLocation location, Levels levels)
+      throws InterruptedException {
+    Optional<CopyFile> file = levels.localCopy(client);
+    Optional<CopyFile.Content> copy = Optional.empty();
+    try {
+      if (file.isPresent()) {
+        CompletableFuture<Optional<CopyFile.Content>> answer =
+            client.syncAsync().thenApply(done -> Optional.empty());
+        copy = client.join(file.get().fallBack(answer, Optional::of));
+      }
+      if (copy.isEmpty()) {
+        Map<String, String> texts = levels.read(client, Map.of());
+        LOG.info("Read {} configuration znodes from {}.", texts.size(), levels.paths());
+        return new Result(new CentralProperties(levels, texts), client.namespace(), true);
+      }
+    } catch (UnavailableException | SessionLostException e) {
+      copy = file.flatMap(CopyFile::read);
+      if (copy.isEmpty() && !location.optional) {
+        throw new IllegalStateException(
+            ("Cannot import the configuration %s, because no server answers and there is no local"
+                    + " copy of it. Check quorate.connect. To start without servers, set"
+                    + " quorate.local-copy or import optional:quorate:. %s")
+                .formatted(location, e.getMessage()),
+            e);
+      }
+    }
+    LOG.warn(
+        "No server answers, so the application starts {}. The client is {}",
+        copy.isEmpty() ? "without its central configuration" : "with its local copy",
+        client.describeConnection());
+    Map<String, String> texts = copy.map(CopyFile.Content::entries).orElse(Map.of());
+    return new Result(new CentralProperties(levels, texts), client.namespace(), false);
   }
 }

@@ -9,6 +9,8 @@ import io.quorate.client.QuorateException;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.config.ConfigTree;
+import io.quorate.recipes.internal.disk.CopyDirectory;
+import io.quorate.recipes.internal.disk.CopyFile;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,11 @@ record Levels(List<String> paths, List<String> profiles) {
     return new Levels(List.copyOf(paths), profiles);
   }
 
+  /** Returns the file for the last valid texts of all levels, if the client keeps a local copy. */
+  Optional<CopyFile> localCopy(QuorateClient client) {
+    return CopyDirectory.of(client).map(directory -> directory.file("import " + paths));
+  }
+
   /**
    * Returns the texts of all levels by path, as they were together at one moment.
    *
@@ -76,7 +83,7 @@ record Levels(List<String> paths, List<String> profiles) {
     Map<String, String> texts = new TreeMap<>();
     for (String level : paths) {
       if (exists(client, level)) {
-        try (ConfigTree tree = Quorate.on(client).configTree(level).start()) {
+        try (ConfigTree tree = Quorate.on(client).configTree(level).withoutLocalCopy().start()) {
           tree.await(client.requestTimeout());
           Optional<QuorateException> problem = tree.problem();
           if (problem.isPresent()) {

@@ -7,9 +7,9 @@ import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
+import io.quorate.recipes.internal.disk.CopyFile;
 import io.quorate.spring.ProblemSource;
 import io.quorate.spring.QuorateEvents;
-import io.quorate.spring.QuorateProperties;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -55,7 +55,7 @@ final class Reloader implements SmartLifecycle, ProblemSource {
   private final ConfigurableListableBeanFactory beans;
   private final PropertiesBeans propertiesBeans;
   private final QuorateClient client;
-  private final QuorateProperties properties;
+  private final boolean isImportLive;
   private final QuorateEvents events;
 
   private volatile CentralProperties central;
@@ -69,28 +69,26 @@ final class Reloader implements SmartLifecycle, ProblemSource {
   private volatile @Nullable String copyProblem;
 
   Reloader(
-      CentralProperties central,
+      InitialLoad.Result imported,
       ConfigurableEnvironment environment,
       ConfigurableListableBeanFactory beans,
       PropertiesBeans propertiesBeans,
       QuorateClient client,
-      QuorateProperties properties,
       QuorateEvents events) {
-    this.central = central;
+    this.central = imported.central();
     this.environment = environment;
     this.beans = beans;
     this.propertiesBeans = propertiesBeans;
     this.client = client;
-    this.properties = properties;
+    this.isImportLive = imported.isLive();
     this.events = events;
   }
 
   @Override
   public void start() {
-    LocalFile copy = LocalFile.of(properties);
-    // An optional import that has not loaded anything must not leave an empty copy.
-    if (copy != null && !central.texts.isEmpty()) {
-      copy.write(central, properties);
+    // The beans have accepted the imported values by now.
+    if (isImportLive) {
+      saveCopy();
     }
     CustomizableThreadFactory threads = new CustomizableThreadFactory("quorate-config-");
     threads.setDaemon(true);
@@ -176,11 +174,11 @@ final class Reloader implements SmartLifecycle, ProblemSource {
   }
 
   private void saveCopy() {
-    LocalFile copy = LocalFile.of(properties);
     try {
-      if (copy != null) {
-        copy.write(central, properties);
-      }
+      central
+          .levels
+          .localCopy(client)
+          .ifPresent(file -> file.write(new CopyFile.Content(central.texts, Duration.ZERO)));
       copyProblem = null;
     } catch (UncheckedIOException e) {
       LOG.warn("{}", e.getMessage());

@@ -380,8 +380,8 @@ class ConfigImportTest {
   @Test
   void localCopy_startsTheApplicationInAnOutage_withTheLastValidValues(@TempDir Path directory)
       throws Exception {
-    Path file = directory.resolve("copies/shop");
-    String copy = "quorate.config.local-copy=" + file;
+    Path copies = directory.resolve("copies/shop");
+    String copy = "quorate.local-copy=" + copies;
     set("shop/limits.max", "5");
     start(IMPORT, copy, "logging.level.root=OFF");
     set("shop/limits.max", "6");
@@ -395,7 +395,10 @@ class ConfigImportTest {
     start(IMPORT, copy, "quorate.request-timeout=1s");
 
     assertThat(limits().max()).isEqualTo(6);
-    assertThat(Files.getPosixFilePermissions(file)).hasSize(2);
+    assertThat(copies.toFile().list())
+        .as("no copy of an unchecked level")
+        .filteredOn(name -> name.contains("config"))
+        .hasSize(1);
     assertThat(
             applications.refusal(
                 ensemble,
@@ -403,7 +406,7 @@ class ConfigImportTest {
                 "spring.application.name=pay",
                 copy,
                 "quorate.request-timeout=200ms"))
-        .contains("does not fit");
+        .contains("no local copy");
     ensemble.restart(1);
     next(ConfigurationChanged.class);
     assertThat(limits().max()).isEqualTo(7);

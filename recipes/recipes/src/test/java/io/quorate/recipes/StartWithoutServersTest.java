@@ -1,0 +1,114 @@
+package io.quorate.recipes;
+
+import static io.quorate.recipes.internal.EnsembleFixture.LONG;
+import static io.quorate.recipes.internal.EnsembleFixture.get;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Quorate;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.cache.LocalCopy;
+import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.ConfigTree;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Goal: a process starts from its local copy and then catches up. Method: one real server. */
+@Tag("slow")
+class StartWithoutServersTest {
+  @TempDir private Path directory;
+  private final EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1);
+  private final QuorateClient operator = ensemble.client("operator");
+
+  @AfterEach
+  void stop() {
+    ensemble.close();
+  }
+
+  private Quorate online() {
+    return Quorate.on(ensemble.client("online")).keepLocalCopy(directory);
+  }
+
+  private Quorate offline() {
+    ensemble.kill(1);
+    return Quorate.connect(ensemble.connectString()).keepLocalCopy(directory);
+  }
+
+  private static Config<String> number(Quorate quorate, String path) {
+    return quorate.config(path, Codec.TEXT).validate(text -> assertThat(text).containsOnlyDigits());
+  }
+
+  private static <T extends LocalCopy<?>> T loaded(T copy) throws InterruptedException {
+    copy.await(LONG);
+    return copy;
+  }
+
+  /** nacos-sdk-nodejs#154: a deleted configuration came back from its file. */
+  @Test
+  void configuration_startsWithTheLastValidValues_untilTheServersReplaceThem() throws Exception {
+    try (Quorate first = online()) {
+      for (String path : List.of("/changed", "/invalid", "/deleted", "/updated", "/gone")) {
+        loaded(number(first, path).initially("0").start()).set("5");
+      }
+      loaded(first.configTree("/tree").start()).update(Map.of("a", "1", "b", "2"));
+      loaded(first.configTree("/emptied").start()).update(Map.of("a", "1"));
+    }
+    operator.set("/invalid", "five".getBytes(UTF_8));
+    operator.set("/tree/a", new byte[] {-1});
+    operator.delete("/gone");
+    try (Quorate second = online()) {
+      loaded(number(second, "/invalid").initially("0").start());
+      loaded(number(second, "/gone").initially("0").start());
+      loaded(second.configTree("/tree").start());
+    }
+    operator.set("/changed", "6".getBytes(UTF_8));
+    operator.multi(
+        Stream.of("/deleted", "/updated", "/tree/b", "/emptied/a", "/emptied")
+            .map(Op::delete)
+            .toList());
+    long savedNanos = System.nanoTime();
+
+    try (Quorate third = offline()) {
+      Config<String> changed = loaded(number(third, "/changed").start());
+      Duration outage = Duration.ofNanos(System.nanoTime() - savedNanos);
+      Config<String> deleted = loaded(number(third, "/deleted").initially("0").start());
+      Config<String> updated = loaded(number(third, "/updated").start());
+      ConfigTree tree = loaded(third.configTree("/tree").start());
+      ConfigTree emptied = loaded(third.configTree("/emptied").start());
+      BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+      deleted.onChange(heard::add);
+      ensemble.await("the saved value", () -> heard.contains("5"));
+      assertThat(deleted.age()).isGreaterThan(outage);
+      assertThat(changed.value()).isEqualTo("5");
+      assertThat(loaded(number(third, "/invalid").start()).value()).isEqualTo("5");
+      assertThat(loaded(number(third, "/gone").initially("0").start()).value()).isEqualTo("0");
+      assertThat(tree.snapshot().values()).isEqualTo(Map.of("a", "1", "b", "2"));
+      Config<String> stricter =
+          number(third, "/changed").validate(text -> assertThat(text).isEqualTo("6")).start();
+      ensemble.await("the refusal of the copy", () -> stricter.problem().isPresent());
+      assertThatThrownBy(stricter::value).hasMessageContaining("in the local copy");
+      CompletableFuture<String> update = updated.updateAsync(old -> old + "1");
+
+      ensemble.restart(1);
+      assertThatThrownBy(() -> get(update)).hasMessageContaining("does not exist");
+      assertThat(loaded(stricter).problem()).isEmpty();
+      ensemble.await("the change", () -> changed.value().equals("6"));
+      ensemble.await("the initial value", () -> heard.contains("0"));
+      ensemble.await("the deleted key", () -> tree.value("b").isEmpty());
+      ensemble.await("the deleted tree", () -> emptied.snapshot().values().isEmpty());
+    }
+  }
+}
