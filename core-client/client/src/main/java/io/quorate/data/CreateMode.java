@@ -21,7 +21,13 @@ public enum CreateMode {
   PERSISTENT_TTL(5, false, false),
 
   /** Like {@link #PERSISTENT_TTL}, with a sequence number of ten digits. */
-  PERSISTENT_SEQUENTIAL_TTL(6, false, true);
+  PERSISTENT_SEQUENTIAL_TTL(6, false, true),
+  /**
+   * Ephemeral, for the instances of a service. If the session expires, the ensemble moves the znode
+   * into the folder {@link ZnodePath#MISSING} beside it. It stays there for at most its time to
+   * live. ZooKeeper does not have this mode.
+   */
+  EPHEMERAL_TTL(7, true, false);
 
   private final int wireNumber;
   private final boolean ephemeral;
@@ -55,7 +61,7 @@ public enum CreateMode {
 
   /** {@return whether the mode needs a time to live} */
   public boolean hasTtl() {
-    return this == PERSISTENT_TTL || this == PERSISTENT_SEQUENTIAL_TTL;
+    return this == PERSISTENT_TTL || this == PERSISTENT_SEQUENTIAL_TTL || this == EPHEMERAL_TTL;
   }
 
   /**
@@ -66,6 +72,6 @@ public enum CreateMode {
    */
   public static CreateMode ofWireNumber(int number) {
     return WireNumbers.find(
-        values(), CreateMode::wireNumber, number, "expected a create mode from 0 to 6, found");
+        values(), CreateMode::wireNumber, number, "expected a create mode from 0 to 7, found");
   }
 }

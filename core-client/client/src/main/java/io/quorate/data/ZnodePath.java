@@ -19,7 +19,25 @@ public final class ZnodePath {
   /** The name of the znode that an unsafe break creates and deletes in its transaction. */
   public static final String UNSAFE_BREAK_NAME = BROKEN_LOCK_PREFIX + "unsafe";
 
+  /**
+   * Begins the names that ZooKeeper's clients do not see in listings and events. Curator fails if a
+   * child of a service is not an instance.
+   */
+  public static final String HIDDEN_PREFIX = ".quorate-";
+
+  /** The name of the folder for missing znodes, see {@link CreateMode#EPHEMERAL_TTL}. */
+  public static final String MISSING = HIDDEN_PREFIX + "missing";
+
   private ZnodePath() {}
+
+  /**
+   * {@return whether a name, or any name in a path, begins with {@link #HIDDEN_PREFIX}}
+   *
+   * @param path a name or a path
+   */
+  public static boolean isHidden(String path) {
+    return path.startsWith(HIDDEN_PREFIX) || path.contains("/" + HIDDEN_PREFIX);
+  }
 
   /**
    * {@return why a path is invalid; null if it is valid}

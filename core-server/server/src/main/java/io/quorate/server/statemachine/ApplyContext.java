@@ -224,14 +224,30 @@ final class ApplyContext {
       String parent,
       FoundZnode parentFound,
       ZnodeTerms terms) {
-    boolean ephemeral = op.mode().isEphemeral();
+    long owner = op.mode().isEphemeral() ? caller.sessionId() : 0;
+    return create(cause, path, op.data(), owner, parent, parentFound, terms);
+  }
+
+  /** Creates a znode that no client has asked for. Its parent must exist. */
+  void createUnasked(String path, byte @Nullable [] data, ZnodeTerms terms) {
+    String parent = ZnodePath.parent(path);
+    create(null, path, data, 0, parent, existing(parent), terms);
+  }
+
+  private ZnodeStat create(
+      @Nullable WriteOp cause,
+      String path,
+      byte @Nullable [] data,
+      long owner,
+      String parent,
+      FoundZnode parentFound,
+      ZnodeTerms terms) {
     List<Acl> parentAcl = list(parentFound.acl());
     leaveLifetimes(parent, parentFound);
-    long owner = ephemeral ? caller.sessionId() : 0;
     ZnodeTerms packed = packed(terms);
     List<Acl> acl = list(packed.acl());
-    ZnodeStat stat = tree.create(path, op.data(), owner, packed, zxid, timeMillis);
-    if (ephemeral) {
+    ZnodeStat stat = tree.create(path, data, owner, packed, zxid, timeMillis);
+    if (owner != 0) {
       sessions.ephemerals().add(owner, path);
       undoWith(() -> sessions.ephemerals().remove(owner, path));
     }
@@ -239,7 +255,9 @@ final class ApplyContext {
       enterLifetimes(path, existing(path));
     }
     updateQuota(path);
-    changes.add(new AppliedChange(WatchEvent.Type.NODE_CREATED, path, zxid, acl, cause, NO_DATA));
+    changes.add(
+        new AppliedChange(
+            WatchEvent.Type.NODE_CREATED, path, zxid, acl, cause, cause == null ? null : NO_DATA));
     changes.add(new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, parentAcl));
     return stat;
   }
@@ -354,7 +372,7 @@ final class ApplyContext {
     return known;
   }
 
-  private FoundZnode existing(String path) {
+  FoundZnode existing(String path) {
     return Invariant.present(tree.at(path), "a znode that was just there is gone");
   }
 

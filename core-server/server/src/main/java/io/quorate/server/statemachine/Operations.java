@@ -160,9 +160,20 @@ final class Operations {
     unless(parentFound.owner() == 0, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
     unless(context.mayLimit(path, op.data()), ErrorCode.NO_AUTH);
     List<Acl> acl = own == null ? parentFound.acl() : own;
-    context.requireQuota(path, 1, length(op.data()) + context.excessBytes(path, acl));
-    return new OpResult.Created(
-        path, context.create(op, cause, path, parent, parentFound, terms(context, op, acl)));
+    boolean canBeMissed = op.mode() == CreateMode.EPHEMERAL_TTL;
+    FoundZnode replaced = canBeMissed ? MissingZnodes.find(context, path) : null;
+    long bytes = length(op.data()) + context.excessBytes(path, acl);
+    if (replaced == null) {
+      context.requireQuota(path, 1, bytes);
+    } else {
+      long freed = replaced.stat().dataLength() + context.excessBytes(path, replaced.acl());
+      context.requireQuota(path, 0, bytes - freed);
+    }
+    ZnodeStat stat = context.create(op, cause, path, parent, parentFound, terms(context, op, acl));
+    if (canBeMissed) {
+      MissingZnodes.arrived(context, path);
+    }
+    return new OpResult.Created(path, stat);
   }
 
   /** If the parent is refused, the answer says how far it is above the client's path. */
@@ -226,8 +237,11 @@ final class Operations {
     FoundZnode found = context.require(path);
     unless(context.mayLimit(path, null), ErrorCode.NO_AUTH);
     requireVersion(op.expectedVersion(), found.stat().version());
-    unless(found.childCount() == 0, ErrorCode.NOT_EMPTY);
-    context.delete(op, path, found);
+    if (found.childCount() > 0) {
+      HiddenFolders.deleteBelow(context, path, found);
+      found = context.existing(path);
+    }
+    MissingZnodes.leave(context, op, path, found);
     return new OpResult.Deleted();
   }
 

@@ -111,7 +111,7 @@ public final class StateMachine {
     }
     ApplyContext context = context(zxid, timeMillis, Caller.ENSEMBLE);
     for (String path : sessions.ephemerals().page(sessionId, "", "", znodesMax).paths()) {
-      context.deleteExpired(path);
+      MissingZnodes.endWithSession(context, path, command instanceof Command.ExpireSession);
     }
     prepared.addAll(context.changes());
     return true;
@@ -153,11 +153,11 @@ public final class StateMachine {
       }
       case CLOSE_SESSION -> {
         Command.CloseSession close = (Command.CloseSession) command;
-        yield end(zxid, timeMillis, close.sessionId(), close.attachZxid());
+        yield end(zxid, timeMillis, close.sessionId(), close.attachZxid(), false);
       }
       case EXPIRE_SESSION -> {
         Command.ExpireSession expire = (Command.ExpireSession) command;
-        yield end(zxid, timeMillis, expire.sessionId(), expire.attachZxid());
+        yield end(zxid, timeMillis, expire.sessionId(), expire.attachZxid(), true);
       }
       case WRITE -> write(zxid, timeMillis, (Command.Write) command);
       case REFUSED_WRITE -> refusedWrite(zxid, (Command.RefusedWrite) command);
@@ -375,11 +375,12 @@ public final class StateMachine {
   }
 
   /** Ends a session and deletes its ephemeral znodes, in path order. */
-  private ApplyResult end(long zxid, long timeMillis, long sessionId, long attachZxid) {
+  private ApplyResult end(
+      long zxid, long timeMillis, long sessionId, long attachZxid, boolean hasExpired) {
     sessions.requireAttached(sessionId, attachZxid);
     ApplyContext context = context(zxid, timeMillis, Caller.ENSEMBLE);
     for (String path : sessions.ephemerals().paths(sessionId)) {
-      context.deleteExpired(path);
+      MissingZnodes.endWithSession(context, path, hasExpired);
     }
     sessions.remove(sessionId);
     List<AppliedChange> changes = new ArrayList<>(prepared);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param acl the znode's access control list at that time. Clients that may not READ the znode do
  *     not see the change
  * @param op the client's operation that changed or created this znode; null for a change of the
- *     children, and for a znode that the servers delete
+ *     children, and for a znode that the servers create or delete
  * @param oldData a view of the data that the operation replaced or deleted, empty for a create.
  *     Null if there is no such operation, or if the data exceeds a limit
  */

@@ -294,7 +294,7 @@ final class ZnodeRecord {
     /** Whether a znode can have these fields, which come from a record. */
     boolean arePossible() {
       int dataLength = list.length - dataFrom;
-      int kinds = (owner != 0 ? 1 : 0) + (container ? 1 : 0) + (ttl != 0 ? 1 : 0);
+      int kinds = (owner != 0 || ttl != 0 ? 1 : 0) + (container ? 1 : 0);
       return aclTo >= aclFrom
           && dataLength >= 0
           && dataLength <= (hasData ? DataLimits.DATA_BYTES_MAX : 0)
@@ -376,7 +376,7 @@ final class ZnodeRecord {
           owner,
           list.length - dataFrom,
           numChildren,
-          ZnodeTerms.dueMillis(expiresAt, ttl, mtime));
+          ZnodeTerms.dueMillis(expiresAt, owner == 0 ? ttl : 0, mtime));
     }
 
     ZnodeTerms terms() {

@@ -8,7 +8,8 @@ import java.util.List;
  *
  * @param acl valid and without {@code auth}
  * @param aversion number of changes of the list
- * @param ttlMillis time to live since the last change of data; 0 for none
+ * @param ttlMillis time to live since the last change of data; 0 for none. For an ephemeral znode
+ *     it begins when the session expires
  * @param expiresAtMillis log time from which on the znode is deleted when it has no children; 0 for
  *     never
  * @param container whether the znode is deleted some time after its last child

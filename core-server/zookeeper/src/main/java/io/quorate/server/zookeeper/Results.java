@@ -3,6 +3,7 @@ package io.quorate.server.zookeeper;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
+import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.zookeeper.protocol.OpCode;
@@ -59,9 +60,11 @@ final class Results {
       return new ZooKeeperReply.AclAndStat(read.acl(), stat(request.path(), read.stat()));
     }
     if (result instanceof OpResult.ChildNames names) {
+      List<String> shown =
+          names.names().stream().filter(name -> !ZnodePath.isHidden(name)).toList();
       return request.code() == OpCode.GET_CHILDREN2
-          ? new ZooKeeperReply.NamesAndStat(names.names(), stat(request.path(), names.stat()))
-          : new ZooKeeperReply.Names(names.names());
+          ? new ZooKeeperReply.NamesAndStat(shown, stat(request.path(), names.stat()))
+          : new ZooKeeperReply.Names(shown);
     }
     if (result instanceof OpResult.Paths paths) {
       return new ZooKeeperReply.Names(paths.paths());

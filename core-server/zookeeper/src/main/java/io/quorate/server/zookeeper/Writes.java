@@ -52,7 +52,7 @@ final class Writes {
   }
 
   private static @Nullable WriteOp create(ZooKeeperRequest.Create create) {
-    if (create.flags() < 0 || create.flags() >= CreateMode.values().length) {
+    if (create.flags() < 0 || create.flags() > CreateMode.PERSISTENT_SEQUENTIAL_TTL.wireNumber()) {
       return null;
     }
     CreateMode mode = CreateMode.ofWireNumber(create.flags());

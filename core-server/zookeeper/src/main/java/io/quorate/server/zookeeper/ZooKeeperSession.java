@@ -5,6 +5,7 @@ import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
+import io.quorate.data.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.members.MemberChanges;
@@ -488,7 +489,9 @@ final class ZooKeeperSession {
 
   /** Notifies the client of a change. */
   void tell(long zxid, WatchEvent.Type type, String path) {
-    send(ReplyCodec.encodeEvent(zxid, type, path));
+    if (!ZnodePath.isHidden(path)) {
+      send(ReplyCodec.encodeEvent(zxid, type, path));
+    }
   }
 
   /** Sends a message without effect, to answer a request in its turn. */

@@ -37,7 +37,7 @@ record ZnodeContent(
   /** Returns the mode that creates such a znode. */
   CreateMode mode() {
     if (ephemeral) {
-      return CreateMode.EPHEMERAL;
+      return lifetime.ttl().isZero() ? CreateMode.EPHEMERAL : CreateMode.EPHEMERAL_TTL;
     }
     if (lifetime.container()) {
       return CreateMode.CONTAINER;

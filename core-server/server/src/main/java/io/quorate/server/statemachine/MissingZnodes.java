@@ -1,0 +1,107 @@
+package io.quorate.server.statemachine;
+
+import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
+import io.quorate.data.WriteOp;
+import io.quorate.data.ZnodePath;
+import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.SystemPaths;
+import io.quorate.server.tree.TreeLimits;
+import io.quorate.server.tree.ZnodeTerms;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of {@link CreateMode#EPHEMERAL_TTL}, which tell an instance that has left from one that
+ * has lost contact. See ADR 0041.
+ *
+ * <p>When its session expires, {@code /a/b} moves to {@code /a/.quorate-missing/b}. It is forgotten
+ * after its time to live, or when {@code /a/b} is created again.
+ *
+ * <p>While the missing znodes do not outnumber the present ones, each arrival and each departure
+ * also forgets one of them. So crashes do not add up, and scaling to zero leaves nothing.
+ */
+final class MissingZnodes {
+  private MissingZnodes() {}
+
+  /** Removes an ephemeral znode whose session has expired or was closed. */
+  static void endWithSession(ApplyContext context, String path, boolean hasExpired) {
+    FoundZnode found = context.existing(path);
+    if (!hasExpired || !canBeMissed(found)) {
+      leave(context, null, path, found);
+      return;
+    }
+    byte[] data = found.data().data();
+    ZnodeTerms terms = found.terms();
+    context.delete(null, path, found);
+    String moved = movedPath(path);
+    if (!TreeLimits.isPathPossible(moved)
+        || SystemPaths.isSystem(path)
+        || context.tree().exists(moved)) {
+      return;
+    }
+    String folder = ZnodePath.parent(moved);
+    if (!context.tree().exists(folder)) {
+      List<Acl> acl = context.existing(ZnodePath.parent(path)).acl();
+      context.createUnasked(folder, null, new ZnodeTerms(acl, 0, 0, 0, true));
+    }
+    if (context.existing(folder).owner() == 0) { // a client can have taken the name
+      context.createUnasked(moved, data, terms);
+    }
+  }
+
+  /**
+   * Deletes a znode that will not be missed.
+   *
+   * @param op null unless a client deletes it
+   */
+  static void leave(ApplyContext context, @Nullable WriteOp op, String path, FoundZnode found) {
+    String spare = canBeMissed(found) ? spareBeside(context, path) : null;
+    context.delete(op, path, found);
+    if (spare != null) {
+      context.deleteExpired(spare);
+    }
+  }
+
+  /** Follows the creation of a znode that can be missed. */
+  static void arrived(ApplyContext context, String path) {
+    String spare = find(context, path) != null ? movedPath(path) : spareBeside(context, path);
+    if (spare != null) {
+      context.deleteExpired(spare);
+    }
+  }
+
+  /** Returns the missing znode that once had this path; null if there is none. */
+  static @Nullable FoundZnode find(ApplyContext context, String path) {
+    FoundZnode found = context.tree().at(movedPath(path));
+    // A client can have put other znodes into the folder.
+    return found != null
+            && found.owner() == 0
+            && found.childCount() == 0
+            && found.terms().ttlMillis() != 0
+        ? found
+        : null;
+  }
+
+  /** Returns the path of a missing znode that can be forgotten; null if there is none. */
+  private static @Nullable String spareBeside(ApplyContext context, String path) {
+    FoundZnode folder = context.tree().at(ZnodePath.parent(movedPath(path)));
+    if (folder == null || folder.childCount() == 0) {
+      return null;
+    }
+    FoundZnode parent = context.existing(ZnodePath.parent(path));
+    int present = parent.childCount() - HiddenFolders.of(parent).size();
+    String first = ZnodePath.child(ZnodePath.parent(path), folder.children("", 1).names().get(0));
+    context.addWork(WriteCost.ofParent(first));
+    return present >= folder.childCount() && find(context, first) != null ? movedPath(first) : null;
+  }
+
+  private static boolean canBeMissed(FoundZnode znode) {
+    return znode.hasLifetime() && znode.owner() != 0 && znode.terms().ttlMillis() != 0;
+  }
+
+  private static String movedPath(String path) {
+    String folder = ZnodePath.child(ZnodePath.parent(path), ZnodePath.MISSING);
+    return ZnodePath.child(folder, ZnodePath.name(path));
+  }
+}
