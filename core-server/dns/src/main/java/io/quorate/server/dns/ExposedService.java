@@ -1,19 +1,17 @@
 package io.quorate.server.dns;
 
-import io.quorate.data.OpResult;
+import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.CodecException;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
-import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.discovery.Roster;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.TreeLimits;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,17 +23,7 @@ final class ExposedService {
 
   private final String name;
   private final String path;
-  private Map<String, Known> known = Map.of();
-  private boolean hasMore;
-
-  /**
-   * One znode.
-   *
-   * @param instance its last valid data, as in {@code Discovery}; null if it never had any
-   * @param problem why DNS cannot show all of it; null if it can
-   */
-  private record Known(
-      long czxid, long mzxid, @Nullable Instance instance, @Nullable String problem) {}
+  private final Roster roster;
 
   /**
    * @param name the full DNS name
@@ -44,6 +32,7 @@ final class ExposedService {
   ExposedService(String name, String path) {
     this.name = name;
     this.path = path;
+    this.roster = new Roster(path);
   }
 
   String name() {
@@ -52,71 +41,61 @@ final class ExposedService {
 
   /** Reads the znodes that have changed, and returns whether there were any. */
   boolean update(StateView state) {
-    FoundZnode parent = state.tree().at(path);
-    OpResult.ChildNames page = parent == null ? null : parent.children("", TreeLimits.PAGE_MAX);
-    Map<String, Known> next = new LinkedHashMap<>();
-    for (String id : page == null ? List.<String>of() : page.names()) {
-      FoundZnode znode = state.tree().at(ZnodePath.child(path, id));
-      if (znode != null && !RecipePaths.isInternal(id)) {
-        next.put(id, read(id, znode, known.get(id)));
-      }
-    }
-    hasMore = page != null && page.more();
-    boolean changed = !next.equals(known);
-    known = next;
-    return changed;
+    return roster.refresh(new OpenTree(state));
   }
 
-  private static Known read(String id, FoundZnode znode, @Nullable Known before) {
-    long czxid = znode.stat().czxid();
-    long mzxid = znode.stat().mzxid();
-    if (before != null && before.mzxid() == mzxid) {
-      return before;
-    }
-    try {
-      byte[] data = Objects.requireNonNullElse(znode.data().data(), new byte[0]);
-      Instance instance = Instance.parse(id, data);
-      return new Known(czxid, mzxid, withoutExtras(instance), ServiceRecords.problemWith(instance));
-    } catch (CodecException e) {
-      Instance valid = before != null && before.czxid() == czxid ? before.instance() : null;
-      return new Known(czxid, mzxid, valid, "does not contain a valid instance");
-    }
-  }
-
-  /** The memory budget does not count this copy, so it keeps no text of unlimited length. */
-  private static Instance withoutExtras(Instance full) {
-    return new Instance(
-        full.id(),
-        ServiceRecords.isUsable(full.host()) ? full.host() : "",
-        full.port(),
-        "tcp",
-        "",
-        full.weight(),
-        full.health(),
-        full.draining(),
-        Map.of(),
-        "");
-  }
-
-  Instances instances(long zxid) {
-    return new Instances(
-        known.values().stream().map(Known::instance).filter(Objects::nonNull).toList(), zxid);
+  Instances instances() {
+    return roster.instances();
   }
 
   /** Returns a sentence for each instance that DNS cannot show completely. */
   List<String> problems() {
+    Instances all = roster.instances();
     List<String> problems = new ArrayList<>();
-    if (hasMore) {
-      problems.add(
-          "%s has too many children. DNS shows the first %d.".formatted(path, known.size()));
+    all.invalid().forEach(id -> problems.add(sentence(id, "does not contain a valid instance")));
+    for (Instance instance : all.list()) {
+      String problem = ServiceRecords.problemWith(instance);
+      if (problem != null) {
+        problems.add(sentence(instance.id(), problem));
+      }
     }
-    known.forEach(
-        (id, each) -> {
-          if (each.problem() != null) {
-            String shown = id.substring(0, Math.min(id.length(), SHOWN_CHARS_MAX));
-            problems.add(ZnodePath.child(path, shown) + " " + each.problem() + ".");
-          }
-        });
     return problems;
+  }
+
+  private String sentence(String id, String problem) {
+    return ZnodePath.child(path, id.substring(0, Math.min(id.length(), SHOWN_CHARS_MAX)))
+        + " "
+        + problem
+        + ".";
+  }
+
+  private record OpenTree(StateView state) implements ZnodeReader {
+    @Override
+    public @Nullable Znode get(String path) {
+      FoundZnode znode = state.tree().at(path);
+      return znode == null ? null : new Znode(znode.data().data(), znode.stat(), state.zxid());
+    }
+
+    @Override
+    public @Nullable ZnodeStat stat(String path) {
+      return state.tree().stat(path);
+    }
+
+    @Override
+    public List<String> children(String path) {
+      return page(path, "", TreeLimits.PAGE_MAX);
+    }
+
+    @Override
+    public List<String> page(String path, String afterName, int max) {
+      FoundZnode znode = state.tree().at(path);
+      return znode == null ? List.of() : znode.children(afterName, max).names();
+    }
+
+    @Override
+    public long descendants(String path) {
+      FoundZnode znode = state.tree().at(path);
+      return znode == null ? 0 : znode.descendants();
+    }
   }
 }

@@ -81,13 +81,13 @@ final class ServiceRecords {
   }
 
   private Map<String, List<Zone.Entry>> build(Instances all) {
-    List<Instance> usable = all.list().stream().filter(each -> isUsable(each.host())).toList();
+    Instances usable = all.only(each -> isUsable(each.host()));
     // A cached SRV record can still name an instance that drains, so its target must resolve.
-    usable.forEach(this::addTarget);
+    usable.entries().forEach(entry -> addTarget(entry.instance()));
     Map<String, List<Zone.Entry>> names = new HashMap<>();
     targets.forEach((target, record) -> names.put(target, List.of(new Zone.Entry(record, null))));
 
-    List<Instance> chosen = withWeight(new Instances(usable, all.zxid()).preferred());
+    List<Instance> chosen = usable.preferred();
     List<Zone.Entry> entries = new ArrayList<>(services(name, chosen));
     Map<String, Zone.Entry> addresses = new LinkedHashMap<>();
     for (Instance instance : chosen) {
@@ -101,12 +101,6 @@ final class ServiceRecords {
     String rfc2782 = "_" + name.replaceFirst("\\.", "._tcp.");
     names.put(rfc2782, services(rfc2782, chosen));
     return names;
-  }
-
-  /** An instance with the weight 0 gets work only if there is no other one. */
-  private static List<Instance> withWeight(List<Instance> instances) {
-    List<Instance> weighted = instances.stream().filter(each -> each.weight() > 0).toList();
-    return weighted.isEmpty() ? instances : weighted;
   }
 
   private void addTarget(Instance instance) {

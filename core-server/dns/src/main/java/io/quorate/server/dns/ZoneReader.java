@@ -158,8 +158,7 @@ final class ZoneReader implements AutoCloseable {
         changed = true;
         records.put(
             service.name(),
-            ServiceRecords.of(
-                service.name(), service.instances(state.zxid()), config.ttl().toSeconds()));
+            ServiceRecords.of(service.name(), service.instances(), config.ttl().toSeconds()));
       }
     }
     Zone zone =

@@ -1,9 +1,10 @@
 package io.quorate.recipes.discovery;
 
-/**
- * An instance that a {@link Strategy} can pick.
- *
- * @param instance the instance
- * @param outstanding the number of its open picks
- */
-public record Candidate(Instance instance, int outstanding) {}
+/** An instance that a {@link Strategy} can pick. Use it only during that choice. */
+public interface Candidate {
+  /** {@return the instance} */
+  Instance instance();
+
+  /** {@return the number of its open picks} */
+  int outstanding();
+}

@@ -5,42 +5,65 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
+import io.quorate.recipes.CodecException;
+import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.recipes.internal.disk.CopyFile;
+import io.quorate.recipes.internal.report.Report;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the instances of a service in memory, and picks one for each request.
  *
- * <p>If an instance stores data that cannot be read, its last valid data stays in use, and {@link
- * #onProblem} reports it.
+ * <p>It reports this process as a caller, and confirms a {@linkplain Registration#drain drain} when
+ * the listeners have returned and the picks of that instance are closed.
+ *
+ * <p>An instance with invalid data is left out, and {@link #onProblem} reports it.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
-public final class Discovery extends LocalCopy<Instances> {
+public final class Discovery extends LocalCopy<Long> {
   static final String ROOT = "/services";
 
   private final String service;
   private final Strategy strategy;
+  private final Predicate<? super Instance> wanted;
   private final Endpoints endpoints;
-  private volatile @Nullable Instances instances;
+  private final Report<Callers.Confirmation> report;
+  private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+  private volatile Duration drainDelay = Duration.ZERO;
 
-  /** Confined to the updates. */
-  private final TreeMap<String, Endpoints.Known> known = new TreeMap<>();
+  // ---- guarded by endpoints
+  private final Roster roster;
+
+  /** Built on demand, so that a change costs the same in a service of any size. */
+  private @Nullable Instances snapshot;
+
+  /** Counts the changes, of which the first load is the first. */
+  private long changeCount;
+
+  /** The number and the zxid of the last change that a drain may wait for. */
+  private long drainChange;
+
+  private long drainZxid;
+  private long confirmedZxid;
 
   /**
    * Use {@code Quorate.discover}.
@@ -49,10 +72,20 @@ public final class Discovery extends LocalCopy<Instances> {
    * @param service the name of the service
    */
   public Discovery(QuorateClient client, String service) {
-    this(client, ROOT, RecipePaths.validName(service, "name of a service"), Strategy.random());
+    this(
+        client,
+        ROOT,
+        RecipePaths.validName(service, "name of a service"),
+        Strategy.weighted(),
+        instance -> true);
   }
 
-  private Discovery(QuorateClient client, String root, String service, Strategy strategy) {
+  private Discovery(
+      QuorateClient client,
+      String root,
+      String service,
+      Strategy strategy,
+      Predicate<? super Instance> wanted) {
     super(
         client,
         "discovery",
@@ -60,16 +93,22 @@ public final class Discovery extends LocalCopy<Instances> {
         (earlier, later) -> later);
     this.service = service;
     this.strategy = strategy;
-    this.endpoints = new Endpoints(strategy, client.spi()::nanoTime, client.spi()::nextLong);
+    this.wanted = wanted;
+    this.roster = new Roster(path());
+    this.report = new Report<>(client, Callers.reports(path()), this::confirmation);
+    this.endpoints =
+        new Endpoints(
+            strategy, wanted, client.spi()::nanoTime, client.spi()::nextLong, report::changed);
   }
 
   /**
    * {@return a new discovery with another strategy} It is not started.
    *
-   * @param choice the strategy; {@link Strategy#random} by default
+   * @param choice the strategy; {@link Strategy#weighted} by default
    */
   public Discovery strategy(Strategy choice) {
-    return new Discovery(client, ZnodePath.parent(path()), service, choice);
+    return new Discovery(client, ZnodePath.parent(path()), service, choice, wanted)
+        .delayDrains(drainDelay);
   }
 
   /**
@@ -79,7 +118,38 @@ public final class Discovery extends LocalCopy<Instances> {
    * @throws IllegalArgumentException if the path is invalid
    */
   public Discovery root(String root) {
-    return new Discovery(client, root, service, strategy);
+    return new Discovery(client, root, service, strategy, wanted).delayDrains(drainDelay);
+  }
+
+  /**
+   * {@return a new discovery that picks only some instances} It is not started. {@link
+   * Strategy#prefer} falls back to the others, and this method does not.
+   *
+   * @param condition for example a test of the attribute {@code version}; must not wait
+   */
+  public Discovery only(Predicate<? super Instance> condition) {
+    return new Discovery(client, ZnodePath.parent(path()), service, strategy, condition)
+        .delayDrains(drainDelay);
+  }
+
+  /**
+   * Makes each drain wait for requests that this process sends without a {@link Pick}. You can call
+   * this at any time.
+   *
+   * @param delay the time that such a request needs; zero by default
+   * @return this
+   */
+  public Discovery delayDrains(Duration delay) {
+    if (!Numbers.notNegative("the delay", delay).equals(drainDelay)) {
+      drainDelay = delay;
+      execute(
+          () -> {
+            if (isReady()) {
+              report.changed();
+            }
+          });
+    }
+    return this;
   }
 
   /**
@@ -88,16 +158,16 @@ public final class Discovery extends LocalCopy<Instances> {
    * @return this
    */
   public Discovery start() {
-    begin(1);
+    begin(Roster.LEVELS);
     return this;
   }
 
   /**
    * Picks an instance for a request. Does not wait.
    *
-   * <p>It leaves out instances that are draining or {@link Health#DOWN}, and those that have failed
-   * lately. {@link Health#UP} comes before {@link Health#DEGRADED}. Then the strategy decides. If
-   * all have failed, it picks the one that can be tried first.
+   * <p>It leaves out the instances that have failed lately. The strategy chooses among the {@link
+   * Instances#preferred} ones of the rest. If all have failed, it picks the one with the oldest
+   * failure.
    *
    * @return the pick; close it after the request
    * @throws NoInstanceException if there is none, or nothing is loaded yet
@@ -122,16 +192,39 @@ public final class Discovery extends LocalCopy<Instances> {
   }
 
   /**
+   * {@return the instances that {@link #pick} could return now} This is for another load balancer,
+   * which should {@link #track} its requests. The list also changes without a call of a listener,
+   * when an instance fails or has rested.
+   */
+  public List<Instance> usable() {
+    return isClosed() ? List.of() : endpoints.usable();
+  }
+
+  /**
+   * Counts a request to an instance that another load balancer has chosen.
+   *
+   * @param id the id of the instance
+   * @return empty if the instance takes no requests any more
+   */
+  public Optional<Pick> track(String id) {
+    return isClosed() ? Optional.empty() : endpoints.track(id);
+  }
+
+  /**
    * {@return all instances} Does not wait.
    *
    * @throws UnavailableException if nothing is loaded yet
    */
   public Instances instances() {
-    Instances now = instances;
-    if (now == null) {
-      throw notReady();
+    synchronized (endpoints) {
+      if (changeCount == 0) {
+        throw notReady();
+      }
+      if (snapshot == null) {
+        snapshot = roster.instances();
+      }
+      return snapshot;
     }
-    return now;
   }
 
   /** {@return the ids of the instances that are not picked because they have failed lately} */
@@ -154,41 +247,120 @@ public final class Discovery extends LocalCopy<Instances> {
    * @param listener gets all instances when they are loaded, and after each change
    */
   public void onChange(Consumer<? super Instances> listener) {
-    addListener(listener);
+    Listener added = new Listener(listener);
+    listeners.add(added);
+    addListener(added);
   }
 
-  @Override
-  protected @Nullable Instances present() {
-    return instances;
-  }
+  private final class Listener implements Consumer<Long> {
+    private final Consumer<? super Instances> listener;
 
-  @Override
-  protected @Nullable Instances update(
-      long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes) {
-    for (ZnodeChange change : changes) {
-      String at = change.path();
-      String id = ZnodePath.name(at);
-      Znode now = change.now();
-      if (now == null) {
-        known.remove(id);
-        checked(at, null);
-      } else if (!at.equals(path())) {
-        Instance read = read(at, now, znode -> InstancePayload.decode(id, znode.data()));
-        if (read != null) {
-          known.put(id, new Endpoints.Known(read, now.stat().czxid()));
+    /** The number of the last change that it has handled. */
+    volatile long handled;
+
+    Listener(Consumer<? super Instances> listener) {
+      this.listener = listener;
+    }
+
+    @Override
+    public void accept(Long change) {
+      if (change <= handled) {
+        return;
+      }
+      Instances now;
+      long count;
+      boolean showsDrain;
+      synchronized (endpoints) {
+        now = instances();
+        count = changeCount;
+        showsDrain = handled < drainChange;
+      }
+      try {
+        listener.accept(now);
+      } finally {
+        handled = count;
+        if (showsDrain) {
+          report.changed();
         }
       }
     }
-    endpoints.replace(known.values());
-    Instances was = instances;
-    Instances now =
-        new Instances(known.values().stream().map(Endpoints.Known::instance).toList(), zxid);
-    instances = now;
-    return was != null && was.list().equals(now.list()) ? null : now;
+  }
+
+  @Override
+  protected @Nullable Long present() {
+    synchronized (endpoints) {
+      return changeCount;
+    }
+  }
+
+  @Override
+  protected @Nullable Long update(
+      long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes) {
+    synchronized (endpoints) {
+      Map<String, Optional<Instances.Entry>> before = new HashMap<>();
+      for (ZnodeChange change : changes) {
+        if (roster.includes(change.path())) {
+          String id = ZnodePath.name(change.path());
+          before.putIfAbsent(id, Optional.ofNullable(roster.entry(id)));
+          put(change.path(), change.now());
+        }
+      }
+      roster.setZxid(zxid);
+      snapshot = null;
+      boolean isNew = changeCount == 0;
+      boolean needsReport = isNew;
+      for (Map.Entry<String, Optional<Instances.Entry>> each : before.entrySet()) {
+        Optional<Instances.Entry> now = Optional.ofNullable(roster.entry(each.getKey()));
+        endpoints.put(each.getKey(), now.orElse(null));
+        isNew |= !now.map(Discovery::heard).equals(each.getValue().map(Discovery::heard));
+        needsReport |= now.isPresent() && now.get().instance().draining();
+      }
+      changeCount += isNew ? 1 : 0;
+      if (needsReport) {
+        drainChange = changeCount;
+        drainZxid = zxid;
+        report.changed();
+      }
+      return isNew ? Long.valueOf(changeCount) : null;
+    }
+  }
+
+  private void put(String at, @Nullable Znode znode) {
+    CodecException problem = roster.put(at, znode);
+    checked(
+        at,
+        znode == null || problem == null
+            ? null
+            : new InvalidValueException(
+                at, znode.stat().mzxid(), String.valueOf(problem.getMessage()), problem));
+  }
+
+  /** Returns the parts of an entry whose changes the listeners hear. */
+  private static List<Object> heard(Instances.Entry entry) {
+    return List.of(entry.instance(), entry.missing(), Optional.ofNullable(entry.override()));
+  }
+
+  private Callers.Confirmation confirmation() {
+    synchronized (endpoints) {
+      if (listeners.stream().allMatch(listener -> listener.handled >= drainChange)) {
+        confirmedZxid = drainZxid;
+      }
+      List<Integer> busy = endpoints.busy().stream().map(String::hashCode).toList();
+      return new Callers.Confirmation(
+          client.clientName(), confirmedZxid, busy, drainDelay.toMillis());
+    }
+  }
+
+  /** Stops the updates and the picks. Drains no longer wait for this process. */
+  @Override
+  public void close() {
+    super.close();
+    report.close();
   }
 
   /**
-   * {@return a future of the services that have an instance} Use {@code Quorate.servicesAsync}.
+   * {@return a future of the services that have a registered or missing instance} Use {@code
+   * Quorate.servicesAsync}.
    *
    * @param client the client that sends the requests
    */
@@ -233,15 +405,21 @@ public final class Discovery extends LocalCopy<Instances> {
   /** A service that this client may not read can have instances. */
   private static CompletableFuture<Optional<String>> ifUsed(
       QuorateClient client, String root, String service) {
+    String path = ZnodePath.child(root, service);
     return Futures.orIf(
         OperationException.class,
-        children(client, ZnodePath.child(root, service))
+        children(client, path)
+            .thenCompose(
+                ids ->
+                    ids.isEmpty()
+                        ? children(client, ZnodePath.child(path, ZnodePath.MISSING))
+                        : CompletableFuture.completedFuture(ids))
             .thenApply(instances -> Optional.of(service).filter(used -> !instances.isEmpty())),
         Optional.of(service));
   }
 
   private static CompletableFuture<List<String>> children(QuorateClient client, String path) {
     return Futures.names(client.childrenAsync(path))
-        .thenApply(names -> names.stream().filter(name -> !RecipePaths.isInternal(name)).toList());
+        .thenApply(names -> names.stream().filter(Roster::isListed).toList());
   }
 }

@@ -3,43 +3,64 @@ package io.quorate.recipes.discovery;
 import io.quorate.recipes.internal.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The instances of a service with the picks and failures of this process.
  *
  * <p>An instance that has failed rests, for longer after each failure in a row. Then one pick at a
- * time tries it, and a success ends the row. If all instances rest, the one whose rest ends first
- * is picked, because the failures may be the caller's own.
+ * time tries it, and a success ends the row. If all instances rest, they take turns, because the
+ * failures may be the caller's own.
  *
- * <p>Thread-safe. One lock guards everything, also in {@link Pick}.
+ * <p>Thread-safe. The lock of this object guards everything, also in {@link Pick}.
  */
 final class Endpoints {
   static final Duration REST_FIRST = Duration.ofSeconds(10);
   static final Duration REST_LONGEST = Duration.ofMinutes(1);
 
-  /** An instance, and the zxid at which it was registered. */
-  record Known(Instance instance, long czxid) {}
+  /** So many refusals in a row count as a failure. */
+  static final int REFUSALS_MAX = 3;
 
-  static final class Endpoint {
-    Known known;
+  static final class Endpoint implements Candidate {
+    Instances.Entry entry;
     int outstanding;
 
-    /** In a row. */
+    // ---- in a row
     int failures;
+    int refusals;
 
     /** Open picks that try it after a failure. */
     int tries;
 
     long restsUntilNanos;
 
-    Endpoint(Known known) {
-      this.known = known;
+    /** Orders the instances by their last failure. */
+    long lastFailure;
+
+    /** Whether it is missing, and could not be reached even after a rest. */
+    boolean isDead;
+
+    Endpoint(Instances.Entry entry) {
+      this.entry = entry;
+    }
+
+    @Override
+    public Instance instance() {
+      return entry.instance();
+    }
+
+    @Override
+    public int outstanding() {
+      return outstanding;
     }
 
     boolean rests(long now) {
@@ -48,31 +69,52 @@ final class Endpoints {
   }
 
   private final Strategy.Chooser chooser;
+  private final Predicate<? super Instance> wanted;
   private final LongSupplier clock;
   private final LongSupplier dice;
-  private TreeMap<String, Endpoint> all = new TreeMap<>();
+  private final Runnable onDrained;
+  private final TreeMap<String, Endpoint> all = new TreeMap<>();
+  private long failureCount;
+
+  /** The candidates for a first attempt; null after a change. */
+  private @Nullable List<Candidate> usable;
+
+  /** When the next rest ends, which changes {@link #usable}. */
+  private long usableUntilNanos;
 
   /**
+   * @param wanted other instances are never picked
    * @param clock monotonic nanoseconds
    * @param dice random bits
+   * @param onDrained runs under the lock when the last pick of a draining instance is closed
    */
-  Endpoints(Strategy strategy, LongSupplier clock, LongSupplier dice) {
+  Endpoints(
+      Strategy strategy,
+      Predicate<? super Instance> wanted,
+      LongSupplier clock,
+      LongSupplier dice,
+      Runnable onDrained) {
     this.chooser = strategy.chooser(dice);
+    this.wanted = wanted;
     this.clock = clock;
     this.dice = dice;
+    this.onDrained = onDrained;
   }
 
-  synchronized void replace(Collection<Known> instances) {
-    TreeMap<String, Endpoint> next = new TreeMap<>();
-    for (Known each : instances) {
-      Endpoint endpoint = all.getOrDefault(each.instance().id(), new Endpoint(each));
-      if (endpoint.known.czxid() != each.czxid()) {
-        endpoint.failures = 0;
-      }
-      endpoint.known = each;
-      next.put(each.instance().id(), endpoint);
+  /** Adds or changes an instance, or removes it if the entry is null. */
+  synchronized void put(String id, Instances.@Nullable Entry entry) {
+    usable = null;
+    if (entry == null) {
+      all.remove(id);
+      return;
     }
-    all = next;
+    Endpoint endpoint = all.computeIfAbsent(id, key -> new Endpoint(entry));
+    boolean isBack =
+        entry.stat().czxid() != endpoint.entry.stat().czxid() || !endpoint.instance().isAvailable();
+    if (isBack && !entry.missing()) {
+      recovered(endpoint);
+    }
+    endpoint.entry = entry;
   }
 
   synchronized Pick pick(String service) {
@@ -80,59 +122,110 @@ final class Endpoints {
   }
 
   private NoInstanceException none(String service) {
-    long draining = all.values().stream().filter(it -> it.known.instance().draining()).count();
+    Map<String, Integer> counts = new TreeMap<>(Comparator.reverseOrder());
+    for (Endpoint each : all.values()) {
+      String why =
+          each.instance().draining()
+              ? "draining"
+              : !each.instance().isAvailable()
+                  ? "DOWN"
+                  : each.isDead ? "missing and unreachable" : "excluded by this caller";
+      counts.merge(why, 1, Integer::sum);
+    }
+    List<String> parts = new ArrayList<>();
+    counts.forEach((why, count) -> parts.add(count + " " + why));
     return new NoInstanceException(
-        service,
-        all.isEmpty()
-            ? "it has none"
-            : "%d draining, %d DOWN".formatted(draining, all.size() - draining));
+        service, all.isEmpty() ? "it has none" : String.join(", ", parts));
   }
 
   synchronized Optional<Pick> pickExcept(Set<String> ids) {
-    List<Endpoint> available =
-        all.values().stream()
-            .filter(each -> each.known.instance().isAvailable())
-            .filter(each -> !ids.contains(each.known.instance().id()))
-            .toList();
-    if (available.isEmpty()) {
+    List<Candidate> candidates =
+        ids.isEmpty() ? candidates() : candidatesExcept(ids, clock.getAsLong());
+    if (candidates.isEmpty()) {
       return Optional.empty();
     }
-    Endpoint chosen = choose(available);
-    chosen.outstanding++;
-    boolean isTry = chosen.failures > 0;
-    chosen.tries += isTry ? 1 : 0;
-    return Optional.of(new Pick(this, chosen, isTry));
-  }
-
-  private Endpoint choose(List<Endpoint> available) {
-    long now = clock.getAsLong();
-    List<Endpoint> best = available.stream().filter(each -> !each.rests(now)).toList();
-    if (best.isEmpty()) {
-      Endpoint first = available.get(0);
-      for (Endpoint each : available) {
-        first = each.restsUntilNanos - first.restsUntilNanos < 0 ? each : first;
-      }
-      return first;
-    }
-    best = Instances.healthiest(best, each -> each.known.instance());
-    List<Candidate> candidates = new ArrayList<>();
-    best.forEach(each -> candidates.add(new Candidate(each.known.instance(), each.outstanding)));
     Candidate choice = chooser.choose(candidates);
-    int index = candidates.indexOf(choice);
-    if (index < 0) {
+    if (!(choice instanceof Endpoint endpoint)) {
       throw new IllegalStateException(
-          "a strategy chose what was no candidate: " + choice.instance().id());
+          "Expected the strategy to return one of its candidates, found " + choice.instance().id());
     }
-    return best.get(index);
+    return Optional.of(open(endpoint));
   }
 
-  synchronized void failed(Pick pick) {
+  synchronized Optional<Pick> track(String id) {
+    return Optional.ofNullable(all.get(id)).filter(this::takesRequests).map(this::open);
+  }
+
+  synchronized List<Instance> usable() {
+    return candidates().stream().map(Candidate::instance).toList();
+  }
+
+  private Pick open(Endpoint endpoint) {
+    endpoint.outstanding++;
+    boolean isTry = endpoint.failures > 0;
+    if (isTry) {
+      endpoint.tries++;
+      usable = null;
+    }
+    return new Pick(this, endpoint, isTry);
+  }
+
+  private List<Candidate> candidates() {
     long now = clock.getAsLong();
-    Endpoint endpoint = pick.endpoint;
-    boolean counts = !pick.failed && !pick.closed;
+    if (usable == null || usableUntilNanos - now <= 0) {
+      usable = candidatesExcept(Set.of(), now);
+      usableUntilNanos =
+          now
+              + all.values().stream()
+                  .filter(each -> each.failures > 0)
+                  .mapToLong(each -> each.restsUntilNanos - now)
+                  .filter(left -> left > 0)
+                  .reduce(REST_LONGEST.toNanos(), Math::min);
+    }
+    return usable;
+  }
+
+  private List<Candidate> candidatesExcept(Set<String> ids, long now) {
+    List<Endpoint> possible =
+        all.values().stream()
+            .filter(each -> takesRequests(each) && !ids.contains(each.instance().id()))
+            .toList();
+    List<Instances.Entry> awake =
+        possible.stream().filter(each -> !each.rests(now)).map(each -> each.entry).toList();
+    if (awake.isEmpty() && !possible.isEmpty()) {
+      return List.of(Collections.min(possible, Comparator.comparingLong(each -> each.lastFailure)));
+    }
+    List<Candidate> candidates = new ArrayList<>();
+    Instances.preferred(awake).forEach(entry -> candidates.add(all.get(entry.instance().id())));
+    return List.copyOf(candidates);
+  }
+
+  private boolean takesRequests(Endpoint endpoint) {
+    return endpoint.instance().isAvailable()
+        && !endpoint.isDead
+        && wanted.test(endpoint.instance());
+  }
+
+  /**
+   * Notes that a request has failed.
+   *
+   * @param isRefusal whether the instance has answered that it is unavailable
+   */
+  synchronized void failed(Pick pick, boolean isRefusal) {
+    if (pick.failed || pick.closed) {
+      return;
+    }
     pick.failed = true;
+    Endpoint endpoint = pick.endpoint;
+    if (isRefusal && !pick.isTry && ++endpoint.refusals < REFUSALS_MAX) {
+      return;
+    }
+    usable = null;
+    endpoint.lastFailure = ++failureCount;
+    long now = clock.getAsLong();
     // A rest that has begun is for the picks before it as well.
-    if (counts && (endpoint.failures == 0 || endpoint.restsUntilNanos - now <= 0)) {
+    if (endpoint.failures == 0 || endpoint.restsUntilNanos - now <= 0) {
+      endpoint.isDead |= pick.isTry && !isRefusal && endpoint.entry.missing();
       Duration rest = Backoff.after(endpoint.failures++, REST_FIRST, REST_LONGEST, dice);
       endpoint.restsUntilNanos = now + rest.toNanos();
     }
@@ -145,18 +238,36 @@ final class Endpoints {
     pick.closed = true;
     Endpoint endpoint = pick.endpoint;
     endpoint.outstanding--;
-    endpoint.tries -= pick.isTry ? 1 : 0;
-    if (pick.isTry && !pick.failed) {
-      endpoint.failures = 0;
+    if (pick.isTry) {
+      endpoint.tries--;
+      usable = null;
     }
+    if (!pick.failed && (pick.isTry || endpoint.failures == 0)) {
+      recovered(endpoint);
+    }
+    if (endpoint.outstanding == 0 && endpoint.instance().draining()) {
+      onDrained.run();
+    }
+  }
+
+  private static void recovered(Endpoint endpoint) {
+    endpoint.failures = 0;
+    endpoint.refusals = 0;
+    endpoint.isDead = false;
   }
 
   synchronized List<String> resting() {
     long now = clock.getAsLong();
-    return all.values().stream()
-        .filter(each -> each.rests(now))
-        .map(each -> each.known.instance().id())
-        .toList();
+    return ids(each -> each.rests(now));
+  }
+
+  /** Returns the ids of the draining instances that have open picks. */
+  synchronized List<String> busy() {
+    return ids(each -> each.outstanding > 0 && each.instance().draining());
+  }
+
+  private List<String> ids(Predicate<Endpoint> condition) {
+    return all.values().stream().filter(condition).map(each -> each.instance().id()).toList();
   }
 
   synchronized int outstanding(String id) {

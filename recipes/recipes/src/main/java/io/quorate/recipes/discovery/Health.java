@@ -4,7 +4,7 @@ package io.quorate.recipes.discovery;
 public enum Health {
   /** Takes work. */
   UP,
-  /** Takes work if no instance is {@link #UP}. */
+  /** Takes work if fewer than half of the instances are {@link #UP}. */
   DEGRADED,
   /** Takes no work. */
   DOWN

@@ -24,6 +24,8 @@ import java.util.TreeMap;
  * @param attributes any further data, in order of the names
  * @param uriText the text of {@link #uri}. For an instance of Curator with a {@code uriSpec}, it is
  *     the result of {@code buildUriSpec()}, which can be any text
+ * @param warmth the percentage of its weight that applies; below 100 during a {@linkplain
+ *     Registration#warmUp warm-up}
  */
 public record Instance(
     String id,
@@ -35,11 +37,13 @@ public record Instance(
     Health health,
     boolean draining,
     Map<String, String> attributes,
-    String uriText) {
+    String uriText,
+    int warmth) {
 
   /** Largest weight. */
   public static final int WEIGHT_MAX = 1_000_000;
 
+  static final int WARM = 100;
   static final int PORT_MAX = 65_535;
 
   /**
@@ -55,6 +59,7 @@ public record Instance(
    * @param draining whether it gets no new work
    * @param attributes any further data
    * @param uriText the text of the URI
+   * @param warmth 1 to 100
    * @throws IllegalArgumentException if the id, the port, the scheme or the weight is invalid
    */
   public Instance {
@@ -69,6 +74,7 @@ public record Instance(
     }
     Objects.requireNonNull(zone, "zone");
     Numbers.inRange("a weight", weight, 0, WEIGHT_MAX);
+    Numbers.inRange("a warmth", warmth, 1, WARM);
     Objects.requireNonNull(health, "health");
     attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
   }
@@ -108,7 +114,8 @@ public record Instance(
         health,
         draining,
         attributes,
-        InstanceUri.of(scheme, host, port).text());
+        InstanceUri.of(scheme, host, port).text(),
+        WARM);
     if (host.isBlank()) {
       throw new IllegalArgumentException("expected a host, found '" + host + "'");
     }
@@ -149,7 +156,17 @@ public record Instance(
    */
   public Instance id(String newId) {
     return new Instance(
-        validId(newId), host, port, scheme, zone, weight, health, draining, attributes, uriText);
+        validId(newId),
+        host,
+        port,
+        scheme,
+        zone,
+        weight,
+        health,
+        draining,
+        attributes,
+        uriText,
+        warmth);
   }
 
   /**
@@ -162,7 +179,7 @@ public record Instance(
     InstanceUri was = parts();
     String text = new InstanceUri(newScheme, was.authority(), was.path(), was.rest()).text();
     return new Instance(
-        id, host, port, newScheme, zone, weight, health, draining, attributes, text);
+        id, host, port, newScheme, zone, weight, health, draining, attributes, text, warmth);
   }
 
   /**
@@ -178,7 +195,8 @@ public record Instance(
     }
     InstanceUri was = parts();
     String text = new InstanceUri(was.scheme(), was.authority(), newPath, was.rest()).text();
-    return new Instance(id, host, port, scheme, zone, weight, health, draining, attributes, text);
+    return new Instance(
+        id, host, port, scheme, zone, weight, health, draining, attributes, text, warmth);
   }
 
   /** {@return the path of the {@link #uri}, such as {@code /shop}, or an empty text} */
@@ -206,7 +224,7 @@ public record Instance(
    */
   public Instance zone(String newZone) {
     return new Instance(
-        id, host, port, scheme, newZone, weight, health, draining, attributes, uriText);
+        id, host, port, scheme, newZone, weight, health, draining, attributes, uriText, warmth);
   }
 
   /**
@@ -217,7 +235,26 @@ public record Instance(
    */
   public Instance weight(int newWeight) {
     return new Instance(
-        id, host, port, scheme, zone, newWeight, health, draining, attributes, uriText);
+        id, host, port, scheme, zone, newWeight, health, draining, attributes, uriText, warmth);
+  }
+
+  /**
+   * {@return a copy with another warmth}
+   *
+   * @param percent 1 to 100
+   * @throws IllegalArgumentException if the percentage is out of range
+   */
+  public Instance warmth(int percent) {
+    return new Instance(
+        id, host, port, scheme, zone, weight, health, draining, attributes, uriText, percent);
+  }
+
+  /**
+   * {@return the weight times the warmth} A load balancer should use this number, which is 100 by
+   * default.
+   */
+  public int effectiveWeight() {
+    return weight * warmth;
   }
 
   /**
@@ -227,7 +264,7 @@ public record Instance(
    */
   public Instance health(Health newHealth) {
     return new Instance(
-        id, host, port, scheme, zone, weight, newHealth, draining, attributes, uriText);
+        id, host, port, scheme, zone, weight, newHealth, draining, attributes, uriText, warmth);
   }
 
   /**
@@ -236,7 +273,8 @@ public record Instance(
    * @param drains whether it gets no new work
    */
   public Instance draining(boolean drains) {
-    return new Instance(id, host, port, scheme, zone, weight, health, drains, attributes, uriText);
+    return new Instance(
+        id, host, port, scheme, zone, weight, health, drains, attributes, uriText, warmth);
   }
 
   /**
@@ -248,7 +286,8 @@ public record Instance(
   public Instance with(String name, String value) {
     TreeMap<String, String> all = new TreeMap<>(attributes);
     all.put(name, value);
-    return new Instance(id, host, port, scheme, zone, weight, health, draining, all, uriText);
+    return new Instance(
+        id, host, port, scheme, zone, weight, health, draining, all, uriText, warmth);
   }
 
   /** {@return whether it takes work} It does unless it is draining or {@link Health#DOWN}. */

@@ -71,6 +71,9 @@ final class InstancePayload {
     fields.put("scheme", instance.scheme());
     fields.put("zone", instance.zone());
     fields.put("weight", instance.weight());
+    if (instance.warmth() < Instance.WARM) {
+      fields.put("warmth", instance.warmth());
+    }
     fields.put("health", instance.health().name());
     fields.put("draining", instance.draining());
     fields.put("attributes", instance.attributes());
@@ -89,8 +92,22 @@ final class InstancePayload {
    * @throws CodecException if these bytes are no instance
    */
   static Instance decode(String id, byte @Nullable [] bytes) {
-    return Codec.<Instance>of(
-            "an instance", instance -> new byte[0], data -> instance(id, fields(data)))
+    return read(id, bytes).instance();
+  }
+
+  /** An instance, and the text that tells its run from others with the same id. */
+  record Registered(Instance instance, String registration) {}
+
+  /** As {@link #decode}. The time of the registration identifies a run of Curator. */
+  static Registered read(String id, byte @Nullable [] bytes) {
+    return Codec.<Registered>of(
+            "an instance",
+            registered -> new byte[0],
+            data -> {
+              JsonNode fields = fields(data);
+              String time = fields.path("registrationTimeUTC").asText("");
+              return new Registered(instance(id, fields), fields.path("registration").asText(time));
+            })
         .decode(bytes == null ? new byte[0] : bytes);
   }
 
@@ -184,7 +201,8 @@ final class InstancePayload {
             .orElse(Health.DEGRADED),
         flag(fields, "draining", disabled),
         attributes,
-        built);
+        built,
+        number(fields, "warmth", Instance.WARM));
   }
 
   /** Returns the same text as Curator's {@code buildUriSpec()}, or null if there is no spec. */

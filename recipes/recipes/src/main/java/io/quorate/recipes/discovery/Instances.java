@@ -1,29 +1,71 @@
 package io.quorate.recipes.discovery;
 
+import io.quorate.data.ZnodeStat;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A consistent snapshot of the instances of a service.
- *
- * @param list all instances in the order of their ids, including those that take no requests
- * @param zxid the id of the last transaction that this snapshot includes
- */
-public record Instances(List<Instance> list, long zxid) {
-
+/** An immutable snapshot of the instances of a service. All lists are in the order of the ids. */
+public final class Instances {
   /**
-   * Copies the list.
+   * An instance, with the facts that an operator needs.
    *
-   * @param list the instances in order of the ids
-   * @param zxid the id of the last transaction that this snapshot includes
+   * @param instance the instance as callers use it, with its override applied
+   * @param stat the stat of its znode. A missing instance has been so since the creation of that
+   *     znode, and is forgotten at its expiry
+   * @param registration tells this run of the instance from others with the same id
+   * @param missing whether its session has expired, so that it may or may not be running
+   * @param override null unless an operator has changed its traffic
    */
-  public Instances {
-    list = List.copyOf(list);
+  public record Entry(
+      Instance instance,
+      ZnodeStat stat,
+      String registration,
+      boolean missing,
+      @Nullable TrafficOverride override) {}
+
+  private final List<Entry> entries;
+  private final List<Instance> list;
+  private final List<String> invalid;
+  private final long zxid;
+
+  Instances(List<Entry> entries, List<String> invalid, long zxid) {
+    this.entries = entries;
+    this.list = instancesOf(where(entries, entry -> !entry.missing()));
+    this.invalid = invalid;
+    this.zxid = zxid;
+  }
+
+  /** {@return the registered instances, including those that take no requests} */
+  public List<Instance> list() {
+    return list;
   }
 
   /**
-   * {@return the instance with an id; empty if there is none}
+   * {@return the instances whose sessions have expired lately} They have crashed, or lost contact.
+   */
+  public List<Instance> missing() {
+    return instancesOf(where(entries, Entry::missing));
+  }
+
+  /** {@return the registered and the missing instances, with their details} */
+  public List<Entry> entries() {
+    return entries;
+  }
+
+  /** {@return the ids of the registered znodes that do not contain a valid instance} */
+  public List<String> invalid() {
+    return invalid;
+  }
+
+  /** {@return the id of the last transaction that this snapshot includes} */
+  public long zxid() {
+    return zxid;
+  }
+
+  /**
+   * {@return the registered instance with an id; empty if there is none}
    *
    * @param id the id of the instance
    */
@@ -31,22 +73,62 @@ public record Instances(List<Instance> list, long zxid) {
     return list.stream().filter(instance -> instance.id().equals(id)).findFirst();
   }
 
-  /** {@return the instances that take requests} */
+  /**
+   * {@return a snapshot with only some of the instances}
+   *
+   * @param condition chooses the instances
+   */
+  public Instances only(Predicate<? super Instance> condition) {
+    return new Instances(where(entries, entry -> condition.test(entry.instance())), invalid, zxid);
+  }
+
+  /**
+   * {@return the registered instances that take requests} Send requests to the {@link #preferred}
+   * ones.
+   */
   public List<Instance> available() {
     return list.stream().filter(Instance::isAvailable).toList();
   }
 
   /**
-   * {@return the instances that should get requests now} These are the {@link #available} instances
-   * that are {@link Health#UP}. If no instance is up, it returns the {@link Health#DEGRADED} ones.
+   * {@return the instances that should get requests now} None of them is draining or {@link
+   * Health#DOWN}. Of the others, the list includes:
+   *
+   * <ol>
+   *   <li>the {@link #missing} ones only while fewer than half are registered,
+   *   <li>those with weight 0 only if there is no other,
+   *   <li>the {@link Health#DEGRADED} ones only while fewer than half are {@link Health#UP}.
+   * </ol>
+   *
+   * <p>One half is also the default of Envoy's panic threshold.
    */
   public List<Instance> preferred() {
-    return healthiest(available(), Function.identity());
+    return instancesOf(preferred(entries));
   }
 
-  static <T> List<T> healthiest(List<T> available, Function<T, Instance> instance) {
-    List<T> up =
-        available.stream().filter(each -> instance.apply(each).health() == Health.UP).toList();
-    return up.isEmpty() ? available : up;
+  static List<Entry> preferred(List<Entry> all) {
+    List<Entry> available = where(all, entry -> entry.instance().isAvailable());
+    List<Entry> trusted = unlessTooFew(available, entry -> !entry.missing());
+    List<Entry> weighted = where(trusted, entry -> entry.instance().weight() > 0);
+    return unlessTooFew(
+        weighted.isEmpty() ? trusted : weighted, entry -> entry.instance().health() == Health.UP);
+  }
+
+  private static List<Entry> unlessTooFew(List<Entry> all, Predicate<Entry> isGood) {
+    List<Entry> good = where(all, isGood);
+    return 2 * good.size() < all.size() ? all : good;
+  }
+
+  private static List<Entry> where(List<Entry> all, Predicate<Entry> condition) {
+    return all.stream().filter(condition).toList();
+  }
+
+  private static List<Instance> instancesOf(List<Entry> entries) {
+    return entries.stream().map(Entry::instance).toList();
+  }
+
+  @Override
+  public String toString() {
+    return "Instances" + list;
   }
 }

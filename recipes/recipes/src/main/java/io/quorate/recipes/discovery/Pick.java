@@ -29,7 +29,7 @@ public final class Pick implements AutoCloseable {
   Pick(Endpoints endpoints, Endpoints.Endpoint endpoint, boolean isTry) {
     this.endpoints = endpoints;
     this.endpoint = endpoint;
-    this.instance = endpoint.known.instance();
+    this.instance = endpoint.instance();
     this.isTry = isTry;
   }
 
@@ -43,7 +43,22 @@ public final class Pick implements AutoCloseable {
    * minute if it fails again afterwards. Does not close the pick.
    */
   public void failed() {
-    endpoints.failed(this);
+    endpoints.failed(this, false);
+  }
+
+  /**
+   * Reports the HTTP status of the response. If an instance answers 502, 503 or 504 three times in
+   * a row, it is avoided as after {@link #failed}. Does not close the pick.
+   *
+   * @param status the status code
+   * @return whether the status counts against the instance
+   */
+  public boolean answered(int status) {
+    boolean isRefusal = status >= 502 && status <= 504;
+    if (isRefusal) {
+      endpoints.failed(this, true);
+    }
+    return isRefusal;
   }
 
   /** Ends the request, with success unless {@link #failed} was called. */

@@ -1,14 +1,22 @@
 package io.quorate.recipes.discovery;
 
+import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.client.Subscription;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.CodecException;
 import io.quorate.recipes.group.PersistentNode;
+import io.quorate.recipes.internal.CurrentProblem;
+import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.Waits;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Registers an instance of a service from {@link #start} to {@link #close}, also after lost
@@ -18,7 +26,24 @@ import java.util.function.Consumer;
  * free.
  */
 public final class Registration extends PersistentNode<Instance> {
+  /** The default of {@link #keepIfMissing}. */
+  public static final Duration KEEP_IF_MISSING = Duration.ofMinutes(10);
+
+  /** The default of {@link #drainTimeout}. */
+  public static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+
+  /** Each step of a warm-up adds so many percent. */
+  private static final int WARMTH_STEP = 10;
+
+  private record Times(
+      Duration keepIfMissing,
+      Duration warmUp,
+      Duration drainTimeout,
+      @Nullable Duration minDrainTime) {}
+
   private final QuorateClient client;
+  private final Times times;
+  private final CreateOptions options;
   private final String service;
   private final String token;
 
@@ -32,17 +57,23 @@ public final class Registration extends PersistentNode<Instance> {
   public Registration(QuorateClient client, String service, Instance instance) {
     this(
         client,
-        "/services",
+        Discovery.ROOT,
         RecipePaths.validName(service, "name of a service"),
         instance,
-        "%016x%016x".formatted(client.spi().nextLong(), client.spi().nextLong()));
+        "%016x%016x".formatted(client.spi().nextLong(), client.spi().nextLong()),
+        new Times(KEEP_IF_MISSING, Duration.ZERO, DRAIN_TIMEOUT, null));
   }
 
   /**
    * @param token by which it recognizes its own znodes
    */
   private Registration(
-      QuorateClient client, String root, String service, Instance instance, String token) {
+      QuorateClient client,
+      String root,
+      String service,
+      Instance instance,
+      String token,
+      Times times) {
     super(
         client,
         ZnodePath.child(ZnodePath.child(root, service), instance.id()),
@@ -52,6 +83,12 @@ public final class Registration extends PersistentNode<Instance> {
     this.client = client;
     this.service = service;
     this.token = token;
+    this.times = times;
+    this.options = ServiceZnodes.createOptions(times.keepIfMissing());
+    if (!Roster.isListed(service) || !Roster.isListed(instance.id())) {
+      throw new IllegalArgumentException(
+          "The path of this instance has a reserved name: " + path());
+    }
   }
 
   private record InstanceCodec(String service, String id, String token) implements Codec<Instance> {
@@ -78,13 +115,82 @@ public final class Registration extends PersistentNode<Instance> {
    */
   public Registration root(String path) {
     return new Registration(
-        client, RecipePaths.valid(path, "the services"), service, value(), token);
+        client, RecipePaths.valid(path, "the services"), service, value(), token, times);
+  }
+
+  /**
+   * {@return a new registration that stays {@linkplain Instances#missing missing} for another time}
+   * It is not started.
+   *
+   * @param time how long callers may use the instance after its session has expired; 10 minutes by
+   *     default. Choose less than the time after which another service can get its address
+   * @throws IllegalArgumentException if the time is negative
+   */
+  public Registration keepIfMissing(Duration time) {
+    Numbers.notNegative("keepIfMissing", time);
+    return with(new Times(time, times.warmUp(), times.drainTimeout(), times.minDrainTime()));
+  }
+
+  /**
+   * {@return a new registration that gains its weight gradually} It is not started. It begins with
+   * 10%, and the time counts while the instance takes requests.
+   *
+   * @param time the time until it has its whole weight; zero by default
+   * @throws IllegalArgumentException if the time is negative
+   */
+  public Registration warmUp(Duration time) {
+    Numbers.notNegative("warmUp", time);
+    return with(new Times(times.keepIfMissing(), time, times.drainTimeout(), times.minDrainTime()));
+  }
+
+  /**
+   * {@return a new registration with another timeout for {@link #drain}} It is not started.
+   *
+   * @param time the longest wait for the callers; 10 s by default
+   * @throws IllegalArgumentException if the time is negative
+   */
+  public Registration drainTimeout(Duration time) {
+    Numbers.notNegative("drainTimeout", time);
+    return with(new Times(times.keepIfMissing(), times.warmUp(), time, times.minDrainTime()));
+  }
+
+  /**
+   * {@return a new registration whose {@link #drain} also waits for callers that cannot report} It
+   * is not started. Such callers use Curator, or lack the permission.
+   *
+   * @param time the shortest wait. By default it is 2 s if no caller reports, and otherwise zero
+   * @throws IllegalArgumentException if the time is negative
+   */
+  public Registration minDrainTime(Duration time) {
+    Numbers.notNegative("minDrainTime", time);
+    return with(new Times(times.keepIfMissing(), times.warmUp(), times.drainTimeout(), time));
+  }
+
+  private Registration with(Times next) {
+    return new Registration(
+        client, ZnodePath.parent(ZnodePath.parent(path())), service, value(), token, next);
   }
 
   @Override
   public Registration start() {
+    if (!times.warmUp().isZero()) {
+      warm(WARMTH_STEP);
+    }
     super.start();
     return this;
+  }
+
+  /** The instance itself takes the steps, so that no reader needs a clock. */
+  private void warm(int percent) {
+    CompletableFuture<Void> written =
+        value().warmth() == percent
+            ? awaitAsync()
+            : updateAsync(instance -> instance.warmth(percent));
+    if (percent < Instance.WARM) {
+      Duration step = times.warmUp().dividedBy(Instance.WARM / WARMTH_STEP - 1);
+      Runnable next = () -> warm(percent + (value().isAvailable() ? WARMTH_STEP : 0));
+      var unused = written.thenRun(() -> client.spi().schedule(step, next));
+    }
   }
 
   @Override
@@ -100,18 +206,41 @@ public final class Registration extends PersistentNode<Instance> {
   }
 
   /**
-   * Asks for no new requests. Callers still see the instance, but do not pick it any more. Waits
-   * and fails like {@link #update}.
+   * Asks for no new requests, and waits until each caller has seen that and closed its picks. The
+   * instance can then stop without a failed request.
    *
+   * <p>The call first waits and fails like {@link #update}. Then it waits for the callers, at most
+   * the {@link #drainTimeout}.
+   *
+   * @return the answers of the callers, also after the timeout
    * @throws InterruptedException if the thread is interrupted while it waits
    */
-  public void drain() throws InterruptedException {
-    update(instance -> instance.draining(true));
+  public DrainResult drain() throws InterruptedException {
+    return Waits.forAnswer(client, "the drain of " + path(), this::drainAsync);
   }
 
-  /** {@return a future that completes when the result of {@link #drain} is written} */
-  public CompletableFuture<Void> drainAsync() {
-    return updateAsync(instance -> instance.draining(true));
+  /** {@return the result of {@link #drain} as a future} */
+  public CompletableFuture<DrainResult> drainAsync() {
+    CompletableFuture<Void> written = updateAsync(instance -> instance.draining(true));
+    Duration timeout = client.requestTimeout();
+    Subscription timer =
+        client
+            .spi()
+            .schedule(
+                timeout,
+                () ->
+                    written.completeExceptionally(
+                        Waits.timedOut(
+                            client,
+                            path() + " to be written",
+                            timeout,
+                            () -> CurrentProblem.describe(problem()))));
+    return written
+        .whenComplete((done, failure) -> timer.close())
+        .thenCompose(
+            done ->
+                new Drain(client, path(), times.drainTimeout(), times.minDrainTime())
+                    .await(storedZxid()));
   }
 
   /**
@@ -126,6 +255,21 @@ public final class Registration extends PersistentNode<Instance> {
   /** {@return a future that completes when the result of {@link #resume} is written} */
   public CompletableFuture<Void> resumeAsync() {
     return updateAsync(instance -> instance.draining(false));
+  }
+
+  @Override
+  protected CreateOptions createOptions() {
+    return options;
+  }
+
+  @Override
+  protected boolean isDamaged(Znode found) {
+    try {
+      InstancePayload.decode(value().id(), found.data());
+      return false;
+    } catch (CodecException e) {
+      return true;
+    }
   }
 
   @Override

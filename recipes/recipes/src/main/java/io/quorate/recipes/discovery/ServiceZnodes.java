@@ -1,11 +1,13 @@
 package io.quorate.recipes.discovery;
 
+import io.quorate.client.CreateOptions;
 import io.quorate.client.Znode;
+import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.ZnodeReader;
-import io.quorate.recipes.internal.RecipePaths;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -47,7 +49,7 @@ public final class ServiceZnodes {
    */
   public static List<Entry> inspect(ZnodeReader tree, String path, int max) {
     return tree.page(path, "", max + INTERNAL_NAMES_MAX).stream()
-        .filter(name -> !RecipePaths.isInternal(name))
+        .filter(Roster::isListed)
         .limit(max)
         .flatMap(name -> entry(tree, ZnodePath.child(path, name)))
         .toList();
@@ -83,5 +85,16 @@ public final class ServiceZnodes {
    */
   public static byte[] data(String service, Instance instance, String registration) {
     return InstancePayload.encode(service, instance, registration);
+  }
+
+  /**
+   * {@return the options for the znode of an instance}
+   *
+   * @param keepIfMissing see {@link Registration#keepIfMissing}
+   */
+  public static CreateOptions createOptions(Duration keepIfMissing) {
+    return keepIfMissing.isZero()
+        ? CreateOptions.of(CreateMode.EPHEMERAL)
+        : CreateOptions.of(CreateMode.EPHEMERAL_TTL).withTtl(keepIfMissing);
   }
 }

@@ -53,20 +53,7 @@ public interface Strategy {
 
   /** {@return a strategy that picks at random, in proportion to the weights} */
   static Strategy weighted() {
-    return dice ->
-        candidates -> {
-          long sum = candidates.stream().mapToLong(each -> each.instance().weight()).sum();
-          if (sum == 0) {
-            return any(dice, candidates);
-          }
-          int chosen = 0;
-          long left = Long.remainderUnsigned(dice.getAsLong(), sum);
-          while (left >= candidates.get(chosen).instance().weight()) {
-            left -= candidates.get(chosen).instance().weight();
-            chosen++;
-          }
-          return candidates.get(chosen);
-        };
+    return WeightedChooser::new;
   }
 
   /** {@return a strategy that picks the instance with the fewest open picks per weight} */
@@ -74,7 +61,7 @@ public interface Strategy {
     // The load with one more request. It is infinite for weight 0, where the requests alone decide.
     Comparator<Candidate> byLoad =
         Comparator.comparingDouble(
-                (Candidate each) -> (each.outstanding() + 1.0) / each.instance().weight())
+                (Candidate each) -> (each.outstanding() + 1.0) / each.instance().effectiveWeight())
             .thenComparingInt(each -> each.instance().weight() == 0 ? each.outstanding() : 0);
     return dice ->
         candidates -> {

@@ -2,6 +2,7 @@ package io.quorate.recipes.group;
 
 import io.quorate.client.BadVersionException;
 import io.quorate.client.ClientClosedException;
+import io.quorate.client.CreateOptions;
 import io.quorate.client.MultiResult;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
@@ -79,6 +80,7 @@ public class PersistentNode<T> implements AutoCloseable {
   private volatile long czxid;
 
   private volatile long ownerSession;
+  private volatile long storedZxid;
   private int version;
   private byte @Nullable [] stored;
 
@@ -343,6 +345,25 @@ public class PersistentNode<T> implements AutoCloseable {
     return found.stat().ephemeralOwner() == lostSession;
   }
 
+  /** {@return the options for each new znode} The mode must be an ephemeral one. */
+  protected CreateOptions createOptions() {
+    return CreateOptions.of(CreateMode.EPHEMERAL);
+  }
+
+  /**
+   * {@return whether the value must be written again} Runs on the I/O thread.
+   *
+   * @param found the znode after a change by another client
+   */
+  protected boolean isDamaged(Znode found) {
+    return false;
+  }
+
+  /** {@return the zxid of this object's last write} */
+  protected final long storedZxid() {
+    return storedZxid;
+  }
+
   /** Identifies the znode that this object has created; 0 while there is none. */
   long czxid() {
     return czxid;
@@ -417,6 +438,7 @@ public class PersistentNode<T> implements AutoCloseable {
     ownerSession = stat.ephemeralOwner();
     version = stat.version();
     stored = data;
+    storedZxid = stat.mzxid();
     pause.reset();
     if (end == null) {
       problem.set(null);
@@ -430,7 +452,7 @@ public class PersistentNode<T> implements AutoCloseable {
             Parents.write(
                 untimed,
                 path,
-                () -> untimed.multiAsync(Parents.child(path, data, CreateMode.EPHEMERAL))),
+                () -> untimed.multiAsync(Op.create(path, data, createOptions().withParents()))),
         failure -> {
           if (failure instanceof NodeExistsException) {
             read();
@@ -459,9 +481,7 @@ public class PersistentNode<T> implements AutoCloseable {
     store(
         data ->
             untimed.multiAsync(
-                Op.checkCzxid(path, old),
-                Op.delete(path),
-                Op.create(path, data, CreateMode.EPHEMERAL)),
+                Op.checkCzxid(path, old), Op.delete(path), Op.create(path, data, createOptions())),
         this::onFailureUnlessGone);
   }
 
@@ -494,6 +514,10 @@ public class PersistentNode<T> implements AutoCloseable {
     } else if (event.type() == ZnodeEvent.Type.RESYNC) {
       verify(czxid);
     } else {
+      Znode now = event.znode();
+      if (event.type() == ZnodeEvent.Type.DATA_CHANGED && (now == null || isDamaged(now))) {
+        verify(czxid);
+      }
       return;
     }
     readAgainIfTaken();
@@ -514,20 +538,24 @@ public class PersistentNode<T> implements AutoCloseable {
     step();
   }
 
-  /** Its deletion may have been missed. */
+  /** Finds a deletion that was missed, and damaged data. */
   private void verify(long expectedCzxid) {
     if (expectedCzxid == 0) {
       return;
     }
     Futures.then(
-        client.existsAsync(path),
+        Futures.orIfGone(client.getAsync(path).thenApply(Optional::of), Optional.<Znode>empty()),
         executor,
-        stat -> {
-          if (czxid == expectedCzxid
-              && stat.filter(found -> found.czxid() == expectedCzxid).isEmpty()) {
-            onGone();
-            step();
+        znode -> {
+          if (czxid != expectedCzxid) {
+            return;
           }
+          if (znode.isEmpty() || znode.get().stat().czxid() != expectedCzxid) {
+            onGone();
+          } else if (isDamaged(znode.get())) {
+            stored = null;
+          }
+          step();
         },
         failure -> {});
   }

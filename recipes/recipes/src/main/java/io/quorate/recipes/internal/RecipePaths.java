@@ -21,11 +21,17 @@ public final class RecipePaths {
   /** Begins the names of the children by which a client finds out whether its write succeeded. */
   public static final String RECEIPT = ".receipt-";
 
+  /** Folder of the reports about the znodes beside it. */
+  public static final String REPORTS = ".reports";
+
   private RecipePaths() {}
 
   /** Whether recipes use a znode of this name for themselves. No recipe shows it to its users. */
   public static boolean isInternal(String name) {
-    return name.equals(KEPT) || name.equals(HISTORY) || name.startsWith(RECEIPT);
+    return name.equals(KEPT)
+        || name.equals(HISTORY)
+        || name.equals(REPORTS)
+        || name.startsWith(RECEIPT);
   }
 
   /** Refuses what can't be the path of {@code what}; returns it. */

@@ -318,10 +318,14 @@ public final class SubtreeFollower {
 
   private void visit(String path, int level) {
     listed.add(path);
-    queue.add(() -> get(path));
-    if (level < depth) {
-      queue.add(() -> list(path, level));
-    }
+    Consumer<Znode> descend =
+        znode -> {
+          put(path, znode);
+          if (level < depth && znode.stat().numChildren() > 0) {
+            queue.add(() -> list(path, level));
+          }
+        };
+    queue.add(() -> read(client.getAsync(path), descend, failure -> failed(path, failure)));
   }
 
   private void pump() {

@@ -2,6 +2,7 @@ package io.quorate.recipes.internal;
 
 import io.quorate.client.ConnectionState;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
@@ -183,11 +184,17 @@ public final class Waits {
     } finally {
       future.cancel(false); // no harm to one that is done
     }
+    throw timedOut(client, what, timeout, reason);
+  }
+
+  /** Returns the exception of {@link #untilReady} for a timeout. */
+  public static QuorateException timedOut(
+      QuorateClient client, String what, Duration timeout, Supplier<String> reason) {
     String waited = "waited %d ms for %s; ".formatted(timeout.toMillis(), what);
     if (client.state() != ConnectionState.CONNECTED) {
-      throw client.spi().unavailable(waited);
+      return client.spi().unavailable(waited);
     }
-    throw new WaitTimeoutException(waited + reason.get());
+    return new WaitTimeoutException(waited + reason.get());
   }
 
   /** Returns whether the future completed in time, with a value or not. */

@@ -3,12 +3,14 @@ package io.quorate.recipes.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.data.ZnodeStat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,17 +25,27 @@ class EndpointsTest {
   private long now;
 
   private Endpoints endpoints(Strategy strategy, Instance... instances) {
-    Endpoints endpoints = new Endpoints(strategy, () -> now, random::nextLong);
-    endpoints.replace(known(1, instances));
+    Endpoints endpoints =
+        new Endpoints(strategy, any -> true, () -> now, random::nextLong, () -> {});
+    replace(endpoints, 1, instances);
     return endpoints;
   }
 
-  private static List<Endpoints.Known> known(long czxid, Instance... instances) {
-    List<Endpoints.Known> known = new ArrayList<>();
-    for (Instance instance : instances) {
-      known.add(new Endpoints.Known(instance, czxid));
+  private static void replace(Endpoints endpoints, long czxid, Instance... instances) {
+    for (String id : List.of("a", "b", "c", "d")) {
+      endpoints.put(
+          id,
+          Stream.of(instances)
+              .filter(it -> it.id().equals(id))
+              .findAny()
+              .map(it -> entry(it, czxid, false))
+              .orElse(null));
     }
-    return known;
+  }
+
+  private static Instances.Entry entry(Instance instance, long czxid, boolean missing) {
+    ZnodeStat stat = new ZnodeStat(czxid, czxid, czxid, 0, 0, 0, 0, 0, 0, 0, 0);
+    return new Instances.Entry(instance, stat, "", missing, null);
   }
 
   private static Instance instance(String id) {
@@ -129,7 +141,7 @@ class EndpointsTest {
     assertThat(pickAndClose(endpoints)).isEqualTo("a");
     assertThat(pickAndClose(endpoints)).isEqualTo("b");
 
-    endpoints.replace(known(1, instance("a"), instance("c"), instance("d")));
+    replace(endpoints, 1, instance("a"), instance("c"), instance("d"));
 
     assertThat(pickAndClose(endpoints)).isEqualTo("c");
     assertThat(pickAndClose(endpoints)).isEqualTo("d");
@@ -142,7 +154,7 @@ class EndpointsTest {
         endpoints(Strategy.sticky(Strategy.roundRobin()), instance("a"), instance("b"));
     assertThat(counts(endpoints, 5)).containsOnly(Map.entry("a", 5));
 
-    endpoints.replace(known(1, instance("b"), instance("c")));
+    replace(endpoints, 1, instance("b"), instance("c"));
 
     assertThat(counts(endpoints, 5)).containsOnly(Map.entry("b", 5));
   }
@@ -175,7 +187,7 @@ class EndpointsTest {
             instance("c").zone("east"));
     assertThat(counts(endpoints, 4)).containsOnly(Map.entry("b", 2), Map.entry("c", 2));
 
-    endpoints.replace(known(1, instance("a").zone("west"), instance("b").draining(true)));
+    replace(endpoints, 1, instance("a").zone("west"), instance("b").draining(true));
 
     assertThat(counts(endpoints, 2)).containsOnly(Map.entry("a", 2));
   }
@@ -196,7 +208,7 @@ class EndpointsTest {
         endpoints(Strategy.random(), instance("a").health(Health.DEGRADED), instance("b"));
     assertThat(counts(endpoints, 20)).containsOnlyKeys("b");
 
-    endpoints.replace(known(1, instance("a").health(Health.DEGRADED)));
+    replace(endpoints, 1, instance("a").health(Health.DEGRADED));
 
     assertThat(counts(endpoints, 2)).containsOnlyKeys("a");
   }
@@ -281,7 +293,7 @@ class EndpointsTest {
     fail(endpoints);
     assertThat(endpoints.resting()).containsExactly("a");
 
-    endpoints.replace(known(2, instance("a")));
+    replace(endpoints, 2, instance("a"));
 
     assertThat(endpoints.resting()).isEmpty();
     assertThat(endpoints.outstanding("a")).isEqualTo(1);
@@ -302,7 +314,8 @@ class EndpointsTest {
 
   @Test
   void strategyThatChoosesAStranger_isABugOfItsOwn() {
-    Strategy strange = dice -> candidates -> new Candidate(instance("x"), 0);
+    record Stranger(Instance instance, int outstanding) implements Candidate {}
+    Strategy strange = dice -> candidates -> new Stranger(instance("x"), 0);
 
     assertThatThrownBy(() -> endpoints(strange, instance("a")).pick("s"))
         .isInstanceOf(IllegalStateException.class)

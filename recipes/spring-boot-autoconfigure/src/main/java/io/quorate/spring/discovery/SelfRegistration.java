@@ -173,7 +173,7 @@ final class SelfRegistration implements SmartApplicationListener, ProblemSource 
     }
   }
 
-  private void awaitBriefly(CompletableFuture<Void> write) throws InterruptedException {
+  private void awaitBriefly(CompletableFuture<?> write) throws InterruptedException {
     try {
       if (!quorate.client().spi().isOutOfReach()) {
         write.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -215,7 +215,7 @@ public final class RegisterCommand extends SupervisingCommand {
       throws IOException, InterruptedException {
     // Callers can know the instance before its creation is confirmed, and after a lost session.
     if (child.isAlive()) {
-      awaitBriefly(registration.drainAsync(), "the draining");
+      awaitBriefly(registration.updateAsync(it -> it.draining(true)), "the draining");
       Deadline drained = Deadline.after(drain, System::nanoTime);
       while (child.isAlive() && !drained.hasPassed()) {
         child.pause();

@@ -1,0 +1,85 @@
+package io.quorate.recipes.discovery;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.Json;
+import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.internal.report.Report;
+import io.quorate.recipes.internal.report.Reports;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The processes that call a service, for tools such as the console. Each {@link Discovery} reports
+ * itself.
+ */
+public final class Callers {
+  private static final Codec<Confirmation> CODEC = Json.of(Confirmation.class);
+
+  /**
+   * A process that calls a service.
+   *
+   * @param name the name that it gives itself
+   * @param sessionId the session that keeps its report
+   * @param sinceMillis when that session began to report, in milliseconds since 1970
+   * @param drainDelay how long a drain waits for calls that it cannot count
+   */
+  public record Caller(String name, long sessionId, long sinceMillis, Duration drainDelay) {}
+
+  /**
+   * The report of a caller.
+   *
+   * @param zxid it has seen all drains up to this transaction
+   * @param busy the hash codes of the ids of draining instances at which it still has open picks
+   */
+  record Confirmation(String name, long zxid, List<Integer> busy, long delayMillis) {
+    boolean confirms(String id, long drainZxid) {
+      return zxid >= drainZxid && !busy.contains(id.hashCode());
+    }
+  }
+
+  private Callers() {}
+
+  static Reports<Confirmation> reports(String servicePath) {
+    String root = Reports.folderBeside(ZnodePath.parent(servicePath));
+    return new Reports<>(ZnodePath.child(root, ZnodePath.name(servicePath)), CODEC);
+  }
+
+  /**
+   * {@return the callers of a service, in no particular order}
+   *
+   * @param tree the znodes to read
+   * @param servicePath the znode above the instances
+   * @param max the largest number of callers to read
+   */
+  public static List<Caller> read(ZnodeReader tree, String servicePath, int max) {
+    return reports(servicePath).read(tree, max).stream()
+        .map(
+            it ->
+                new Caller(
+                    it.value().name(),
+                    it.stat().ephemeralOwner(),
+                    it.stat().ctimeMillis(),
+                    Duration.ofMillis(it.value().delayMillis())))
+        .toList();
+  }
+
+  /**
+   * Reports callers that cannot confirm a drain, such as those that use DNS.
+   *
+   * @param client the client whose session keeps the report
+   * @param servicePath the znode above the instances
+   * @param name describes the callers
+   * @param drainDelay how long each drain waits for them
+   * @return withdraws the report when it is closed
+   */
+  public static Subscription announce(
+      QuorateClient client, String servicePath, String name, Duration drainDelay) {
+    Confirmation always = new Confirmation(name, Long.MAX_VALUE, List.of(), drainDelay.toMillis());
+    Report<Confirmation> report = new Report<>(client, reports(servicePath), () -> always);
+    report.changed();
+    return report;
+  }
+}

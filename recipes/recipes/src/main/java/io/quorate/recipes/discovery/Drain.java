@@ -1,0 +1,103 @@
+package io.quorate.recipes.discovery;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
+import io.quorate.data.ZnodePath;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Waits until the callers of a service have stopped using an instance. */
+final class Drain {
+  private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
+
+  /** A service without any report probably has callers that cannot report. */
+  private static final Duration WITHOUT_REPORTS = Duration.ofSeconds(2);
+
+  private final QuorateClient client;
+  private final String path;
+  private final Duration timeout;
+  private final @Nullable Duration minimum;
+  private final Executor executor;
+  private final CompletableFuture<DrainResult> result = new CompletableFuture<>();
+
+  // ---- confined to the executor
+  private long zxid;
+  private long beganNanos;
+  private @Nullable List<Callers.Confirmation> reports;
+  private boolean hadReports;
+  private Subscription timer = () -> {};
+
+  /**
+   * @param path the znode of the instance
+   * @param minimum the time for callers that cannot report; null to guess whether there are any
+   */
+  Drain(QuorateClient client, String path, Duration timeout, @Nullable Duration minimum) {
+    this.client = client;
+    this.path = path;
+    this.timeout = timeout;
+    this.minimum = minimum;
+    this.executor = client.spi().newSerialExecutor("the drain of " + path);
+  }
+
+  /**
+   * Begins to wait.
+   *
+   * @param drainZxid the transaction that has stored the drain
+   */
+  CompletableFuture<DrainResult> await(long drainZxid) {
+    executor.execute(
+        () -> {
+          zxid = drainZxid;
+          beganNanos = client.spi().nanoTime();
+          Subscription following =
+              Callers.reports(ZnodePath.parent(path))
+                  .follow(client, executor, this::onReports, result::completeExceptionally);
+          var unused = result.whenComplete((done, failure) -> following.close());
+          check();
+        });
+    return result;
+  }
+
+  private void onReports(List<Callers.Confirmation> now) {
+    reports = now;
+    hadReports |= !now.isEmpty();
+    check();
+  }
+
+  private void check() {
+    timer.close();
+    List<Callers.Confirmation> all = reports == null ? List.of() : reports;
+    String id = ZnodePath.name(path);
+    List<String> late =
+        all.stream().filter(it -> !it.confirms(id, zxid)).map(Callers.Confirmation::name).toList();
+    Duration needed = reports != null && late.isEmpty() ? delay(all) : timeout;
+    Duration left =
+        Collections.max(List.of(needed, minimum == null ? Duration.ZERO : minimum))
+            .minusNanos(client.spi().nanoTime() - beganNanos);
+    if (left.compareTo(Duration.ZERO) > 0) {
+      timer = client.spi().schedule(left, () -> executor.execute(this::check));
+    } else if (result.complete(new DrainResult(all.size() - late.size(), late))
+        && !late.isEmpty()) {
+      LOG.warn(
+          "{} callers have not confirmed the drain of {} within {} ms, for example '{}'.",
+          late.size(),
+          path,
+          timeout.toMillis(),
+          late.get(0));
+    }
+  }
+
+  /** Returns the time for the calls that nobody counts. */
+  private Duration delay(List<Callers.Confirmation> all) {
+    long guessed = hadReports || minimum != null ? 0 : WITHOUT_REPORTS.toMillis();
+    long millis =
+        all.stream().mapToLong(Callers.Confirmation::delayMillis).reduce(guessed, Math::max);
+    return Collections.min(List.of(timeout, Duration.ofMillis(millis)));
+  }
+}

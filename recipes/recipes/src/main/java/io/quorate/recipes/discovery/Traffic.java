@@ -1,0 +1,179 @@
+package io.quorate.recipes.discovery;
+
+import io.quorate.client.BadVersionException;
+import io.quorate.client.MultiResult;
+import io.quorate.client.NodeExistsException;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Znode;
+import io.quorate.data.CreateMode;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.Parents;
+import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.Retries;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets an operator drain the instances of a service, and change their weights. Thread-safe.
+ *
+ * <p>An override survives a lost session of the instance. It does not apply to a new process with
+ * the same id. The operator needs the permissions cdrw on the znode of the service.
+ *
+ * <p>Each change completes with its zxid. It fails with {@link NoInstanceException} if the instance
+ * is neither registered nor missing, and with {@link IllegalArgumentException} if {@link
+ * TrafficOverride} refuses a value.
+ */
+public final class Traffic {
+  private static final int RETRIES = 8;
+
+  /** An older override without an instance is deleted with the next change. */
+  private static final Duration UNUSED_KEPT = Duration.ofDays(1);
+
+  private final QuorateClient client;
+  private final String path;
+  private final String author;
+
+  /**
+   * Creates the controls for one service.
+   *
+   * @param client the client that sends the requests
+   * @param servicePath the znode above the instances, such as {@code /services/pay}
+   * @param author the name of the operator. Only the audit log proves who has made a change
+   */
+  public Traffic(QuorateClient client, String servicePath, String author) {
+    this.client = client;
+    this.path = RecipePaths.valid(servicePath, "a service");
+    this.author = author;
+  }
+
+  /**
+   * Stops new requests to an instance. {@link #awaitCallers} tells when the last one has ended.
+   *
+   * @param id the id of the instance
+   * @param reason shown to other operators
+   * @return a future of the zxid
+   */
+  public CompletableFuture<Long> drain(String id, String reason) {
+    return change(
+        id, was -> new TrafficOverride(was.registration(), true, was.weight(), author, reason));
+  }
+
+  /**
+   * Undoes {@link #drain}. An instance that has drained itself stays so.
+   *
+   * @param id the id of the instance
+   * @param reason shown to other operators if an overridden weight remains
+   * @return a future of the zxid
+   */
+  public CompletableFuture<Long> resume(String id, String reason) {
+    return change(
+        id, was -> new TrafficOverride(was.registration(), false, was.weight(), author, reason));
+  }
+
+  /**
+   * Replaces the weight of an instance.
+   *
+   * @param id the id of the instance
+   * @param weight null to restore the instance's own weight
+   * @param reason shown to other operators
+   * @return a future of the zxid
+   */
+  public CompletableFuture<Long> weight(String id, @Nullable Integer weight, String reason) {
+    return change(
+        id, was -> new TrafficOverride(was.registration(), was.draining(), weight, author, reason));
+  }
+
+  /**
+   * Waits for the callers, like {@link Registration#drain}.
+   *
+   * @param id the id of the instance
+   * @param zxid the result of {@link #drain}
+   * @param timeout the longest time to wait
+   * @return a future of their answers, also after the timeout
+   */
+  public CompletableFuture<DrainResult> awaitCallers(String id, long zxid, Duration timeout) {
+    return new Drain(client, ZnodePath.child(path, id), timeout, null).await(zxid);
+  }
+
+  private CompletableFuture<Long> change(String id, UnaryOperator<TrafficOverride> change) {
+    String at = overridePath(RecipePaths.validName(id, "id of an instance"));
+    return Retries.run(
+        Retries.immediate(RETRIES, Traffic::isConflict),
+        (pause, task) -> task.run(),
+        () ->
+            client
+                .syncAsync()
+                .thenCompose(
+                    synced ->
+                        RemoteTree.read(
+                            client, tree -> new Found(Roster.find(tree, path, id), tree.get(at))))
+                .thenCompose(found -> write(id, found, change)));
+  }
+
+  private record Found(Instances.@Nullable Entry entry, @Nullable Znode stored) {}
+
+  private static boolean isConflict(Throwable failure) {
+    return failure instanceof BadVersionException
+        || failure instanceof NodeExistsException
+        || Futures.isGone(failure);
+  }
+
+  private CompletableFuture<Long> write(
+      String id, Found found, UnaryOperator<TrafficOverride> change) {
+    Instances.Entry entry = found.entry();
+    if (entry == null) {
+      throw new NoInstanceException(ZnodePath.name(path), "none has the id '" + id + "'");
+    }
+    TrafficOverride was = entry.override();
+    TrafficOverride next =
+        change.apply(
+            was != null ? was : new TrafficOverride(entry.registration(), false, null, author, ""));
+    String at = overridePath(id);
+    Znode stored = found.stored();
+    List<Op> ops = new ArrayList<>(stored == null ? List.of() : deletion(at, stored.stat()));
+    if (!next.draining() && next.weight() == null) {
+      ops.add(Op.exists(at));
+      return client.multiAsync(ops).thenApply(MultiResult::zxid);
+    }
+    ops.add(Parents.child(at, TrafficOverride.CODEC.encode(next), CreateMode.PERSISTENT));
+    return Parents.write(client, at, () -> client.multiAsync(ops))
+        .thenCompose(
+            done ->
+                deleteUnused(done.stat(ops.size() - 1).ctimeMillis() - UNUSED_KEPT.toMillis())
+                    .handle((deleted, failure) -> done.zxid()));
+  }
+
+  private CompletableFuture<?> deleteUnused(long beforeMillis) {
+    return RemoteTree.read(
+            client,
+            tree -> {
+              List<List<Op>> deletions = new ArrayList<>();
+              for (String id : tree.children(ZnodePath.child(path, TrafficOverride.FOLDER))) {
+                ZnodeStat stat = tree.stat(overridePath(id));
+                if (stat != null
+                    && stat.mtimeMillis() < beforeMillis
+                    && Roster.find(tree, path, id) == null) {
+                  deletions.add(deletion(overridePath(id), stat));
+                }
+              }
+              return deletions;
+            })
+        .thenCompose(all -> Futures.all(all.stream().map(client::multiAsync).toList()));
+  }
+
+  private static List<Op> deletion(String at, ZnodeStat stat) {
+    return List.of(Op.checkCzxid(at, stat.czxid()), Op.delete(at, stat.version()));
+  }
+
+  private String overridePath(String id) {
+    return ZnodePath.child(ZnodePath.child(path, TrafficOverride.FOLDER), id);
+  }
+}
