@@ -29,7 +29,8 @@ class ZnodeRecordTest {
     long owner = random.nextBoolean() ? 0 : any(random);
     ZnodeTerms terms = terms(random);
     int length = data == null ? 0 : data.length;
-    long due = ZnodeTerms.dueMillis(terms.expiresAtMillis(), terms.ttlMillis(), mtime);
+    long due =
+        ZnodeTerms.dueMillis(terms.expiresAtMillis(), owner == 0 ? terms.ttlMillis() : 0, mtime);
     ZnodeStat stat =
         new ZnodeStat(
             czxid, mzxid, 3, ctime, mtime, version, 4, terms.aversion(), owner, length, 5, due);
@@ -42,7 +43,8 @@ class ZnodeRecordTest {
     assertThat(ZnodeRecord.owner(record)).isEqualTo(owner);
     assertThat(ZnodeRecord.czxid(record)).isEqualTo(czxid);
     byte[] changed = ZnodeRecord.changed(record, new byte[] {1}, 9, 77, 78);
-    long laterDue = ZnodeTerms.dueMillis(terms.expiresAtMillis(), terms.ttlMillis(), 78);
+    long laterDue =
+        ZnodeTerms.dueMillis(terms.expiresAtMillis(), owner == 0 ? terms.ttlMillis() : 0, 78);
     assertThat(ZnodeRecord.stat(changed))
         .isEqualTo(
             new ZnodeStat(

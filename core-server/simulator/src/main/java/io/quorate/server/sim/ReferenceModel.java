@@ -70,7 +70,7 @@ final class ReferenceModel {
      * neither.
      */
     long due() {
-      long end = terms.ttl() == 0 ? Long.MAX_VALUE : mtime + terms.ttl();
+      long end = terms.ttl() == 0 || owner != 0 ? Long.MAX_VALUE : mtime + terms.ttl();
       long expiry = terms.expiresAt() == 0 ? Long.MAX_VALUE : terms.expiresAt();
       long earlier = Math.min(end, expiry);
       return earlier == Long.MAX_VALUE ? 0 : earlier;
@@ -297,9 +297,46 @@ final class ReferenceModel {
       }
     }
     for (String path : owned) {
-      remove(path);
+      if (expired && tree.get(path).terms().ttl() != 0) {
+        keepAsMissing(path);
+      } else {
+        leave(path);
+      }
     }
     return new OpResult.Done();
+  }
+
+  private static String missingFolder(String path) {
+    return ZnodePath.parent(path) + "/.quorate-missing";
+  }
+
+  private void keepAsMissing(String path) {
+    Znode was = tree.get(path);
+    remove(path);
+    String folder = missingFolder(path);
+    if (!tree.containsKey(folder)) {
+      add(
+          folder,
+          null,
+          0,
+          new Terms(tree.get(ZnodePath.parent(path)).terms().acl(), 0, 0, 0, true));
+    }
+    add(folder + "/" + ZnodePath.name(path), was.data(), 0, was.terms());
+  }
+
+  private void leave(String path) {
+    Znode was = tree.get(path);
+    List<String> spare = was.owner() != 0 && was.terms().ttl() != 0 ? spareBeside(path) : List.of();
+    remove(path);
+    spare.forEach(this::remove);
+  }
+
+  /** Returns the first missing znode beside a path, unless most znodes there are missing. */
+  private List<String> spareBeside(String path) {
+    List<String> missing =
+        tree.keySet().stream().filter(each -> each.startsWith(missingFolder(path) + "/")).toList();
+    int present = tree.get(ZnodePath.parent(path)).children() - 1;
+    return missing.isEmpty() || present < missing.size() ? List.of() : missing.subList(0, 1);
   }
 
   private interface Body {
@@ -424,7 +461,7 @@ final class ReferenceModel {
         Znode znode = tree.get(delete.path());
         checkVersion(znode, delete.expectedVersion());
         refuseUnless(znode.children() == 0, ErrorCode.NOT_EMPTY);
-        remove(delete.path());
+        leave(delete.path());
         return new OpResult.Deleted();
       }
       case SET_DATA -> {
@@ -543,24 +580,23 @@ final class ReferenceModel {
             create.ttlMillis(),
             create.expireAfterMillis() == 0 ? 0 : time + create.expireAfterMillis(),
             mode == CreateMode.CONTAINER);
-    Znode znode =
-        new Znode(
-            create.data(),
-            zxid,
-            zxid,
-            zxid,
-            time,
-            time,
-            0,
-            0,
-            0,
-            mode.isEphemeral() ? session.session() : 0,
-            terms);
+    Znode znode = add(path, create.data(), mode.isEphemeral() ? session.session() : 0, terms);
+    if (mode == CreateMode.EPHEMERAL_TTL) {
+      String earlier = missingFolder(path) + "/" + ZnodePath.name(path);
+      (tree.containsKey(earlier) ? List.of(earlier) : spareBeside(path)).forEach(this::remove);
+    }
+    return new OpResult.Created(path, znode.stat());
+  }
+
+  private Znode add(String path, byte @Nullable [] data, long owner, Terms terms) {
+    String parentPath = ZnodePath.parent(path);
+    Znode parent = tree.get(parentPath);
+    Znode znode = new Znode(data, zxid, zxid, zxid, time, time, 0, 0, 0, owner, terms);
     tree.put(path, znode);
     tree.put(parentPath, parent.withChildren(parent.created() + 1, parent.deleted(), zxid));
     changed(WatchEvent.Type.NODE_CREATED, path, znode);
     changed(WatchEvent.Type.NODE_CHILDREN_CHANGED, parentPath, parent);
-    return new OpResult.Created(path, znode.stat());
+    return znode;
   }
 
   private void remove(String path) {

@@ -337,7 +337,10 @@ final class Workload {
       case 4 -> new WriteOp.SetExpiry(FLEETING + "/x" + which, random.chance(1, 4) ? 0 : soon);
       case 5 -> new WriteOp.SetData(FLEETING + "/t" + which, tag(), WriteOp.ANY_VERSION);
       case 6, 7 -> new WriteOp.Create(container, tag(), CreateMode.CONTAINER);
-      case 8, 9 ->
+      case 8 ->
+          new WriteOp.Create(
+              FLEETING + "/i" + soon % 8, tag(), CreateMode.EPHEMERAL_TTL, Acl.OPEN, soon, 0);
+      case 9 ->
           new WriteOp.Create(
               container + "/k",
               tag(),

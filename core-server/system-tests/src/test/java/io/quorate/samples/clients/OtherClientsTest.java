@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
@@ -235,6 +236,19 @@ class OtherClientsTest {
       assertThat(found.getAddress()).isEqualTo("10.0.0.1");
       assertThat(found.getSslPort()).isEqualTo(8080);
       assertThat(found.buildUriSpec()).isEqualTo("https://10.0.0.1:8080");
+
+      QuorateClient crashing = ensemble.client("crashing");
+      Quorate.on(crashing).register("card", Instance.at("10.0.0.3", 80)).start().await(TIMEOUT);
+      try (Subscription frozen = ensemble.freeze(crashing)) {
+        ensemble.expireSession(crashing.sessionId());
+        ensemble.await(
+            "a missing one",
+            () -> !seenByUs.instances().missing().isEmpty() && found(seenByThem).size() == 2);
+        assertThat(theirs.queryForInstances("card"))
+            .extracting(ServiceInstance::getAddress)
+            .contains("10.0.0.1", "10.0.0.2");
+      }
+      crashing.close();
 
       ours.drainAsync().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       ensemble.await("a drained one", () -> found(seenByThem).equals(Set.of("10.0.0.2")));

@@ -1,8 +1,11 @@
 package io.quorate.recipes.discovery;
 
+import io.quorate.client.ClientClosedException;
+import io.quorate.client.ConnectionState;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.ZnodePath;
+import io.quorate.recipes.internal.Futures;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -56,12 +59,31 @@ final class Drain {
           zxid = drainZxid;
           beganNanos = client.spi().nanoTime();
           Subscription following =
-              Callers.reports(ZnodePath.parent(path))
-                  .follow(client, executor, this::onReports, result::completeExceptionally);
-          var unused = result.whenComplete((done, failure) -> following.close());
+              Callers.reports(ZnodePath.parent(path)).follow(client, executor, this::onReports);
+          Subscription losses = client.onSessionLost(loss -> endIfClientIsClosed());
+          var unused =
+              result.whenComplete(
+                  (done, failure) -> {
+                    following.close();
+                    losses.close();
+                  });
+          endIfClientIsClosed();
           check();
         });
     return result;
+  }
+
+  /** A closed client runs no timers. */
+  private void endIfClientIsClosed() {
+    Futures.then(
+        client.existsAsync(path),
+        executor,
+        stat -> {},
+        failure -> {
+          if (failure instanceof ClientClosedException) {
+            result.completeExceptionally(failure);
+          }
+        });
   }
 
   private void onReports(List<Callers.Confirmation> now) {
@@ -82,6 +104,9 @@ final class Drain {
             .minusNanos(client.spi().nanoTime() - beganNanos);
     if (left.compareTo(Duration.ZERO) > 0) {
       timer = client.spi().schedule(left, () -> executor.execute(this::check));
+    } else if (reports == null && client.state() != ConnectionState.CONNECTED) {
+      result.completeExceptionally(
+          client.spi().unavailable("Cannot read the callers of " + path + "; "));
     } else if (result.complete(new DrainResult(all.size() - late.size(), late))
         && !late.isEmpty()) {
       LOG.warn(

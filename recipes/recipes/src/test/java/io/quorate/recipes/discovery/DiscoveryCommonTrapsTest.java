@@ -20,6 +20,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.data.Acl;
+import io.quorate.recipes.internal.RemoteTree;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -256,6 +257,12 @@ class DiscoveryCommonTrapsTest {
         .isInstanceOfSatisfying(
             NoAuthException.class, it -> assertThat(it.path()).isEqualTo(path("b")));
 
+    fixture.ensemble.await(
+        "the report",
+        () ->
+            !get(RemoteTree.read(operator, tree -> Callers.read(tree, discovery.path(), 1)))
+                .isEmpty());
+    client.sync();
     double before = requests(meters);
     long begin = System.nanoTime();
     fixture.ensemble.await("four more reads", () -> requests(meters) >= before + 4);

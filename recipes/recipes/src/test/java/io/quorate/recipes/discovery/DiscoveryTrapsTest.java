@@ -413,14 +413,14 @@ class DiscoveryTrapsTest {
       assertThat(pick.instance().isAvailable()).isTrue();
     }
 
-    // If a valid instance becomes invalid, its last valid value is still served.
+    // A new reader cannot know the last valid data, and all readers must agree.
     writer.set(path("older"), "]".getBytes(UTF_8));
     assertThat(pathOf(take(problems))).isEqualTo(path("older"));
-    fixture.awaitIds(discovery, "good", "newer", "older");
+    fixture.awaitIds(discovery, "good", "newer");
     writer.set(path("older"), "{\"address\":\"h\",\"weight\":7}".getBytes(UTF_8));
     fixture.ensemble.await(
         "the next good payload",
-        () -> discovery.instances().find("older").orElseThrow().weight() == 7);
+        () -> discovery.instances().find("older").filter(it -> it.weight() == 7).isPresent());
     for (String each : List.of("empty", "nothing", "corrupt")) {
       assertThat(discovery.problem()).isPresent();
       writer.delete(path(each));

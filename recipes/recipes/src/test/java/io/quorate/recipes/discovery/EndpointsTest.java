@@ -203,14 +203,57 @@ class EndpointsTest {
   }
 
   @Test
-  void degraded_isPickedOnlyIfNobodyIsUp() {
+  void degraded_isPickedOnlyIfFewerThanHalfAreUp() {
     Endpoints endpoints =
         endpoints(Strategy.random(), instance("a").health(Health.DEGRADED), instance("b"));
     assertThat(counts(endpoints, 20)).containsOnlyKeys("b");
 
-    replace(endpoints, 1, instance("a").health(Health.DEGRADED));
+    endpoints.put("c", entry(instance("c").health(Health.DEGRADED), 1, false));
+    assertThat(counts(endpoints, 50)).containsOnlyKeys("a", "b", "c");
+  }
 
-    assertThat(counts(endpoints, 2)).containsOnlyKeys("a");
+  @Test
+  void missing_isPickedOnlyIfFewerThanHalfRemain() {
+    Endpoints endpoints = endpoints(Strategy.roundRobin(), instance("a"));
+    endpoints.put("b", entry(instance("b"), 2, true));
+    endpoints.put("d", entry(instance("d").draining(true), 2, true));
+    assertThat(counts(endpoints, 9)).containsOnlyKeys("a");
+
+    endpoints.put("c", entry(instance("c"), 2, true));
+    assertThat(counts(endpoints, 9)).containsOnlyKeys("a", "b", "c");
+  }
+
+  /** Callers retried dead addresses for ever in apache/dubbo#9623. */
+  @Test
+  void missingInstanceThatKeepsFailing_isForgotten_untilItRegistersAgain() {
+    Endpoints endpoints = endpoints(Strategy.random());
+    endpoints.put("a", entry(instance("a"), 2, true));
+    fail(endpoints);
+    fail(endpoints);
+    pass(REST);
+    fail(endpoints);
+    assertThatThrownBy(() -> endpoints.pick("s")).hasMessageContaining("1 missing and unreachable");
+
+    replace(endpoints, 3, instance("a"));
+    assertThat(pickAndClose(endpoints)).isEqualTo("a");
+  }
+
+  @Test
+  void onlyThreeRefusalsInARow_restAnInstance() {
+    Endpoints endpoints = endpoints(Strategy.random(), instance("a"));
+    for (int status : List.of(503, 503, 500, 503, 503, 200, 502, 503, 504)) {
+      assertThat(endpoints.resting()).isEmpty();
+      try (Pick pick = endpoints.pick("s")) {
+        pick.answered(status);
+      }
+    }
+    assertThat(endpoints.resting()).containsExactly("a");
+  }
+
+  @Test
+  void warmth_reducesTheShare() {
+    Endpoints endpoints = endpoints(Strategy.weighted(), instance("a").warmth(10), instance("b"));
+    assertThat(counts(endpoints, 1_100).get("a")).isBetween(70, 130);
   }
 
   // ---- failures
@@ -273,7 +316,7 @@ class EndpointsTest {
   }
 
   @Test
-  void allRest_theOneWhoseRestEndsFirstIsPicked() {
+  void allRest_theOneWithTheOldestFailureIsPicked() {
     Endpoints endpoints = endpoints(Strategy.roundRobin(), instance("a"), instance("b"));
     fail(endpoints);
     pass(REST.multipliedBy(3).dividedBy(5));

@@ -1,6 +1,5 @@
 package io.quorate.recipes.internal.report;
 
-import io.quorate.client.ClientClosedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
@@ -54,11 +53,7 @@ public record Reports<T>(String folder, Codec<T> codec) {
    *
    * @param executor runs the calls one after another
    */
-  public Subscription follow(
-      QuorateClient client,
-      Executor executor,
-      Consumer<List<T>> listener,
-      Consumer<ClientClosedException> onEnd) {
+  public Subscription follow(QuorateClient client, Executor executor, Consumer<List<T>> listener) {
     Map<String, T> known = new TreeMap<>();
     SubtreeFollower.Owner owner =
         new SubtreeFollower.Owner() {
@@ -73,9 +68,7 @@ public record Reports<T>(String folder, Codec<T> codec) {
 
           @Override
           public void refused(String path, @Nullable QuorateException refusal) {
-            if (refusal instanceof ClientClosedException end) {
-              onEnd.accept(end);
-            } else if (refusal != null && path.equals(folder)) {
+            if (refusal != null && path.equals(folder)) {
               listener.accept(List.copyOf(known.values()));
             }
           }
