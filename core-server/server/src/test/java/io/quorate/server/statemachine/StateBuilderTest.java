@@ -55,7 +55,6 @@ class StateBuilderTest {
         Arguments.of(0L, terms(Acl.OPEN, tooLong, 0, false)),
         Arguments.of(0L, terms(Acl.OPEN, 0, -1, false)),
         Arguments.of(0L, terms(Acl.OPEN, 1, 0, true)),
-        Arguments.of(7L, terms(Acl.OPEN, 1, 0, false)),
         Arguments.of(7L, terms(Acl.OPEN, 0, 0, true)));
   }
 

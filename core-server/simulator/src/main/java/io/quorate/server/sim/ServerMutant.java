@@ -405,6 +405,12 @@ record ServerMutant(Mutant mutant, Preset preset) {
                           + "        Operations.sweep"),
               Preset.CALM),
           mutation(
+              "expiry-counts-as-leaving",
+              STATE + "MissingZnodes.java",
+              "!hasExpired || !canBeMissed(found)",
+              "true",
+              Preset.SESSION),
+          mutation(
               "quota-not-enforced",
               STATE + "QuotaIndex.java",
               "          refuse(moreZnodes, znodes, found.countHard());\n",
