@@ -49,6 +49,7 @@ public final class Discovery extends LocalCopy<Long> {
   private final Report<Callers.Confirmation> report;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private volatile Duration drainDelay = Duration.ZERO;
+  private volatile boolean reporting = true;
 
   // ---- guarded by endpoints
   private final Roster roster;
@@ -108,7 +109,8 @@ public final class Discovery extends LocalCopy<Long> {
    */
   public Discovery strategy(Strategy choice) {
     return new Discovery(client, ZnodePath.parent(path()), service, choice, wanted)
-        .delayDrains(drainDelay);
+        .delayDrains(drainDelay)
+        .reporting(reporting);
   }
 
   /**
@@ -118,7 +120,9 @@ public final class Discovery extends LocalCopy<Long> {
    * @throws IllegalArgumentException if the path is invalid
    */
   public Discovery root(String root) {
-    return new Discovery(client, root, service, strategy, wanted).delayDrains(drainDelay);
+    return new Discovery(client, root, service, strategy, wanted)
+        .delayDrains(drainDelay)
+        .reporting(reporting);
   }
 
   /**
@@ -129,7 +133,8 @@ public final class Discovery extends LocalCopy<Long> {
    */
   public Discovery only(Predicate<? super Instance> condition) {
     return new Discovery(client, ZnodePath.parent(path()), service, strategy, condition)
-        .delayDrains(drainDelay);
+        .delayDrains(drainDelay)
+        .reporting(reporting);
   }
 
   /**
@@ -142,14 +147,34 @@ public final class Discovery extends LocalCopy<Long> {
   public Discovery delayDrains(Duration delay) {
     if (!Numbers.notNegative("the delay", delay).equals(drainDelay)) {
       drainDelay = delay;
-      execute(
-          () -> {
-            if (isReady()) {
-              report.changed();
-            }
-          });
+      reportIfLoaded();
     }
     return this;
+  }
+
+  /**
+   * Sets whether this process appears as a caller. Turn it off if you only watch the instances.
+   * Drains then do not wait for this process. You can call this at any time.
+   *
+   * @param on true by default
+   * @return this
+   */
+  public synchronized Discovery reporting(boolean on) {
+    if (on != reporting) {
+      reporting = on;
+      report.setEnabled(on);
+      reportIfLoaded();
+    }
+    return this;
+  }
+
+  private void reportIfLoaded() {
+    execute(
+        () -> {
+          if (isReady()) {
+            report.changed();
+          }
+        });
   }
 
   /**

@@ -42,6 +42,7 @@ public final class Report<T> implements Subscription {
   private long pauseNanos;
   private long writtenNanos;
   private boolean closed;
+  private boolean enabled = true;
 
   private static final class Node<T> extends PersistentNode<T> {
     Node(QuorateClient client, String path, Codec<T> codec, T value) {
@@ -66,8 +67,19 @@ public final class Report<T> implements Subscription {
     executor.execute(this::write);
   }
 
+  /** Removes the report, or lets the next {@link #changed} write it again. */
+  public void setEnabled(boolean on) {
+    executor.execute(
+        () -> {
+          enabled = on;
+          if (!on) {
+            withdraw();
+          }
+        });
+  }
+
   private void write() {
-    if (closed || pause != null) {
+    if (closed || !enabled || pause != null) {
       return;
     }
     T value = state.get();
@@ -109,6 +121,7 @@ public final class Report<T> implements Subscription {
   private void withdraw() {
     if (pause != null) {
       pause.close();
+      pause = null;
     }
     if (node != null) {
       var unused = node.closeAsync();
