@@ -121,10 +121,17 @@ class RollingTest {
     }
     shop.ensemble.ids().forEach(shop.ensemble::kill);
     for (int port : ports) {
-      await("a lost session", () -> get(port, "/actuator/health").contains("DOWN"));
+      await("a lost session", () -> hasLostItsSession(port));
+      assertThat(get(port, "/actuator/health")).contains("UP").doesNotContain("DOWN");
     }
     shop.ensemble.ids().forEach(shop.ensemble::restart);
     shop.ensemble.awaitServing();
+  }
+
+  private boolean hasLostItsSession(int port) {
+    String health = get(port, "/actuator/health/quorate");
+    return health.contains("UNKNOWN")
+        && (health.contains("LOST") || !health.contains("\"session\""));
   }
 
   private void awaitRegistered(Quorate quorate) {

@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.client.ConnectionState;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Zxid;
 import java.util.LinkedHashMap;
@@ -9,9 +10,8 @@ import java.util.Map;
 /**
  * What a health indicator says of the client; asks no server, so it never waits.
  *
- * @param status one of Spring's codes. UNKNOWN while no server answers but the session may live,
- *     which is for less than the session timeout: a short reconnect is no reason to take an
- *     application out of service. DOWN while there is no session, also before the first one
+ * @param status UP while the client is connected, and otherwise UNKNOWN. DOWN would make a load
+ *     balancer remove all healthy applications during an outage of the servers
  * @param details the state, the connection with its errors, and the server and the session if there
  *     are any. Problems, such as a rejected configuration, do not change the status
  */
@@ -19,12 +19,7 @@ record ClientHealth(String status, Map<String, Object> details) {
 
   static ClientHealth of(QuorateClient client, List<ProblemSource> sources) {
     Map<String, Object> details = new LinkedHashMap<>();
-    String status =
-        switch (client.state()) {
-          case CONNECTED -> "UP";
-          case SUSPENDED -> client.sessionId() == 0 ? "DOWN" : "UNKNOWN";
-          case LOST -> "DOWN";
-        };
+    String status = client.state() == ConnectionState.CONNECTED ? "UP" : "UNKNOWN";
     details.put("state", client.state().name());
     details.put("connection", client.describeConnection());
     client.server().ifPresent(server -> details.put("server", server));

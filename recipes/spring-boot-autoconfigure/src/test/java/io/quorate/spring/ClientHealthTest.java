@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class ClientHealthTest {
   @Test
-  void clientThatNeverReachedAServer_isDownAndSaysWhy() throws IOException {
+  void clientThatNeverReachedAServer_isUnknownAndSaysWhy() throws IOException {
     int port;
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = socket.getLocalPort();
@@ -22,7 +22,7 @@ final class ClientHealthTest {
         LockSupport.parkNanos(1_000_000);
       }
       ClientHealth health = ClientHealth.of(client, List.of());
-      assertThat(health.status()).isEqualTo("DOWN");
+      assertThat(health.status()).isEqualTo("UNKNOWN");
       assertThat(health.details().get("connection").toString())
           .contains("127.0.0.1:" + port, "refused");
     }
