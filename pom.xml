@@ -81,6 +81,7 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- Of its release train 2025.0, which belongs to this version of Spring Boot. -->
     <spring-cloud.version>4.3.3</spring-cloud.version>
+    <feign.version>13.6.1</feign.version>
     <spring.version>6.2.19</spring.version>
     <spring-integration.version>6.5.10</spring-integration.version>
     <!-- Only for the classes that Spring Boot 4 has elsewhere. -->

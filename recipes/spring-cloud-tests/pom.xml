@@ -83,6 +83,40 @@
       <artifactId>spring-webflux</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-gateway-server</artifactId>
+      <version>${spring-cloud.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-gateway-server-mvc</artifactId>
+      <version>${spring-cloud.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-openfeign-core</artifactId>
+      <version>${spring-cloud.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.github.openfeign</groupId>
+      <artifactId>feign-core</artifactId>
+      <version>${feign.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor.netty</groupId>
+      <artifactId>reactor-netty-http</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Lets the embedded servers serve ZooKeeper's clients. -->
     <dependency>
       <groupId>io.quorate</groupId>
@@ -97,12 +131,15 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">
-            <!-- Spring Boot finds it on the class path. -->
+            <!-- Spring Boot finds them on the class path. -->
             <ignore>*:quorate-spring-boot-autoconfigure</ignore>
+            <ignore>*:spring-cloud-openfeign-core</ignore>
+            <ignore>*:reactor-netty-http</ignore>
             <!-- A starter has no classes of its own. -->
             <ignore>*:spring-cloud-starter-zookeeper-config</ignore>
             <ignore>*:spring-cloud-starter-zookeeper-discovery</ignore>
             <ignore>*:spring-boot-starter-web</ignore>
+            <ignore>*:spring-boot-starter-actuator</ignore>
             <!-- The embedded servers find it as a service provider. -->
             <ignore>*:quorate-zookeeper</ignore>
           </ignoredUnusedDeclaredDependencies>

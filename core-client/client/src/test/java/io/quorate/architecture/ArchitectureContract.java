@@ -111,6 +111,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
           "io.quorate.recipes.internal.disk",
           "io.quorate.spring", // listeners and reloads may block, so they get threads of their own
           "io.quorate.spring.config",
+          "io.quorate.spring.discovery", // a health indicator can hang
           "io.quorate.samples..");
 
   private final DescribedPredicate<JavaClass> handwritten = module.handwritten();

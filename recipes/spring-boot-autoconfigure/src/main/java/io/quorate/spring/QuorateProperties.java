@@ -72,29 +72,54 @@ public record QuorateProperties(
    *
    * @param enabled Whether this instance registers under its application name. By default it does
    *     if it has a name and a web server.
+   * @param name Name of the service. The default is spring.application.name.
+   * @param id Id of this instance. The default is host:port.
    * @param host Host name or address that callers use. The default is server.address, or else the
    *     address of this machine.
    * @param port Port that callers use. The default is the port of the web server.
+   * @param scheme Scheme that callers use. The default is https if the web server uses TLS.
    * @param zone Zone of this instance. Its own calls prefer instances in the same zone.
    * @param attributes Further data about this instance, which callers see as metadata.
-   * @param drainTime Time for which the instance still answers calls at shutdown, after it has
-   *     asked for no new ones.
+   * @param weight Share of the calls, relative to the other instances.
+   * @param warmUp Time in which a new instance gains its full weight.
+   * @param keepIfMissing Time for which callers may still use this instance after its session has
+   *     expired.
+   * @param healthGroup Health group of the actuator. The instance takes no calls while it fails. An
+   *     empty name turns the check off.
+   * @param drainTime Shortest time for which the instance still answers at shutdown, for callers
+   *     that do not confirm a drain. The default is 2s if no caller reports, and otherwise 0s.
+   * @param drainTimeout Longest wait at shutdown for the callers to finish their calls.
    */
   public record Registration(
       @Nullable Boolean enabled,
+      @Nullable String name,
+      @Nullable String id,
       @Nullable String host,
       @Nullable Integer port,
+      @Nullable String scheme,
       @DefaultValue("") String zone,
       @DefaultValue Map<String, String> attributes,
-      @DefaultValue("2s") Duration drainTime) {}
+      @DefaultValue("1") int weight,
+      @DefaultValue("0s") Duration warmUp,
+      @DefaultValue("10m") Duration keepIfMissing,
+      @DefaultValue("readiness") String healthGroup,
+      @Nullable Duration drainTime,
+      @DefaultValue("10s") Duration drainTimeout) {}
 
   /**
    * Settings of the discovery.
    *
    * @param springCloud Whether the DiscoveryClient and the LoadBalanced clients of Spring Cloud use
    *     Quorate.
+   * @param preload Patterns for the services that are loaded before their first call, so that it
+   *     succeeds during an outage.
+   * @param require Attributes that an instance must have to get calls, by service. An example is
+   *     require.pay.version=2.
    */
-  public record Discovery(@DefaultValue("true") boolean springCloud) {}
+  public record Discovery(
+      @DefaultValue("true") boolean springCloud,
+      @DefaultValue("*") List<String> preload,
+      @DefaultValue Map<String, Map<String, String>> require) {}
 
   /**
    * {@return a builder for a client with these settings} An empty text counts as not set.

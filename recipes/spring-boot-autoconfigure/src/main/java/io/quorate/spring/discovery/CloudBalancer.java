@@ -1,123 +1,166 @@
 package io.quorate.spring.discovery;
 
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.NoInstanceException;
-import java.io.IOException;
-import java.net.URI;
-import java.util.function.BiFunction;
-import java.util.stream.Stream;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.support.NoOpCache;
 import org.springframework.cloud.client.ServiceInstance;
-import org.springframework.cloud.client.loadbalancer.HttpRequestLoadBalancerRequest;
-import org.springframework.cloud.client.loadbalancer.LoadBalancerRequest;
+import org.springframework.cloud.client.loadbalancer.DefaultResponse;
+import org.springframework.cloud.client.loadbalancer.EmptyResponse;
 import org.springframework.cloud.client.loadbalancer.Request;
-import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancedExchangeFilterFunction;
-import org.springframework.cloud.loadbalancer.blocking.client.BlockingLoadBalancerClient;
+import org.springframework.cloud.client.loadbalancer.Response;
+import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
+import org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.core.DiscoveryClientServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
+import org.springframework.cloud.loadbalancer.core.RetryAwareServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.core.RoundRobinLoadBalancer;
+import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
-import org.springframework.core.env.Environment;
-import org.springframework.web.reactive.function.client.ClientRequest;
-import org.springframework.web.reactive.function.client.ClientResponse;
-import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
-import org.springframework.web.reactive.function.client.ExchangeFunction;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
 import reactor.core.publisher.Mono;
 
 /**
- * Balances the calls of {@code @LoadBalanced} clients. It leaves a service to Spring Cloud if the
- * service is not in Quorate, or if the application has its own load balancer configuration.
+ * Wraps the load balancer that Spring Cloud creates for a service. All of Spring Cloud's HTTP
+ * clients and gateways ask it.
+ *
+ * <p>Our strategy chooses, unless the application has configured the load balancer or another
+ * registry has further instances. Then the wrapped one chooses, and we only count and retry.
  */
-final class CloudBalancer extends BlockingLoadBalancerClient {
-  private final Balancer balancer;
-  private final LoadBalancerClientFactory configurations;
-  private final Environment environment;
+final class CloudBalancer implements ReactorServiceInstanceLoadBalancer {
+  /** Spring Cloud's load balancers cannot exclude an instance, so a retry asks them repeatedly. */
+  private static final int QUESTIONS_MAX = 20;
 
-  CloudBalancer(
-      Balancer balancer, LoadBalancerClientFactory configurations, Environment environment) {
-    super(configurations);
-    this.balancer = balancer;
-    this.configurations = configurations;
-    this.environment = environment;
+  private final String name;
+  private final Services services;
+  private final EurekaInstances eureka;
+  private final LoadBalancerClientFactory factory;
+  private final ReactorServiceInstanceLoadBalancer wrapped;
+  private final boolean customized;
+
+  private CloudBalancer(ApplicationContext context, ReactorServiceInstanceLoadBalancer wrapped) {
+    this.name = LoadBalancerClientFactory.getName(context.getEnvironment());
+    this.services = context.getBean(Services.class);
+    this.eureka = context.getBean(EurekaInstances.class);
+    this.factory = context.getBean(LoadBalancerClientFactory.class);
+    this.wrapped = wrapped;
+    this.customized =
+        wrapped.getClass() != RoundRobinLoadBalancer.class
+            || !isDefault(context.getBeanProvider(ServiceInstanceListSupplier.class).getIfUnique());
   }
 
-  private boolean isOurs(String service) {
-    boolean customized =
-        environment.containsProperty("spring.cloud.loadbalancer.configurations")
-            || configurations.getConfigurations().values().stream()
-                .filter(it -> it.getName().equals(service) || it.getName().startsWith("default."))
-                .flatMap(it -> Stream.of(it.getConfiguration()))
-                .anyMatch(type -> !type.getName().startsWith("org.springframework."));
-    return !customized && balancer.canCall(service);
+  private static boolean isDefault(@Nullable ServiceInstanceListSupplier supplier) {
+    if (supplier instanceof CachingServiceInstanceListSupplier
+        || supplier instanceof RetryAwareServiceInstanceListSupplier) {
+      return isDefault(((DelegatingServiceInstanceListSupplier) supplier).getDelegate());
+    }
+    return supplier instanceof DiscoveryClientServiceInstanceListSupplier
+        || (supplier != null
+            && supplier.getClass().getSimpleName().equals("ZookeeperServiceInstanceListSupplier"));
   }
 
   @Override
-  public <T> T execute(String service, LoadBalancerRequest<T> request) throws IOException {
-    balancer.loaded(service).join();
-    if (!isOurs(service)) {
-      return super.execute(service, request);
-    }
-    String method =
-        request instanceof HttpRequestLoadBalancerRequest<?> http
-            ? http.getHttpRequest().getMethod().name()
-            : null;
-    return balancer.call(
-        service,
-        method,
-        instance -> super.execute(service, new CloudDiscovery.View(service, instance), request));
+  @SuppressWarnings("rawtypes") // The interface has the raw type.
+  public Mono<Response<ServiceInstance>> choose(Request request) {
+    return ReactiveCalls.await(() -> services.load(name))
+        .flatMap(service -> choose(service, request));
   }
 
-  /** With Spring Retry, Spring Cloud calls {@link #choose} and then this method. */
-  @Override
-  public <T> T execute(String service, ServiceInstance instance, LoadBalancerRequest<T> request)
-      throws IOException {
-    if (instance instanceof Chosen chosen) {
-      return balancer.call(
-          service,
-          chosen.instance(),
-          each -> super.execute(service, new CloudDiscovery.View(service, each), request));
+  private Mono<Response<ServiceInstance>> choose(Service service, Request<?> request) {
+    if (service.isEmpty()) {
+      // A service of another registry must not appear as one that has lost its instances.
+      return wrapped
+          .choose(request)
+          .doOnNext(
+              response -> {
+                if (!response.hasServer()) {
+                  service.called();
+                }
+              });
     }
-    return super.execute(service, instance, request);
+    service.called();
+    if (!customized && eureka.beside(service).isEmpty()) {
+      return Mono.just(
+          service
+              .pick(Set.of())
+              .map(first -> chosen(service, first, service::pick))
+              .orElseGet(EmptyResponse::new));
+    }
+    service.hideFailedInstances();
+    return wrapped
+        .choose(request)
+        .map(
+            response ->
+                response.hasServer()
+                    ? chosen(
+                        service,
+                        service.track(CloudInstance.toInstance(response.getServer())),
+                        tried -> untried(request, tried).map(service::track))
+                    : response);
   }
 
-  /** An instance that the caller has not asked for by name, so another one can replace it. */
-  private static final class Chosen extends CloudDiscovery.View {
-    Chosen(String service, Instance instance) {
-      super(service, instance);
-    }
+  private Optional<Instance> untried(Request<?> request, Set<String> tried) {
+    return Mono.defer(() -> wrapped.choose(request))
+        .repeat(QUESTIONS_MAX - 1)
+        .takeWhile(Response::hasServer)
+        .map(response -> CloudInstance.toInstance(response.getServer()))
+        .filter(instance -> !tried.contains(instance.id()))
+        .next()
+        .blockOptional();
   }
 
-  /** Feign calls this, and sends the request itself. */
-  @Override
-  public <T> @Nullable ServiceInstance choose(String service, Request<T> request) {
-    balancer.loaded(service).join();
-    if (!isOurs(service)) {
-      return super.choose(service, request);
-    }
-    try (Balancer.Target target = balancer.new Call(service, null).first()) {
-      return new Chosen(service, target.instance());
-    } catch (NoInstanceException e) {
-      return null; // The last instance has just left.
-    }
+  private Response<ServiceInstance> chosen(
+      Service service, Target first, Call.Alternatives others) {
+    boolean retries = factory.getProperties(name).getRetry().isEnabled();
+    return new DefaultResponse(
+        new Chosen(service, first, retries ? others : tried -> Optional.empty()));
   }
 
-  /** The same for {@code WebClient}. */
-  record Filter(CloudBalancer cloud, ObjectProvider<LoadBalancedExchangeFilterFunction> all)
-      implements LoadBalancedExchangeFilterFunction {
-
-    @Override
-    public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-      String service = Balancer.serviceOf(request.url());
-      BiFunction<Instance, URI, URI> address =
-          (instance, url) -> cloud.reconstructURI(new CloudDiscovery.View(service, instance), url);
-      return LoadBalancingFilter.loaded(cloud.balancer, service)
-          .flatMap(
-              loaded ->
-                  cloud.isOurs(service)
-                      ? new LoadBalancingFilter(cloud.balancer).filter(request, next, address)
-                      : springClouds().filter(request, next));
+  /** Beans for the application context that Spring Cloud creates for each service. */
+  static class PerService {
+    @Bean
+    static BeanPostProcessor quorateLoadBalancer(ApplicationContext context) {
+      return new BeanPostProcessor() {
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+          return bean instanceof ReactorServiceInstanceLoadBalancer balancer
+              ? new CloudBalancer(context, balancer)
+              : bean;
+        }
+      };
     }
 
-    private ExchangeFilterFunction springClouds() {
-      return all.stream().filter(each -> !(each instanceof Filter)).findFirst().orElseThrow();
+    /** Spring Cloud's cache would keep an instance for 35 s, so only other registries use it. */
+    @Bean
+    LoadBalancerCacheManager quorateLoadBalancerCache(
+        ApplicationContext context, Services services) {
+      String service = LoadBalancerClientFactory.getName(context.getEnvironment());
+      CacheManager shared =
+          Objects.requireNonNull(context.getParent())
+              .getBeanProvider(LoadBalancerCacheManager.class)
+              .getIfUnique();
+      return new LoadBalancerCacheManager() {
+        @Override
+        public @Nullable Cache getCache(String name) {
+          return shared == null || services.get(service).hasExisted()
+              ? new NoOpCache(name)
+              : shared.getCache(name);
+        }
+
+        @Override
+        public Collection<String> getCacheNames() {
+          return List.of(CachingServiceInstanceListSupplier.SERVICE_INSTANCE_CACHE_NAME);
+        }
+      };
     }
   }
 }

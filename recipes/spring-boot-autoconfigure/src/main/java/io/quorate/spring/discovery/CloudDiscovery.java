@@ -1,68 +1,18 @@
 package io.quorate.spring.discovery;
 
-import io.quorate.Quorate;
-import io.quorate.client.QuorateClient;
 import io.quorate.recipes.discovery.Instance;
-import java.net.URI;
-import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import org.springframework.cloud.client.DefaultServiceInstance;
+import java.util.stream.Stream;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
-/** Spring Cloud's {@code DiscoveryClient}. It lists only instances that take calls. */
-final class CloudDiscovery implements DiscoveryClient {
-  /** Comes after the client of Spring Cloud Zookeeper, whose filter accepts only its own class. */
-  private static final int ORDER = DEFAULT_ORDER + 1;
-
-  private final Quorate quorate;
-  private final Balancer balancer;
-
-  CloudDiscovery(Quorate quorate, Balancer balancer) {
-    this.quorate = quorate;
-    this.balancer = balancer;
-  }
-
-  /** An instance in the form of Spring Cloud. */
-  static class View extends DefaultServiceInstance {
-    private final Instance instance;
-
-    View(String service, Instance instance) {
-      super(
-          instance.id(),
-          service,
-          instance.host(),
-          instance.port(),
-          instance.scheme().equals("https"),
-          metadata(instance));
-      this.instance = instance;
-    }
-
-    private static Map<String, String> metadata(Instance instance) {
-      Map<String, String> metadata = new LinkedHashMap<>(instance.attributes());
-      if (!instance.zone().isEmpty()) {
-        metadata.putIfAbsent("zone", instance.zone());
-      }
-      return metadata;
-    }
-
-    Instance instance() {
-      return instance;
-    }
-
-    @Override
-    public URI getUri() {
-      return instance.uri();
-    }
-  }
-
+/**
+ * Spring Cloud's {@code DiscoveryClient}. It lists only instances that take calls. It answers from
+ * memory, so routes and health indicators outlast an outage.
+ */
+record CloudDiscovery(Services services, EurekaInstances eureka) implements DiscoveryClient {
   @Override
   public String description() {
     return "Quorate";
@@ -70,28 +20,31 @@ final class CloudDiscovery implements DiscoveryClient {
 
   @Override
   public List<ServiceInstance> getInstances(String service) {
-    balancer.loaded(service).join();
-    return balancer.available(service).stream()
-        .<ServiceInstance>map(each -> new View(service, each))
-        .toList();
+    return instancesOf(services.load(service).join());
+  }
+
+  private List<ServiceInstance> instancesOf(Service service) {
+    List<Instance> ours = service.list();
+    return service.isEmpty()
+        ? List.of()
+        : Stream.concat(
+                ours.stream().map(each -> new CloudInstance(service.name(), each)),
+                eureka.beside(service).stream())
+            .toList();
   }
 
   @Override
   public List<String> getServices() {
-    return services().join();
+    return services.names().join();
   }
 
-  /** Fails at once in an outage, because Spring Cloud's health indicator calls this. */
-  private CompletableFuture<List<String>> services() {
-    QuorateClient client = quorate.client();
-    return client.spi().isOutOfReach()
-        ? CompletableFuture.failedFuture(client.spi().unavailable("Cannot list the services; "))
-        : Quorate.on(client.withRequestTimeout(Duration.ofSeconds(2))).servicesAsync();
-  }
-
+  /**
+   * Comes before Eureka's client, but after Spring Cloud Zookeeper's, whose filter accepts only its
+   * own class.
+   */
   @Override
   public int getOrder() {
-    return ORDER;
+    return eureka.isActive() ? DEFAULT_ORDER - 1 : DEFAULT_ORDER + 1;
   }
 
   /** The same for reactive applications. */
@@ -103,21 +56,18 @@ final class CloudDiscovery implements DiscoveryClient {
 
     @Override
     public Flux<ServiceInstance> getInstances(String service) {
-      return Mono.fromCallable(() -> blocking.getInstances(service))
-          .subscribeOn(Schedulers.boundedElastic())
-          .flatMapIterable(all -> all);
+      return ReactiveCalls.await(() -> blocking.services.load(service))
+          .flatMapIterable(blocking::instancesOf);
     }
 
     @Override
     public Flux<String> getServices() {
-      return Mono.fromCallable(blocking::getServices)
-          .subscribeOn(Schedulers.boundedElastic())
-          .flatMapIterable(all -> all);
+      return ReactiveCalls.await(blocking.services::names).flatMapIterable(all -> all);
     }
 
     @Override
     public int getOrder() {
-      return ORDER;
+      return blocking.getOrder();
     }
   }
 }

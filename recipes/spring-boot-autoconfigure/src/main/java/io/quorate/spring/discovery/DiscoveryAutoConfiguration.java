@@ -4,16 +4,17 @@ import io.quorate.Quorate;
 import io.quorate.recipes.discovery.Strategy;
 import io.quorate.spring.QuorateAutoConfiguration;
 import io.quorate.spring.QuorateProperties;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 
@@ -25,18 +26,35 @@ public class DiscoveryAutoConfiguration {
   public DiscoveryAutoConfiguration() {}
 
   @Bean
-  @ConditionalOnBooleanProperty(name = "quorate.registration.enabled", matchIfMissing = true)
   SelfRegistration quorateRegistration(
       ApplicationContext application, Quorate quorate, QuorateProperties properties) {
     return new SelfRegistration(application, quorate, properties.registration());
   }
 
   @Bean
-  Balancer quorateBalancer(
+  SelfRegistration.ContextListener quorateShutdownListener(SelfRegistration self) {
+    return new SelfRegistration.ContextListener(self);
+  }
+
+  @Bean
+  @ConditionalOnClass(name = Boot3HealthGroups.ENDPOINT)
+  HealthWatch.Groups quorateBoot3HealthGroups(BeanFactory beans) {
+    return new Boot3HealthGroups(beans);
+  }
+
+  @Bean
+  @ConditionalOnClass(name = Boot4HealthGroups.ENDPOINT)
+  HealthWatch.Groups quorateBoot4HealthGroups(BeanFactory beans) {
+    return new Boot4HealthGroups(beans);
+  }
+
+  @Bean
+  Services quorateServices(
       Quorate quorate, QuorateProperties properties, ObjectProvider<Strategy> own) {
     String zone = properties.registration().zone();
-    Strategy strategy = own.getIfAvailable(Strategy::roundRobin);
-    return new Balancer(quorate, zone.isEmpty() ? strategy : strategy.preferZone(zone));
+    Strategy strategy = own.getIfAvailable(Strategy::weighted);
+    return new Services(
+        quorate, properties.discovery(), zone.isEmpty() ? strategy : strategy.preferZone(zone));
   }
 
   /** An application that injects all interceptors or filters must not get ours. */
@@ -54,8 +72,9 @@ public class DiscoveryAutoConfiguration {
     }
 
     @Bean(defaultCandidate = false)
-    LoadBalancingInterceptor quorateLoadBalancingInterceptor(Balancer balancer) {
-      return new LoadBalancingInterceptor(balancer);
+    @Lazy
+    LoadBalancingInterceptor quorateLoadBalancingInterceptor(Services services) {
+      return new LoadBalancingInterceptor(services.start());
     }
   }
 
@@ -68,8 +87,9 @@ public class DiscoveryAutoConfiguration {
     }
 
     @Bean(defaultCandidate = false)
-    LoadBalancingFilter quorateLoadBalancingFilter(Balancer balancer) {
-      return new LoadBalancingFilter(balancer);
+    @Lazy
+    LoadBalancingFilter quorateLoadBalancingFilter(Services services) {
+      return new LoadBalancingFilter(services.start());
     }
   }
 }

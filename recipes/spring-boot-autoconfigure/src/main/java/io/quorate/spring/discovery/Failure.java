@@ -25,7 +25,10 @@ enum Failure {
     List<Throwable> chain =
         Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(20).toList();
     if (Thread.currentThread().isInterrupted()
-        || chain.stream().anyMatch(InterruptedException.class::isInstance)) {
+        || chain.stream().anyMatch(InterruptedException.class::isInstance)
+        // The client of a gateway has left during its upload.
+        || chain.stream()
+            .anyMatch(each -> each.getClass().getSimpleName().equals("ClientAbortException"))) {
       return OTHER;
     }
     if (chain.stream().anyMatch(Failure::isConnectFailure)) {

@@ -2,15 +2,13 @@ package io.quorate.spring.discovery;
 
 import io.quorate.recipes.discovery.Instance;
 import java.net.URI;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Function;
+import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Lets a {@code WebClient} call services by name. Inject this bean. Thread-safe.
@@ -23,57 +21,57 @@ import reactor.core.scheduler.Schedulers;
  * {@code NoInstanceException}. It never blocks.
  */
 public final class LoadBalancingFilter implements ExchangeFilterFunction {
-  private final Balancer balancer;
+  private final Services services;
 
-  LoadBalancingFilter(Balancer balancer) {
-    this.balancer = balancer;
+  LoadBalancingFilter(Services services) {
+    this.services = services;
   }
 
   @Override
   public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-    return filter(request, next, Balancer::at);
+    return ReactiveCalls.await(() -> services.load(ServiceUrls.serviceOf(request.url())))
+        .flatMap(
+            service ->
+                exchange(service.call(isRepeatable(request)), request, next, ServiceUrls::at));
+  }
+
+  /** A body can be a stream that a second subscription would find empty. */
+  static boolean isRepeatable(ClientRequest request) {
+    return Call.isIdempotent(request.method().name())
+        && request.body().equals(BodyInserters.empty());
   }
 
   /**
    * @param address returns the URL of a call at one instance
    */
-  Mono<ClientResponse> filter(
-      ClientRequest request, ExchangeFunction next, BiFunction<Instance, URI, URI> address) {
-    String service = Balancer.serviceOf(request.url());
-    Function<Instance, Mono<ClientResponse>> sender =
-        instance ->
-            next.exchange(
-                ClientRequest.from(request).url(address.apply(instance, request.url())).build());
-    return loaded(balancer, service)
-        .flatMap(
-            loaded -> {
-              Balancer.Call call = balancer.new Call(service, request.method().name());
-              return attempt(call, call.first(), sender);
-            });
+  static Mono<ClientResponse> exchange(
+      Call call,
+      ClientRequest request,
+      ExchangeFunction next,
+      BiFunction<Instance, URI, URI> address) {
+    return ReactiveCalls.send(
+            call,
+            instance ->
+                next.exchange(
+                        ClientRequest.from(request)
+                            .url(address.apply(instance, request.url()))
+                            .build())
+                    .map(LoadBalancingFilter::answer))
+        .map(response -> counted(call, response));
   }
 
-  /** Continues on a thread that is not a callback thread of the client. */
-  static Mono<Boolean> loaded(Balancer balancer, String service) {
-    return Mono.defer(
-        () -> {
-          CompletableFuture<Boolean> loaded = balancer.loaded(service);
-          return loaded.isDone()
-              ? Mono.just(true)
-              : Mono.fromFuture(loaded).publishOn(Schedulers.boundedElastic());
-        });
+  private static Call.Answer<ClientResponse> answer(ClientResponse response) {
+    return new Call.Answer<>(
+        response,
+        response.statusCode().value(),
+        () -> response.releaseBody().onErrorComplete().subscribe());
   }
 
-  private static Mono<ClientResponse> attempt(
-      Balancer.Call call, Balancer.Target target, Function<Instance, Mono<ClientResponse>> sender) {
-    return Mono.defer(() -> sender.apply(target.instance()))
-        .onErrorResume(
-            failure ->
-                Mono.defer(
-                        () -> {
-                          Balancer.Target other = call.after(target, failure);
-                          return other == null ? Mono.error(failure) : attempt(call, other, sender);
-                        })
-                    .subscribeOn(Schedulers.boundedElastic()))
-        .doFinally(signal -> target.close());
+  private static ClientResponse counted(Call call, ClientResponse response) {
+    call.closeIfUnread();
+    return response
+        .mutate()
+        .body(body -> body.doFirst(call::reading).doFinally(signal -> call.close()))
+        .build();
   }
 }

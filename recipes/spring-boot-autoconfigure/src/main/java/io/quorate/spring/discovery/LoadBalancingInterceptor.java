@@ -1,5 +1,6 @@
 package io.quorate.spring.discovery;
 
+import io.quorate.recipes.discovery.Instance;
 import java.io.IOException;
 import java.net.URI;
 import org.springframework.core.Ordered;
@@ -22,32 +23,34 @@ import org.springframework.http.client.support.HttpRequestWrapper;
  * ones again for the second instance.
  */
 public final class LoadBalancingInterceptor implements ClientHttpRequestInterceptor, Ordered {
-  private final Balancer balancer;
+  private final Services services;
 
-  LoadBalancingInterceptor(Balancer balancer) {
-    this.balancer = balancer;
+  LoadBalancingInterceptor(Services services) {
+    this.services = services;
   }
 
   @Override
   public ClientHttpResponse intercept(
       HttpRequest request, byte[] body, ClientHttpRequestExecution execution) throws IOException {
-    return balancer.call(
-        Balancer.serviceOf(request.getURI()),
-        request.getMethod().name(),
-        instance -> {
-          URI url = Balancer.at(instance, request.getURI());
-          ClientHttpResponse response =
-              execution.execute(
-                  new HttpRequestWrapper(request) {
-                    @Override
-                    public URI getURI() {
-                      return url;
-                    }
-                  },
-                  body);
-          response.getStatusCode(); // Some clients read the answer only now.
-          return response;
-        });
+    Call call =
+        services
+            .load(ServiceUrls.serviceOf(request.getURI()))
+            .join()
+            .call(Call.isIdempotent(request.getMethod().name()));
+    return new CountedResponse(
+        call,
+        call.send(
+            instance -> CountedResponse.answer(execution.execute(at(instance, request), body))));
+  }
+
+  private static HttpRequest at(Instance instance, HttpRequest request) {
+    URI url = ServiceUrls.at(instance, request.getURI());
+    return new HttpRequestWrapper(request) {
+      @Override
+      public URI getURI() {
+        return url;
+      }
+    };
   }
 
   @Override

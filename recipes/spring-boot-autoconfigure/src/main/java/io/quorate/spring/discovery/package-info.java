@@ -1,8 +1,9 @@
 /**
  * Registers the application as an instance of a service, and balances its calls to other services.
  *
- * <p>{@code Balancer} has the rules for picking and retrying. The other classes connect it to
- * Spring's HTTP clients and to Spring Cloud.
+ * <p>{@code Services} keeps the instances in memory, and {@code Call} has the rule for retries.
+ * With Spring Cloud, {@code CloudBalancer} chooses an instance, and one adapter for each HTTP
+ * client makes the call.
  */
 @NullMarked
 package io.quorate.spring.discovery;

@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.SessionLoss;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.NoInstanceException;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.discovery.Strategy;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import io.quorate.spring.Applications;
@@ -24,7 +24,9 @@ import java.net.http.HttpClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
@@ -64,7 +67,14 @@ class LoadBalancingTest {
   void start(EmbeddedEnsemble started, QuorateClient other) {
     ensemble = started;
     instances = Quorate.on(other);
-    shop = applications.start(ensemble);
+    shop = applications.start(ensemble, InTurn.class);
+  }
+
+  static class InTurn {
+    @Bean
+    Strategy strategy() {
+      return Strategy.roundRobin();
+    }
   }
 
   @AfterEach
@@ -208,17 +218,24 @@ class LoadBalancingTest {
   }
 
   @Test
-  void afterAnOutage_callsReachTheInstancesBeforeTheyRegisterAgain() throws Exception {
-    Registration only = answering("a", "");
-    Balancer balancer = shop.getBean(Balancer.class);
-    assertThat(call(Client.REST_CLIENT, HttpMethod.GET, "http://pay/")).isEqualTo("a");
-    ensemble.expireSession(shop.getBean(QuorateClient.class));
-    shop.getBean(Applications.Events.class).next(SessionLoss.class);
+  void firstCallOfAService_needsNoServer_andIgnoresCase() throws Exception {
+    answering("a", "");
+    CompletableFuture<Boolean> loaded = new CompletableFuture<>();
+    AtomicInteger changes = new AtomicInteger();
+    // One change is the name, and the other one the instance.
+    shop.getBean(Services.class)
+        .onChange(
+            () -> {
+              if (changes.incrementAndGet() == 2) {
+                loaded.complete(true);
+              }
+            });
+    shop.getBean(LoadBalancingInterceptor.class);
+    assertThat(loaded).succeedsWithin(TIMEOUT);
 
-    only.close();
-    ensemble.await("no instance", () -> balancer.available("pay").isEmpty());
+    ensemble.kill(1);
 
-    assertThat(call(Client.REST_CLIENT, HttpMethod.GET, "http://pay/")).isEqualTo("a");
+    assertThat(call(Client.REST_CLIENT, HttpMethod.GET, "http://PAY/")).isEqualTo("a");
   }
 
   /** Spring Cloud Commons #1215 and #1254. */

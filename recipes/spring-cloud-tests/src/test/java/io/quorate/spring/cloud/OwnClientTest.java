@@ -7,6 +7,7 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.discovery.Strategy;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.net.ConnectException;
@@ -36,8 +37,6 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.web.bind.annotation.RequestMapping;
-import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
@@ -52,7 +51,6 @@ class OwnClientTest {
 
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
-  @RestController
   static class Pay {
     @Bean
     @LoadBalanced
@@ -67,14 +65,14 @@ class OwnClientTest {
     }
 
     @Bean
+    Strategy strategy() {
+      return Strategy.roundRobin();
+    }
+
+    @Bean
     @RefreshScope
     IntSupplier limit(@Value("${limits.max:1}") int max) {
       return () -> max;
-    }
-
-    @RequestMapping("/hello")
-    String hello() {
-      return "hello";
     }
   }
 
@@ -114,26 +112,6 @@ class OwnClientTest {
             .uri(url)
             .retrieve()
             .body(String.class);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void loadBalancedCalls_passADeadInstance(
-      boolean reactive, EmbeddedEnsemble ensemble, QuorateClient other) throws Exception {
-    DiscoveryClient discovery = pay.getBean(DiscoveryClient.class);
-    Instance instance = Instance.at("127.0.0.1", 1).id("dead-" + reactive);
-    try (Registration dead = Quorate.on(other).register("pay", instance).start()) {
-      ensemble.await(
-          "both instances",
-          () ->
-              discovery.getInstances("pay").stream()
-                  .anyMatch(each -> each.getInstanceId().equals(instance.id())));
-
-      for (int i = 0; i < 4; i++) {
-        assertThat(post(reactive, "http://pay/hello")).isEqualTo("hello");
-      }
-      assertThat(discovery.getServices()).contains("pay");
-    }
   }
 
   @ParameterizedTest

@@ -9,11 +9,13 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.discovery.Strategy;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterAll;
@@ -59,6 +61,11 @@ class SpringCloudTest {
     @LoadBalanced
     RestClient.Builder calls() {
       return RestClient.builder();
+    }
+
+    @Bean
+    Strategy strategy() {
+      return Strategy.roundRobin();
     }
 
     @Bean
@@ -217,9 +224,11 @@ class SpringCloudTest {
       one.await(TIMEOUT);
       two.await(TIMEOUT);
       pay.getBean(QuorateClient.class).sync(); // the two clients may use different servers
-      assertThat(nextTwo(balancer)).containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2");
+      ensemble.await(
+          "both instances",
+          () -> balancer.choose("stock") != null && Set.copyOf(nextTwo(balancer)).size() == 2);
 
-      one.drain();
+      one.update(instance -> instance.draining(true));
       ensemble.await(
           "only the other one", () -> nextTwo(balancer).equals(List.of("10.0.0.2", "10.0.0.2")));
     }

@@ -1,0 +1,148 @@
+package io.quorate.spring.discovery;
+
+import io.quorate.recipes.InvalidValueException;
+import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.Instance;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One service in memory, and what this process reports about its use of it. Thread-safe.
+ *
+ * <p>From its first call, the process is a caller and confirms drains. If it has only listed the
+ * instances, it may call them without our knowledge. It then delays their drains, until none is
+ * left.
+ */
+final class Service implements AutoCloseable {
+  /** The time that a drain allows for a call that we cannot count. */
+  static final Duration UNCOUNTED = Duration.ofSeconds(2);
+
+  private final String name;
+  private final Discovery discovery;
+  private final Map<String, String> required;
+  private final CompletableFuture<Boolean> tried = new CompletableFuture<>();
+  private volatile boolean loaded;
+  private volatile boolean existed;
+  private volatile boolean called;
+  private volatile boolean listed;
+  private volatile boolean hidesFailed;
+
+  /**
+   * @param required the attributes that an instance needs to get calls
+   */
+  Service(String name, Discovery discovery, Map<String, String> required) {
+    this.name = name;
+    this.required = required;
+    this.discovery = discovery.only(instance -> matches(instance.attributes())).reporting(false);
+  }
+
+  void start(Runnable onChange) {
+    discovery.onChange(
+        now -> {
+          loaded = true;
+          if (!now.entries().isEmpty()) {
+            existed = true;
+          }
+          report();
+          if (existed) {
+            onChange.run();
+          }
+        });
+    discovery.onProblem(
+        problem -> {
+          // The other instances are about to be loaded.
+          if (!(problem instanceof InvalidValueException)) {
+            tried.complete(true);
+          }
+        });
+    var unused =
+        discovery
+            .start()
+            .awaitAsync()
+            .whenComplete(
+                (done, failure) -> {
+                  loaded = failure == null;
+                  tried.complete(true);
+                });
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** Completes when calls need not wait for the first load any longer. */
+  CompletableFuture<Boolean> tried() {
+    return tried;
+  }
+
+  boolean matches(Map<String, String> attributes) {
+    return attributes.entrySet().containsAll(required.entrySet());
+  }
+
+  /** Returns whether no instance is known, in any state. */
+  boolean isEmpty() {
+    return !loaded || discovery.instances().entries().isEmpty();
+  }
+
+  boolean hasExisted() {
+    return existed || !isEmpty();
+  }
+
+  boolean isCalled() {
+    return called;
+  }
+
+  void called() {
+    if (!called) {
+      called = true;
+      report();
+    }
+  }
+
+  private synchronized void report() {
+    discovery
+        .delayDrains(called ? Duration.ZERO : UNCOUNTED)
+        .reporting(called || (listed && !isEmpty()));
+  }
+
+  /** Notes that another load balancer chooses from the {@link #list}. */
+  void hideFailedInstances() {
+    hidesFailed = true;
+  }
+
+  /** Returns the instances that take calls. */
+  List<Instance> list() {
+    if (!listed) {
+      listed = true;
+      report();
+    }
+    return hidesFailed || !loaded
+        ? discovery.usable()
+        : discovery.instances().only(instance -> matches(instance.attributes())).preferred();
+  }
+
+  /**
+   * @throws io.quorate.recipes.discovery.NoInstanceException if no instance takes calls
+   */
+  Call call(boolean repeatable) {
+    called();
+    return new Call(name, repeatable, new Target(discovery.pick()), this::pick);
+  }
+
+  Optional<Target> pick(Set<String> triedIds) {
+    return discovery.pickExcept(triedIds).map(Target::new);
+  }
+
+  Target track(Instance instance) {
+    return new Target(instance, discovery.track(instance.id()).orElse(null));
+  }
+
+  @Override
+  public void close() {
+    discovery.close();
+  }
+}
