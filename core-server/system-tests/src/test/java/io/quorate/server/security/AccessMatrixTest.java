@@ -518,6 +518,9 @@ class AccessMatrixTest {
       OWNER      queue discard /billing/mail $DEAD2
       OWNER      register billing --port $PORT --host 127.0.0.1 --drain 0s -- sleep 600
       READERS    service ls billing
+      OWNER      service weight billing one 1 --reason test
+      OWNER      service drain billing one --reason test --wait 0s
+      OWNER      service resume billing one
       READERS    config get /billing/config
       READERS    config history /billing/config
       READERS    config diff /billing/config

@@ -17,6 +17,7 @@ import java.util.List;
  */
 public final class Callers {
   private static final Codec<Confirmation> CODEC = Json.of(Confirmation.class);
+  private static final int REPORTS_TO_FIND_ONE = 8;
 
   /**
    * A process that calls a service.
@@ -63,6 +64,37 @@ public final class Callers {
                     it.stat().ephemeralOwner(),
                     it.stat().ctimeMillis(),
                     Duration.ofMillis(it.value().delayMillis())))
+        .toList();
+  }
+
+  /**
+   * {@return the znode above the reports of a service's callers}
+   *
+   * @param servicePath the znode above the instances
+   */
+  public static String folderOf(String servicePath) {
+    return reports(servicePath).folder();
+  }
+
+  /**
+   * {@return whether a service has a caller} It reads only the first few reports.
+   *
+   * @param tree the znodes to read
+   * @param servicePath the znode above the instances
+   */
+  public static boolean exist(ZnodeReader tree, String servicePath) {
+    return !read(tree, servicePath, REPORTS_TO_FIND_ONE).isEmpty();
+  }
+
+  /**
+   * {@return the names of the services that have callers, even if their znodes are gone}
+   *
+   * @param tree the znodes to read
+   * @param root the znode above the services
+   */
+  public static List<String> services(ZnodeReader tree, String root) {
+    return tree.page(Reports.folderBeside(root), "", QuorateClient.PAGE_MAX).stream()
+        .filter(name -> Roster.isListed(name) && exist(tree, ZnodePath.child(root, name)))
         .toList();
   }
 

@@ -1,19 +1,27 @@
 package io.quorate.recipes.discovery;
 
+import io.quorate.client.NoAuthException;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.RemoteTree;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +35,14 @@ public final class Roster {
   /** The folders of the missing instances and of the overrides are one level below the service. */
   static final int LEVELS = 2;
 
+  /** The longest DNS name, with its final dot. */
+  private static final int HOST_CHARS_MAX = 254;
+
+  private static final int BRIEF_CHILDREN_MAX = 10_000;
+  private static final int LOAD_RETRIES = 3;
+
   private final String path;
+  private final boolean isBrief;
   private final String missingFolder;
   private final String overridesFolder;
 
@@ -37,12 +52,46 @@ public final class Roster {
   private final TreeMap<String, Instances.Entry> entries = new TreeMap<>();
   private final TreeSet<String> invalid = new TreeSet<>();
   private long zxid;
+  private boolean isComplete = true;
 
   /** Has neither value if the data is invalid. */
   private record Decoded(
       ZnodeStat stat,
       InstancePayload.@Nullable Registered own,
-      @Nullable TrafficOverride override) {}
+      @Nullable TrafficOverride override) {
+    Decoded brief() {
+      return new Decoded(
+          stat,
+          own == null
+              ? null
+              : new InstancePayload.Registered(
+                  withoutTexts(own.instance()), RecipePaths.sha256(own.registration())),
+          override == null
+              ? null
+              : new TrafficOverride(
+                  RecipePaths.sha256(override.registration()),
+                  override.draining(),
+                  override.weight(),
+                  "-",
+                  ""));
+    }
+
+    private static Instance withoutTexts(Instance full) {
+      String host = full.host().length() <= HOST_CHARS_MAX ? full.host() : "";
+      return new Instance(
+          full.id(),
+          host,
+          full.port(),
+          "tcp",
+          "",
+          full.weight(),
+          full.health(),
+          full.draining(),
+          Map.of(),
+          "",
+          full.warmth());
+    }
+  }
 
   /**
    * Creates an empty roster.
@@ -50,9 +99,24 @@ public final class Roster {
    * @param path the znode above the instances
    */
   public Roster(String path) {
+    this(path, false);
+  }
+
+  private Roster(String path, boolean isBrief) {
+    this.isBrief = isBrief;
     this.path = path;
     this.missingFolder = ZnodePath.child(path, ZnodePath.MISSING);
     this.overridesFolder = ZnodePath.child(path, TrafficOverride.FOLDER);
+  }
+
+  /**
+   * {@return an empty roster with bounded memory, for a server} It reads one page of up to 10,000
+   * children. Of the texts of an instance, it keeps only the id and the host.
+   *
+   * @param path the znode above the instances
+   */
+  public static Roster brief(String path) {
+    return new Roster(path, true);
   }
 
   /**
@@ -65,6 +129,60 @@ public final class Roster {
     Roster roster = new Roster(path);
     roster.refresh(tree);
     return roster.instances();
+  }
+
+  /**
+   * Reads a service from the servers once, without becoming one of its callers.
+   *
+   * @param client the client that sends the requests
+   * @param path the znode above the instances
+   * @return a future of the instances. Those that the client may not read count as invalid
+   */
+  public static CompletableFuture<Instances> load(QuorateClient client, String path) {
+    return load(client, path, LOAD_RETRIES);
+  }
+
+  /** An instance that goes missing or returns between two requests can escape both of them. */
+  private static CompletableFuture<Instances> load(QuorateClient client, String path, int retries) {
+    Supplier<CompletableFuture<Optional<ZnodeStat>>> moves =
+        () ->
+            Futures.orIf(
+                NoAuthException.class,
+                client.existsAsync(ZnodePath.child(path, ZnodePath.MISSING)),
+                Optional.empty());
+    CompletableFuture<Optional<ZnodeStat>> before = moves.get();
+    return loadOnce(client, path)
+        .thenCompose(
+            found ->
+                before
+                    .thenCombine(moves.get(), Optional::equals)
+                    .thenCompose(
+                        isSame ->
+                            isSame || retries == 0
+                                ? CompletableFuture.completedFuture(found)
+                                : load(client, path, retries - 1)));
+  }
+
+  private static CompletableFuture<Instances> loadOnce(QuorateClient client, String path) {
+    Set<String> refused = ConcurrentHashMap.newKeySet();
+    return RemoteTree.read(
+            client,
+            at -> {
+              refused.add(at);
+              return !at.equals(path);
+            },
+            tree -> {
+              Roster round = new Roster(path);
+              round.refresh(tree);
+              return round;
+            })
+        .thenApply(
+            roster -> {
+              refused.stream()
+                  .filter(at -> ZnodePath.parent(at).equals(path) && roster.includes(at))
+                  .forEach(at -> roster.invalid.add(ZnodePath.name(at)));
+              return roster.instances();
+            });
   }
 
   /**
@@ -97,11 +215,19 @@ public final class Roster {
    */
   public boolean refresh(ZnodeReader tree) {
     Set<String> paths = new LinkedHashSet<>();
+    boolean wasComplete = isComplete;
+    isComplete = true;
     for (String folder : folders()) {
-      tree.children(folder).forEach(name -> paths.add(ZnodePath.child(folder, name)));
+      List<String> names =
+          isBrief ? tree.page(folder, "", BRIEF_CHILDREN_MAX) : tree.children(folder);
+      isComplete &= !isBrief || names.size() >= tree.childCount(folder);
+      names.forEach(name -> paths.add(ZnodePath.child(folder, name)));
     }
-    paths.addAll(znodes.keySet());
-    boolean changed = false;
+    boolean changed = isComplete != wasComplete;
+    for (String gone : znodes.keySet().stream().filter(at -> !paths.contains(at)).toList()) {
+      var unused = put(gone, null);
+      changed = true;
+    }
     for (String at : paths) {
       changed |= refresh(tree, at);
     }
@@ -116,6 +242,11 @@ public final class Roster {
     Znode now = tree.get(at);
     var unused = put(at, now);
     return before != null || now != null;
+  }
+
+  /** {@return false if a {@link #brief} roster has left children out} */
+  public boolean isComplete() {
+    return isComplete;
   }
 
   /** {@return a snapshot of the instances} */
@@ -155,11 +286,11 @@ public final class Roster {
       zxid = Math.max(zxid, znode.zxid());
       byte[] data = Objects.requireNonNullElse(znode.data(), new byte[0]);
       try {
-        znodes.put(
-            at,
+        Decoded decoded =
             at.startsWith(overridesFolder)
                 ? new Decoded(znode.stat(), null, TrafficOverride.CODEC.decode(data))
-                : new Decoded(znode.stat(), InstancePayload.read(id, data), null));
+                : new Decoded(znode.stat(), InstancePayload.read(id, data), null);
+        znodes.put(at, isBrief ? decoded.brief() : decoded);
       } catch (CodecException e) {
         znodes.put(at, new Decoded(znode.stat(), null, null));
         problem = e;

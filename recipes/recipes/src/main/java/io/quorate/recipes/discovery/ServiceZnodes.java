@@ -15,6 +15,9 @@ import java.util.stream.Stream;
  * Reads the znodes of a service, for tools such as the console. Applications use {@link Discovery}.
  */
 public final class ServiceZnodes {
+  /** The default znode above the services. */
+  public static final String ROOT = Discovery.ROOT;
+
   /** A page has room for so many znodes that the recipes use for themselves. */
   private static final int INTERNAL_NAMES_MAX = 12;
 

@@ -21,7 +21,7 @@ public record TrafficOverride(
   static final String FOLDER = ZnodePath.HIDDEN_PREFIX + "overrides";
   static final Codec<TrafficOverride> CODEC = Json.of(TrafficOverride.class);
 
-  private static final int TEXT_CHARS_MAX = 1_000;
+  static final int TEXT_CHARS_MAX = 1_000;
 
   /**
    * Checks the values.

@@ -34,6 +34,13 @@ public final class RecipePaths {
         || name.startsWith(RECEIPT);
   }
 
+  /**
+   * Whether a path is in a folder of reports or in a hidden one. No search finds a recipe there.
+   */
+  public static boolean isBookkeeping(String path) {
+    return (path + "/").contains("/" + REPORTS + "/") || ZnodePath.isHidden(path);
+  }
+
   /** Refuses what can't be the path of {@code what}; returns it. */
   public static String valid(String path, String what) {
     Objects.requireNonNull(path, "path");

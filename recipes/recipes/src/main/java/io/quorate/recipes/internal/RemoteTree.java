@@ -2,6 +2,7 @@ package io.quorate.recipes.internal;
 
 import io.quorate.client.Children;
 import io.quorate.client.ChildrenPage;
+import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,17 +30,29 @@ public final class RemoteTree implements ZnodeReader {
   private static final int READS_PER_ROUND_MAX = 4_096;
 
   private final QuorateClient client;
+  private final Predicate<String> skips;
   private final Map<List<?>, CompletableFuture<?>> answered = new HashMap<>();
   private final Map<List<?>, CompletableFuture<?>> pending = new LinkedHashMap<>();
 
-  private RemoteTree(QuorateClient client) {
+  private RemoteTree(QuorateClient client, Predicate<String> skips) {
     this.client = client;
+    this.skips = skips;
   }
 
   /** Returns the result of {@code inspection}. Fails if one of its reads fails. */
   public static <T> CompletableFuture<T> read(
       QuorateClient client, Function<ZnodeReader, T> inspection) {
-    return new RemoteTree(client).run(inspection);
+    return read(client, path -> false, inspection);
+  }
+
+  /**
+   * As above, but can go on without the znodes that the client may not read.
+   *
+   * @param skips gets the path of such a znode, and returns whether it counts as missing
+   */
+  public static <T> CompletableFuture<T> read(
+      QuorateClient client, Predicate<String> skips, Function<ZnodeReader, T> inspection) {
+    return new RemoteTree(client, skips).run(inspection);
   }
 
   private <T> CompletableFuture<T> run(Function<ZnodeReader, T> inspection) {
@@ -58,7 +72,15 @@ public final class RemoteTree implements ZnodeReader {
       return (T) answer.join();
     }
     if (pending.size() < READS_PER_ROUND_MAX && !pending.containsKey(key)) {
-      pending.put(key, Futures.orIfGone(request.get(), ifMissing));
+      pending.put(
+          key,
+          Futures.orIfGone(request.get(), ifMissing)
+              .exceptionallyCompose(
+                  failure ->
+                      Futures.unwrap(failure) instanceof NoAuthException refusal
+                              && skips.test(refusal.path())
+                          ? CompletableFuture.completedFuture(ifMissing)
+                          : CompletableFuture.failedFuture(failure)));
     }
     return ifMissing;
   }

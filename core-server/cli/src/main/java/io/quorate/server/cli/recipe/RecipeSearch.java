@@ -5,6 +5,7 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.server.cli.io.CommandFailure;
@@ -76,7 +77,7 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
               case PARENTS -> walk.hasChildren();
               case ALL -> true;
             };
-        if (!isCandidate) {
+        if (!isCandidate || RecipePaths.isBookkeeping(path)) {
           continue;
         }
         CompletableFuture<Optional<T>> result =

@@ -19,6 +19,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -106,9 +107,22 @@ public final class RegisterCommand extends SupervisingCommand {
       names = "--drain",
       paramLabel = "DURATION",
       description =
-          "Time for which the command still answers calls after callers were told to stop; default"
-              + " 2s.")
-  private Duration drain = Duration.ofSeconds(2);
+          "Minimum time of a drain, for callers that cannot confirm it; default 2s if no caller"
+              + " reports, otherwise 0s.")
+  private @Nullable Duration drain;
+
+  @Option(
+      names = "--drain-timeout",
+      paramLabel = "DURATION",
+      description = "Maximum time to wait until the callers confirm a drain; default 10s.")
+  private Duration drainTimeout = Registration.DRAIN_TIMEOUT;
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "DURATION",
+      description =
+          "Time in which a new instance grows from a tenth of its weight to all of it; default 0s.")
+  private Duration warmUp = Duration.ZERO;
 
   public RegisterCommand(QuorateCommand quorate) {
     super(quorate, "quorate register");
@@ -126,7 +140,11 @@ public final class RegisterCommand extends SupervisingCommand {
     QuorateClient client = connect();
     client.sync(); // the recipe would wait forever for a wrong address
     Instance instance = instance(client);
-    Registration registration = Quorate.on(client).register(service, instance);
+    Registration registration =
+        Quorate.on(client).register(service, instance).warmUp(warmUp).drainTimeout(drainTimeout);
+    if (drain != null) {
+      registration = registration.minDrainTime(drain);
+    }
     URI url = check != null ? check : Instance.at(instance.host(), port).scheme("tcp").uri();
     HealthCheck.validate(url);
     stop.arm();
@@ -214,12 +232,16 @@ public final class RegisterCommand extends SupervisingCommand {
   private void drain(Registration registration, ChildProcess child)
       throws IOException, InterruptedException {
     // Callers can know the instance before its creation is confirmed, and after a lost session.
-    if (child.isAlive()) {
-      awaitBriefly(registration.updateAsync(it -> it.draining(true)), "the draining");
-      Deadline drained = Deadline.after(drain, System::nanoTime);
-      while (child.isAlive() && !drained.hasPassed()) {
-        child.pause();
-      }
+    if (!child.isAlive()) {
+      return;
+    }
+    // The recipe logs the callers that have not confirmed.
+    CompletableFuture<?> drained = registration.drainAsync();
+    while (child.isAlive() && !drained.isDone()) {
+      child.pause();
+    }
+    if (drained.isCompletedExceptionally()) {
+      report("the servers have not confirmed the drain, so callers may still use the instance");
     }
   }
 }

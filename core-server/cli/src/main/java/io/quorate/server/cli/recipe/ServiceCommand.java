@@ -1,29 +1,50 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.client.NoAuthException;
-import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.discovery.Discovery;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.discovery.Callers;
+import io.quorate.recipes.discovery.DrainResult;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.Instances;
+import io.quorate.recipes.discovery.Roster;
+import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.discovery.Traffic;
+import io.quorate.recipes.discovery.TrafficOverride;
+import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
+import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
+import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate service}. */
 @Command(
     name = "service",
-    header = "List the instances of services",
-    footer = "quorate service ls",
-    description = "Shows the services that applications have registered.")
+    header = "List services and control their traffic",
+    footer = {"quorate service ls", "quorate service drain pay 10.0.0.7:8080 --reason 'heap dump'"},
+    description =
+        "Shows the instances and the callers of services. It also drains instances and changes"
+            + " their weights.")
 @Traits(group = Traits.Group.RECIPES)
 public record ServiceCommand(QuorateCommand quorate) {
+  private static final int CALLERS_MAX = QuorateClient.PAGE_MAX;
+  private static final String SERVICE = "Name of the service.";
+  private static final String ID = "Id of the instance, as quorate service ls shows it.";
+  private static final String REASON = "Shown to other operators, with your identity.";
 
   record Endpoint(
       String service,
@@ -32,18 +53,29 @@ public record ServiceCommand(QuorateCommand quorate) {
       int port,
       String health,
       boolean draining,
+      boolean missing,
+      boolean preferred,
       String zone,
-      int weight) {
-    static Endpoint of(String service, Instance instance) {
+      int weight,
+      int warmth,
+      int effectiveWeight,
+      @Nullable TrafficOverride override) {
+    static Endpoint of(String service, Instances.Entry entry, boolean preferred) {
+      Instance it = entry.instance();
       return new Endpoint(
           service,
-          instance.id(),
-          instance.host(),
-          instance.port(),
-          instance.health().name(),
-          instance.draining(),
-          instance.zone(),
-          instance.weight());
+          it.id(),
+          it.host(),
+          it.port(),
+          it.health().name(),
+          it.draining(),
+          entry.missing(),
+          preferred,
+          it.zone(),
+          it.weight(),
+          it.warmth(),
+          it.effectiveWeight(),
+          entry.override());
     }
 
     List<String> row() {
@@ -51,30 +83,50 @@ public record ServiceCommand(QuorateCommand quorate) {
           service,
           id,
           (host.contains(":") ? "[" + host + "]" : host) + ":" + port,
-          draining ? health + ", draining" : health,
+          health + (draining ? ", draining" : "") + (missing ? ", missing" : ""),
           zone.isEmpty() ? "-" : zone,
-          String.valueOf(weight));
+          weight + (warmth < 100 ? " (" + warmth + "% warm)" : ""),
+          preferred ? "yes" : "no",
+          override == null ? "-" : describe(override));
+    }
+
+    private static String describe(TrafficOverride it) {
+      String change =
+          it.weight() == null ? "drained" : it.draining() ? "drained and weight set" : "weight set";
+      return change + " by " + it.author() + (it.reason().isEmpty() ? "" : ": " + it.reason());
     }
   }
 
-  record Services(List<Endpoint> instances, List<String> problems) implements Display.View {
+  /** The callers of a service that have the same name. */
+  record Caller(String service, String name, int count) {
+    List<String> row() {
+      return List.of(service, name, String.valueOf(count));
+    }
+  }
+
+  record Services(List<Endpoint> instances, List<Caller> callers, List<String> problems)
+      implements Display.View {
     @Override
     public List<String> lines() {
-      List<String> headings = List.of("SERVICE", "ID", "ADDRESS", "HEALTH", "ZONE", "WEIGHT");
-      return Stream.concat(
-              TextTable.lines(headings, instances, Endpoint::row).stream(),
-              problems.stream().map(TextTable::printable))
-          .toList();
+      List<String> headings =
+          List.of("SERVICE", "ID", "ADDRESS", "HEALTH", "ZONE", "WEIGHT", "GETS-CALLS", "OVERRIDE");
+      List<String> lines = new ArrayList<>(TextTable.lines(headings, instances, Endpoint::row));
+      if (!callers.isEmpty()) {
+        lines.add("");
+        lines.addAll(TextTable.lines(List.of("SERVICE", "CALLER", "COUNT"), callers, Caller::row));
+      }
+      problems.forEach(problem -> lines.add(TextTable.printable(problem)));
+      return lines;
     }
   }
 
   @Command(
       name = "ls",
-      header = "List the instances with their health",
+      header = "List the instances and the callers",
       footer = {"quorate service ls", "quorate service ls pay"},
       description =
-          "Prints the instances with their health, then one line for each service with data that"
-              + " cannot be read.")
+          "Prints the registered and the missing instances, then the callers, then one line for"
+              + " each problem.")
   void ls(
       @Parameters(paramLabel = "NAME", arity = "0..1", description = "Default: all services")
           @Nullable String name,
@@ -84,27 +136,173 @@ public record ServiceCommand(QuorateCommand quorate) {
   }
 
   private Services read(@Nullable String only) throws InterruptedException {
-    List<Endpoint> instances = new ArrayList<>();
-    List<String> problems = new ArrayList<>();
-    for (String name : only == null ? quorate.recipes().services() : List.of(only)) {
-      try (Discovery service = quorate.recipes().discover(name).start()) {
-        // The recipe would wait for a missing permission until the timeout.
-        if (quorate.recipes().client().exists(service.path()).isEmpty() && only != null) {
-          problems.add(
-              "There is no service " + only + ", because " + service.path() + " does not exist.");
-        }
-        service.await(quorate.client.timeout());
-        service.instances().list().forEach(each -> instances.add(Endpoint.of(name, each)));
-        service.problem().ifPresent(problem -> problems.add(String.valueOf(problem.getMessage())));
-      } catch (NoAuthException e) {
-        if (only != null) {
-          throw e;
-        }
-        problems.add(String.valueOf(e.getMessage()));
-      } catch (WaitTimeoutException e) {
-        problems.add(String.valueOf(e.getMessage()));
+    QuorateClient client = quorate.recipes().client();
+    client.sync();
+    Services all = new Services(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    if (only != null) {
+      add(client, only, all);
+      if (client.exists(pathOf(only)).isEmpty()) {
+        all.problems()
+            .add(
+                "There is no service %s, because %s does not exist.".formatted(only, pathOf(only)));
+      }
+      return all;
+    }
+    Set<String> names = new TreeSet<>(quorate.recipes().services());
+    names.addAll(
+        client.join(
+            RemoteTree.read(
+                client, refused -> true, tree -> Callers.services(tree, ServiceZnodes.ROOT))));
+    for (String name : names) {
+      try {
+        add(client, name, all);
+      } catch (NoAuthException | IllegalArgumentException e) {
+        all.problems().add(String.valueOf(e.getMessage()));
       }
     }
-    return new Services(instances, problems);
+    return all;
+  }
+
+  private static void add(QuorateClient client, String service, Services all)
+      throws InterruptedException {
+    String path = pathOf(service);
+    Instances found = client.join(Roster.load(client, path));
+    Set<Instance> preferred = Set.copyOf(found.preferred());
+    for (Instances.Entry entry : found.entries()) {
+      all.instances().add(Endpoint.of(service, entry, preferred.contains(entry.instance())));
+    }
+    for (String id : found.invalid()) {
+      all.problems()
+          .add(path + "/" + id + " is left out, because it is invalid or you may not read it.");
+    }
+    Map<String, Integer> callers = new TreeMap<>();
+    client
+        .join(
+            RemoteTree.read(client, refused -> true, tree -> Callers.read(tree, path, CALLERS_MAX)))
+        .forEach(caller -> callers.merge(caller.name(), 1, Integer::sum));
+    callers.forEach((name, count) -> all.callers().add(new Caller(service, name, count)));
+    if (preferred.isEmpty() && !callers.isEmpty()) {
+      all.problems().add(service + " has callers, but no available instance.");
+    }
+  }
+
+  @Command(
+      name = "drain",
+      header = "Stop new calls to an instance",
+      footer = "quorate service drain pay 10.0.0.7:8080 --reason 'heap dump'",
+      description = {
+        "Stops new calls to an instance, and waits until its callers have finished theirs. The"
+            + " drain lasts until you resume the instance or its process restarts.",
+        "The exit code is 1 if a caller has not confirmed in time. The instance stays drained."
+      })
+  void drain(
+      @Parameters(index = "0", paramLabel = "SERVICE", description = SERVICE) String service,
+      @Parameters(index = "1", paramLabel = "ID", description = ID) String id,
+      @Option(names = "--reason", required = true, paramLabel = "TEXT", description = REASON)
+          String reason,
+      @Option(
+              names = "--wait",
+              paramLabel = "DURATION",
+              defaultValue = "10s",
+              description =
+                  "Maximum time to wait for the callers; default 10s. With 0s, it does not ask"
+                      + " them.")
+          Duration wait)
+      throws InterruptedException {
+    QuorateClient client = quorate.recipes().client();
+    Traffic traffic = traffic(client, service);
+    long zxid = client.join(traffic.drain(id, reason));
+    printState(client, service, id);
+    if (wait.isZero()) {
+      return;
+    }
+    DrainResult result = client.join(traffic.awaitCallers(id, zxid, wait));
+    if (!result.unconfirmed().isEmpty()) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          "these callers have not confirmed the drain, and may still use the instance: "
+              + TextTable.printable(String.join(", ", result.unconfirmed()))
+              + ". Repeat the command to wait again");
+    }
+    quorate.print(
+        result.confirmed() == 0
+            ? "No caller has reported, so none has confirmed the drain."
+            : "All callers have confirmed the drain (" + result.confirmed() + ").");
+  }
+
+  @Command(
+      name = "resume",
+      header = "Undo a drain",
+      footer = "quorate service resume pay 10.0.0.7:8080",
+      description =
+          "Undoes quorate service drain. An instance that has drained itself stays drained.")
+  void resume(
+      @Parameters(index = "0", paramLabel = "SERVICE", description = SERVICE) String service,
+      @Parameters(index = "1", paramLabel = "ID", description = ID) String id,
+      @Option(
+              names = "--reason",
+              defaultValue = "",
+              paramLabel = "TEXT",
+              description = "Shown to other operators if a changed weight remains.")
+          String reason)
+      throws InterruptedException {
+    QuorateClient client = quorate.recipes().client();
+    client.join(traffic(client, service).resume(id, reason));
+    printState(client, service, id);
+  }
+
+  @Command(
+      name = "weight",
+      header = "Change the weight of an instance",
+      footer = {
+        "quorate service weight pay 10.0.0.7:8080 3 --reason 'larger host'",
+        "quorate service weight pay 10.0.0.7:8080 reset --reason done"
+      },
+      description =
+          "Replaces the weight of an instance until you reset it or its process restarts.")
+  void weight(
+      @Parameters(index = "0", paramLabel = "SERVICE", description = SERVICE) String service,
+      @Parameters(index = "1", paramLabel = "ID", description = ID) String id,
+      @Parameters(
+              index = "2",
+              paramLabel = "WEIGHT",
+              description = "0 to 1000000, or reset for the instance's own weight.")
+          String weight,
+      @Option(names = "--reason", required = true, paramLabel = "TEXT", description = REASON)
+          String reason)
+      throws InterruptedException {
+    if (!weight.matches("reset|[0-9]{1,9}")) {
+      throw new IllegalArgumentException(
+          "WEIGHT: expected 0 to %d or reset, found '%s'".formatted(Instance.WEIGHT_MAX, weight));
+    }
+    QuorateClient client = quorate.recipes().client();
+    client.join(
+        traffic(client, service)
+            .weight(id, weight.equals("reset") ? null : Integer.valueOf(weight), reason));
+    printState(client, service, id);
+  }
+
+  private static Traffic traffic(QuorateClient client, String service) throws InterruptedException {
+    return new Traffic(client, pathOf(service), Traffic.authorOf(client.whoAmI()));
+  }
+
+  private void printState(QuorateClient client, String service, String id)
+      throws InterruptedException {
+    Instances now = client.join(Roster.load(client, pathOf(service)));
+    List<Instance> preferred = now.preferred();
+    List<Endpoint> changed =
+        now.entries().stream()
+            .filter(entry -> entry.instance().id().equals(id))
+            .map(entry -> Endpoint.of(service, entry, preferred.contains(entry.instance())))
+            .toList();
+    List<String> problems =
+        preferred.isEmpty()
+            ? List.of("Warning: " + service + " has no available instance now.")
+            : List.of();
+    new Services(changed, List.of(), problems).lines().forEach(quorate::print);
+  }
+
+  private static String pathOf(String service) {
+    return ServiceZnodes.pathOf(RecipePaths.validName(service, "name of a service"));
   }
 }

@@ -8,8 +8,10 @@ import io.quorate.data.CreateMode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.Pick;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.Acquirable;
 import io.quorate.recipes.queue.Item;
@@ -406,9 +408,46 @@ class RecipeCommandsTest {
     succeed("create", "-p", "/services/shop/broken", "no JSON");
 
     assertThat(succeed("service", "ls"))
-        .containsPattern("pay +1 +a:80 +UP +eu +1\npay +2 +b:81 +DEGRADED, draining +- +1\n")
+        .containsPattern(
+            "pay +1 +a:80 +UP +eu +1 +yes +-\npay +2 +b:81 +DEGRADED, draining +- +1 +no +-\n")
         .contains("/services/shop/broken");
     assertThat(succeed("service", "ls", "pay")).doesNotContain("shop");
+  }
+
+  @Test
+  void serviceDrain_namesTheBusyCaller_andResumeAndResetUndoTheOverride()
+      throws InterruptedException {
+    ann.register("cart", Instance.at("a", 80).id("1")).start().await(TIMEOUT);
+    Discovery caller = bob.discover("cart").start();
+    caller.await(TIMEOUT);
+    ensemble.await("the caller", () -> succeed("service", "ls", "cart").contains("bob"));
+    try (Pick call = caller.pick()) {
+      CommandRun late =
+          run(
+              "service",
+              "drain",
+              "cart",
+              call.instance().id(),
+              "--reason=dump",
+              "--wait=2s",
+              "--auth=digest:eve:secret");
+      assertThat(late.exitCode()).isEqualTo(ExitCodes.FAILED);
+      assertThat(late.err()).contains("may still use the instance: bob");
+    }
+    assertThat(succeed("service", "ls"))
+        .contains("drained by digest:eve:x: dump", "cart has callers, but no available instance");
+    assertThat(succeed("config", "ls", "/")).doesNotContain(".reports", ".quorate-");
+    assertThat(succeed("service", "drain", "cart", "1", "--reason=dump", "--wait=1m"))
+        .contains("All callers have confirmed");
+    succeed("service", "weight", "cart", "1", "7", "--reason=test");
+    assertThat(succeed("service", "resume", "cart", "1")).containsPattern("7 +yes +weight set by");
+    assertThat(succeed("service", "weight", "cart", "1", "reset", "--reason=done"))
+        .containsPattern("1 +yes +-");
+    assertThat(run("service", "resume", "cart", "2").exitCode()).isEqualTo(ExitCodes.FAILED);
+    for (String weight : List.of("x", "1000001")) {
+      assertThat(run("service", "weight", "cart", "1", weight, "--reason=x").exitCode())
+          .isEqualTo(ExitCodes.USAGE);
+    }
   }
 
   @Test

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.Pick;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.ProgramFixture;
@@ -211,6 +213,26 @@ class RegisterCommandTest extends ProgramFixture {
     touch("go");
     assertThat(exitCode(process)).isZero();
     assertThat(instance()).isEmpty();
+  }
+
+  @Test
+  void sigterm_keepsTheCommand_untilTheCallerHasFinished() throws Exception {
+    Process process = spawn(line() + " --drain-timeout 10m --warm-up 1h", SERVE);
+    ProcessHandle command = processIn("pid");
+    try (Discovery caller = quorate.discover(name).start()) {
+      caller.await(EmbeddedEnsemble.WAIT_TIMEOUT);
+      Await.until("the instance", () -> !caller.usable().isEmpty());
+      Await.until(
+          "the report",
+          () -> quorate.client().existsAsync("/.reports/services/" + name).join().isPresent());
+      try (Pick call = caller.pick()) {
+        assertThat(call.instance().warmth()).isEqualTo(10);
+        process.destroy();
+        awaitInstance(Instance::draining);
+        assertThat(runs(command)).isTrue();
+      }
+      assertThat(exitCode(process)).isZero();
+    }
   }
 
   /** hashicorp/consul#868: a new registration forgets the state of the check. */
