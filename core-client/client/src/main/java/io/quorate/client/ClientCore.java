@@ -277,6 +277,9 @@ final class ClientCore {
         WatchTarget target = (WatchTarget) notice.listener();
         meters.watchTold(notice);
         WatchEvent event = notice.event();
+        if (event != null) {
+          target.announceEvent();
+        }
         target.executor.execute(
             target, event == null ? 0 : event.contentBytes(), () -> target.tell(notice));
       } else if (output instanceof SessionOutput.SessionBegan began) {

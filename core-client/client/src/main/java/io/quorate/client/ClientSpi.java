@@ -167,4 +167,16 @@ public interface ClientSpi {
    * @param creator creates the object in the first call, on the calling thread
    */
   <T> T shared(Class<T> type, Supplier<T> creator);
+
+  /**
+   * A listener that must know of an event before a later answer extends {@link
+   * QuorateClient#safeUntil}.
+   */
+  interface EarlyListener extends WatchListener {
+    /**
+     * Runs on the I/O thread before the client handles its next message. It must not wait or throw.
+     * {@link #onEvent} follows as usual.
+     */
+    void onArrival();
+  }
 }

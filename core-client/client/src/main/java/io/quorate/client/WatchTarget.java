@@ -50,6 +50,13 @@ final class WatchTarget implements Watch {
     this.unwatch = unwatch;
   }
 
+  /** Runs on the I/O thread as soon as an event has arrived. */
+  void announceEvent() {
+    if (listener instanceof ClientSpi.EarlyListener early) {
+      early.onArrival();
+    }
+  }
+
   /** Passes a notice to the listener. Runs on the executor. */
   void tell(WatchNotice notice) {
     if (closed) {

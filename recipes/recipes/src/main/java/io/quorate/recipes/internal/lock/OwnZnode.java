@@ -2,6 +2,7 @@ package io.quorate.recipes.internal.lock;
 
 import io.github.resilience4j.retry.Retry;
 import io.quorate.client.ClientClosedException;
+import io.quorate.client.ClientSpi;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.Deadline;
 import io.quorate.client.MultiResult;
@@ -54,6 +55,9 @@ final class OwnZnode implements Subscription {
   /** The end of the safe time while a deletion could go unnoticed; otherwise null. */
   private volatile @Nullable Deadline limit;
 
+  /** The safe time when an event arrived that still waits for its listener; otherwise null. */
+  private volatile @Nullable Deadline atEvent;
+
   /** Null unless the safe time is limited. Then all reads run on the I/O thread. */
   private volatile @Nullable Runnable whenUnconfirmed;
 
@@ -90,9 +94,12 @@ final class OwnZnode implements Subscription {
 
   /** Returns until when neither an expiry of the session nor a safe break admits another holder. */
   Deadline safeUntil() {
-    Deadline session = client.safeUntil();
-    Deadline own = limit;
-    return own != null && own.isBefore(session) ? own : session;
+    // The order matters, because each of these is set before the previous one stops limiting.
+    return earlier(earlier(client.safeUntil(), atEvent), limit);
+  }
+
+  private static Deadline earlier(Deadline one, @Nullable Deadline other) {
+    return other != null && other.isBefore(one) ? other : one;
   }
 
   /** Returns whether the znode was seen so long ago that little of the safe time is left. */
@@ -152,7 +159,7 @@ final class OwnZnode implements Subscription {
     return check(
         () ->
             client
-                .existsAsync(znode.path(), this::onEvent)
+                .existsAsync(znode.path(), new Watcher())
                 .whenComplete((stat, failure) -> pollIfRefused(failure)));
   }
 
@@ -228,12 +235,24 @@ final class OwnZnode implements Subscription {
     }
   }
 
-  private void onEvent(ZnodeEvent event) {
-    if (event.type() == ZnodeEvent.Type.DELETED) {
-      stopSafeTime();
-      whenGone.run();
-    } else {
-      read();
+  /** One read from the socket can bring an event and a later pong. */
+  private final class Watcher implements ClientSpi.EarlyListener {
+    @Override
+    public void onArrival() {
+      if (whenUnconfirmed != null) {
+        atEvent = safeUntil();
+      }
+    }
+
+    @Override
+    public void onEvent(ZnodeEvent event) {
+      if (event.type() == ZnodeEvent.Type.DELETED) {
+        stopSafeTime();
+        whenGone.run();
+      } else {
+        read();
+      }
+      atEvent = null;
     }
   }
 

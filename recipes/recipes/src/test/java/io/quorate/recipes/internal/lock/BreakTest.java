@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -240,5 +241,39 @@ class BreakTest extends EnsembleFixture {
 
     await("the loss", () -> !second.isHeld());
     client.multi(first.guard());
+  }
+
+  @Test
+  void answerInOneReadWithTheDeletion_doesNotExtendTheSafeTime() throws Exception {
+    QuorateClient holder = clientOf(ensemble.leader(), "holder").spi().onIoThread();
+    QuorateClient operator = clientOf(ensemble.leader(), "operator");
+    Grant grant = lock(holder, "lock").acquire(LONG);
+    CompletableFuture<Boolean> watching = new CompletableFuture<>();
+    grant.onRecall(() -> watching.complete(true));
+    Quorate.on(operator).lock(path).recall();
+    get(watching);
+    // This listener runs after the read from the socket, and before that of the grant.
+    CompletableFuture<Deadline> meanwhile = new CompletableFuture<>();
+    get(holder.existsAsync("/before", event -> meanwhile.complete(grant.safeUntil())));
+    CompletableFuture<Boolean> written = new CompletableFuture<>();
+    get(operator.existsAsync("/after", event -> written.complete(true)));
+    Executor ioThread = holder.spi().executor();
+
+    Deadline latest =
+        get(
+            CompletableFuture.supplyAsync(
+                () -> {
+                  get(operator.createAsync("/before", null));
+                  breakSafely(operator, grant);
+                  Deadline end =
+                      Deadline.after(
+                          STEADY_SESSION.multipliedBy(9).dividedBy(10), holder.spi()::nanoTime);
+                  var unused = holder.createAsync("/after", null);
+                  ioThread.execute(() -> get(written.thenCompose(done -> operator.syncAsync())));
+                  return end;
+                },
+                ioThread));
+
+    assertThat(get(meanwhile).isBefore(latest)).isTrue();
   }
 }
