@@ -267,6 +267,9 @@ final class Timeline {
     /** A change of the transaction that is being undone. Nobody saw the states inside it. */
     private @Nullable JournalEntry undone;
 
+    /** The creation that marks a break. It counts only if its transaction has removed an entry. */
+    private @Nullable JournalEntry marker;
+
     private record Tenure(QueueEntry entry, Requester requester, long fromMillis, long toMillis) {}
 
     History(String path) {
@@ -305,7 +308,10 @@ final class Timeline {
       boolean isCreation = change.type() == WatchEvent.Type.NODE_CREATED;
       String name = ZnodePath.name(entry.path());
       if (isCreation && name.startsWith(ZnodePath.BROKEN_LOCK_PREFIX)) {
-        addBreak(entry, name.equals(ZnodePath.UNSAFE_BREAK_NAME));
+        marker = entry;
+      } else if (isDeletion && marker != null && marker.zxid() == entry.zxid()) {
+        addBreak(marker, ZnodePath.name(marker.path()).equals(ZnodePath.UNSAFE_BREAK_NAME));
+        marker = null;
       }
       QueueEntry request = QueueEntry.parse(name);
       if (request == null || truncatedAtMillis != 0 || isNestedLock(request, entry)) {

@@ -207,19 +207,25 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
 
   /** Gives the break of a lock a line of its own, before those of its operations. */
   private void recordBreak(Source source, List<WriteOp> ops, ApplyResult result) {
-    if (!source.isAudited() || ops.size() == 1) {
+    // The name alone proves nothing, because every waiter may create znodes in a lock.
+    if (!source.isAudited()
+        || ops.size() < 3
+        || !(ops.get(0) instanceof WriteOp.CheckCzxid first)
+        || !(ops.get(1) instanceof WriteOp.Delete removal)
+        || !removal.path().equals(first.path())) {
       return;
     }
     for (WriteOp op : ops) {
       String path = op.path();
       if (op instanceof WriteOp.Create
           && path.startsWith(ZnodePath.BROKEN_LOCK_PREFIX, path.lastIndexOf('/') + 1)
-          && ZnodePath.isValid(path)) {
+          && ZnodePath.isValid(path)
+          && ZnodePath.isValid(first.path())
+          && !first.path().equals(ZnodePath.ROOT)
+          && ZnodePath.parent(first.path()).equals(ZnodePath.parent(path))) {
         String detail =
             ZnodePath.name(path).equals(ZnodePath.UNSAFE_BREAK_NAME) ? "unsafe" : "safe";
-        if (ops.get(0) instanceof WriteOp.CheckCzxid first) {
-          detail += ", %s with token %d".formatted(first.path(), first.expectedCzxid());
-        }
+        detail += ", %s with token %d".formatted(first.path(), first.expectedCzxid());
         record(
             source,
             "break",

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ class JournalRecorderTest {
         new WriteOp.Multi(
             List.of(
                 new WriteOp.CheckCzxid("/l/lock-0000000000", 7),
+                new WriteOp.Delete("/l/lock-0000000000", -1),
                 new WriteOp.Create("/l/~broken.unsafe", null, CreateMode.PERSISTENT)));
 
     assertThat(recordedOf(multi, "audit.file", directory.resolve("audit.log")).get(0))
@@ -135,5 +137,25 @@ class JournalRecorderTest {
   @Test
   void withoutAReader_nothingIsRecorded() {
     assertThat(recorded("admin.port", "off")).isEmpty();
+  }
+
+  @Test
+  void transactionThatRemovesNothingFromTheLock_isNoBreak() {
+    for (String checked : List.of("/l/lock-0000000000", "/own/znode")) {
+      for (WriteOp second :
+          List.of(new WriteOp.CheckVersion(checked, -1), new WriteOp.Delete("/own/znode", -1))) {
+        WriteOp multi =
+            new WriteOp.Multi(
+                List.of(
+                    new WriteOp.CheckCzxid(checked, 7),
+                    second,
+                    new WriteOp.Create("/l/~broken.unsafe", null, CreateMode.PERSISTENT)));
+
+        assertThat(recordedOf(multi, "audit.file", directory.resolve(UUID.randomUUID() + ".log")))
+            .extracting(JournalEntry::operation)
+            .contains("create")
+            .doesNotContain("break");
+      }
+    }
   }
 }
