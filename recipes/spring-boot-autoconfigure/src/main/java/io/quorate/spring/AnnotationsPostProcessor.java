@@ -174,6 +174,7 @@ final class AnnotationsPostProcessor
     // In a bean that has only interfaces, "this" is the proxy.
     if (type != null && !type.isInterface() && !scanned.contains(type)) {
       SelfCalls.requireNone(type, advised);
+      advised.forEach(EarlyResults::requireNone);
       scanned.add(type);
     }
     return all;

@@ -24,8 +24,10 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.TypeInsnNode;
 import org.objectweb.asm.tree.analysis.Analyzer;
 import org.objectweb.asm.tree.analysis.AnalyzerException;
 import org.objectweb.asm.tree.analysis.BasicInterpreter;
@@ -50,6 +52,16 @@ final class SelfCalls {
   private static final Pattern LIBRARY =
       Pattern.compile("(java|jdk|kotlinx?|reactor|org/springframework)/.*");
 
+  /** Stands for an element of an array or a collection, after the bean was put into any of them. */
+  private static final BasicValue ELEMENT = new BasicValue(Type.getObjectType("element"));
+
+  private static final Pattern CONTAINER =
+      Pattern.compile(
+          "java/lang/Iterable|java/util/(?!Objects|function/|logging/).*|kotlin/collections/.*");
+
+  private static final Pattern REFLECTION =
+      Pattern.compile("java/lang/(reflect|invoke)/.*|kotlin/reflect/.*|.*/ReflectionUtils");
+
   /**
    * A call of a method.
    *
@@ -70,11 +82,15 @@ final class SelfCalls {
   /** The values that stand for lambdas and Kotlin objects, with the instruction that made each. */
   private final Map<BasicValue, AbstractInsnNode> origins = new HashMap<>();
 
+  /** The values that each lambda has captured. Kotlin wraps its own functions in those of Java. */
+  private final Map<AbstractInsnNode, List<BasicValue>> captured = new HashMap<>();
+
   // These only grow. The analysis repeats until they stay the same.
   private final Set<Call> calls = new LinkedHashSet<>();
   private final Set<Call> returningBean = new HashSet<>();
   private final Set<String> fieldsWithBean = new HashSet<>();
   private final Set<String> constructedWithBean = new HashSet<>();
+  private boolean isInContainer;
 
   private SelfCalls(Class<?> beanType, List<AdvisedMethod> methods) {
     this.beanType = beanType;
@@ -110,10 +126,14 @@ final class SelfCalls {
   }
 
   private int facts() {
-    return calls.size() + returningBean.size() + fieldsWithBean.size() + constructedWithBean.size();
+    return calls.size()
+        + returningBean.size()
+        + fieldsWithBean.size()
+        + constructedWithBean.size()
+        + (isInContainer ? 1 : 0);
   }
 
-  private static String signature(Method method) {
+  static String signature(Method method) {
     return method.getName() + Type.getMethodDescriptor(method);
   }
 
@@ -149,7 +169,7 @@ final class SelfCalls {
   private Optional<ClassNode> load(String name) {
     return LIBRARY.matcher(name).matches() && !supertypes.contains(name)
         ? Optional.empty()
-        : classes.computeIfAbsent(name, missing -> Optional.ofNullable(read(name)));
+        : classes.computeIfAbsent(name, missing -> Optional.ofNullable(read(beanType, name)));
   }
 
   /** Returns a class and its supertypes, in the order in which the JVM looks for a member. */
@@ -164,7 +184,7 @@ final class SelfCalls {
   }
 
   /** Returns null for a generated class, which has no class file. */
-  private @Nullable ClassNode read(String name) {
+  static @Nullable ClassNode read(Class<?> beanType, String name) {
     try (InputStream file = beanType.getResourceAsStream("/" + name + ".class")) {
       if (file == null) {
         return null;
@@ -198,7 +218,7 @@ final class SelfCalls {
   }
 
   /** Returns the method that an instruction calls or refers to. */
-  private static @Nullable Handle target(AbstractInsnNode instruction) {
+  static @Nullable Handle target(AbstractInsnNode instruction) {
     if (instruction instanceof MethodInsnNode call) {
       int tag =
           switch (call.getOpcode()) {
@@ -294,6 +314,12 @@ final class SelfCalls {
       if (readsBean(instruction)) {
         return THIS;
       }
+      if (instruction instanceof TypeInsnNode created
+          && load(created.desc)
+              .filter(type -> type.superName.endsWith("SuspendLambda"))
+              .isPresent()) {
+        return function(created.desc, created);
+      }
       return instruction instanceof FieldInsnNode field
               && field.name.equals("INSTANCE")
               && field.desc.startsWith("L")
@@ -314,7 +340,9 @@ final class SelfCalls {
         store((FieldInsnNode) instruction, value);
       }
       if (instruction.getOpcode() == Opcodes.CHECKCAST) {
-        return value;
+        return ELEMENT.equals(value) && supertypes.contains(((TypeInsnNode) instruction).desc)
+            ? THIS
+            : value;
       }
       return readsBean(instruction) ? THIS : super.unaryOperation(instruction, value);
     }
@@ -326,13 +354,27 @@ final class SelfCalls {
       if (instruction instanceof FieldInsnNode field) {
         store(field, second);
       }
+      if (instruction.getOpcode() == Opcodes.AALOAD && isInContainer) {
+        return ELEMENT;
+      }
       return super.binaryOperation(instruction, first, second);
+    }
+
+    @Override
+    public BasicValue ternaryOperation(
+        AbstractInsnNode instruction, BasicValue array, BasicValue index, BasicValue value)
+        throws AnalyzerException {
+      isInContainer |= THIS.equals(value);
+      return super.ternaryOperation(instruction, array, index, value);
     }
 
     private void store(FieldInsnNode field, BasicValue value) {
       // A coroutine saves different variables in L$0. We see them on the path that does not
-      // suspend.
-      if (THIS.equals(value) && !field.name.startsWith("L$") && fieldsWithBean.add(nameOf(field))) {
+      // suspend. A suspend lambda also gets its parameters that way, in other methods.
+      boolean isSaved =
+          field.name.startsWith("L$")
+              && !List.of("create", "invoke").contains(caller.method().name);
+      if (THIS.equals(value) && !isSaved && fieldsWithBean.add(nameOf(field))) {
         addClass(field.owner);
       }
     }
@@ -362,10 +404,19 @@ final class SelfCalls {
         return super.naryOperation(instruction, values);
       }
       if (!(instruction instanceof MethodInsnNode call)) {
+        captured.put(instruction, List.copyOf(values));
         follow(instruction, target, values);
         return function(target + " " + values.size(), instruction);
       }
       List<BasicValue> arguments = new ArrayList<>(values);
+      if (ELEMENT.equals(values.isEmpty() ? null : values.get(0))
+          && call.getOpcode() != Opcodes.INVOKESTATIC
+          && supertypes.contains(call.owner)) {
+        arguments.set(0, THIS);
+      }
+      if (values.contains(THIS) && REFLECTION.matcher(call.owner).matches()) {
+        findNamedMethod();
+      }
       AbstractInsnNode receiver =
           call.getOpcode() == Opcodes.INVOKEINTERFACE ? origins.get(values.get(0)) : null;
       if (receiver instanceof InvokeDynamicInsnNode lambda && lambda.name.equals(call.name)) {
@@ -378,9 +429,51 @@ final class SelfCalls {
                 Type.getArgumentTypes(lambda.desc).length, BasicValue.REFERENCE_VALUE));
       } else if (receiver instanceof FieldInsnNode object) {
         target = new Handle(target.getTag(), object.owner, call.name, call.desc, false);
+      } else if (receiver instanceof TypeInsnNode created) {
+        target = new Handle(target.getTag(), created.desc, call.name, call.desc, false);
       }
       boolean returnsBean = follow(instruction, target, arguments);
+      if (!returnsBean && CONTAINER.matcher(call.owner).matches()) {
+        // An executor runs the bean, but does not hand it back.
+        isInContainer |= values.contains(THIS) && call.desc.matches(".*Ljava/lang/Object;.*\\).*");
+        if (isInContainer) {
+          values.forEach(this::passElements);
+          if (call.desc.endsWith(")Ljava/lang/Object;")) {
+            return ELEMENT;
+          }
+        }
+      }
       return returnsBean ? THIS : super.naryOperation(instruction, values);
+    }
+
+    /** Assumes that a collection calls a lambda with the bean, if its types allow that. */
+    private void passElements(BasicValue function) {
+      if (origins.get(function) instanceof InvokeDynamicInsnNode lambda
+          && lambda.bsmArgs.length > 2
+          && lambda.bsmArgs[2] instanceof Type declared) {
+        List<BasicValue> arguments = new ArrayList<>(captured.getOrDefault(lambda, List.of()));
+        for (Type parameter : declared.getArgumentTypes()) {
+          boolean fits =
+              supertypes.contains(parameter.getInternalName())
+                  || parameter.equals(Type.getType(Object.class));
+          arguments.add(fits ? THIS : BasicValue.REFERENCE_VALUE);
+        }
+        follow(lambda, (Handle) lambda.bsmArgs[1], arguments);
+      }
+    }
+
+    /** Assumes that reflection calls an advised method if its name is a constant of the class. */
+    private void findNamedMethod() {
+      for (MethodNode method : caller.type().methods) {
+        for (AbstractInsnNode instruction : method.instructions) {
+          if (instruction instanceof LdcInsnNode constant) {
+            bySignature.values().stream()
+                .filter(advised -> advised.method().getName().equals(constant.cst))
+                .findAny()
+                .ifPresent(advised -> bypassed = advised);
+          }
+        }
+      }
     }
 
     /** Returns whether the result of the target can be the bean. */

@@ -51,6 +51,11 @@ class KotlinTest {
       fun outer() = with(X) { go() }
       fun outer() = X.receiving { go() }
       fun outer() = X.receiving(Bean::go)
+      suspend fun outer() = X.awaiting { delay(1); go() }
+      fun outer() = listOf(X).map { it.go() }
+      fun outer() = arrayOf(X)[0].go()
+      fun outer() = java.util.Optional.of(X).map(Bean::go)
+      fun outer() = javaClass.getMethod("go").invoke(X)
       """
           .lines()
           .toList();
@@ -70,11 +75,18 @@ class KotlinTest {
   /** A source gets only the declarations that it uses, which saves compile time. */
   private static final Map<String, String> HELPERS =
       Map.of(
-          "extension", "fun Bean.extension() = go()",
-          "suspending", "suspend fun Bean.suspending() = coroutineScope { delay(1); go() }",
-          "inlined", "inline fun inlined(crossinline work: () -> Int) = suspend { work() }",
-          "receiving", "fun <T> T.receiving(work: T.() -> Int) = work()",
-          "Helper", "class Helper(val bean: Bean)");
+          "extension",
+          "fun Bean.extension() = go()",
+          "suspending",
+          "suspend fun Bean.suspending() = coroutineScope { delay(1); go() }",
+          "inlined",
+          "inline fun inlined(crossinline work: () -> Int) = suspend { work() }",
+          "receiving",
+          "fun <T> T.receiving(work: T.() -> Int) = work()",
+          "awaiting",
+          "suspend fun <T> T.awaiting(work: suspend T.() -> Int) = work()",
+          "Helper",
+          "class Helper(val bean: Bean)");
 
   @TempDir private static Path directory;
 
