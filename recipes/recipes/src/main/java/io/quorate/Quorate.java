@@ -133,13 +133,13 @@ public final class Quorate implements AutoCloseable {
    * Closes the client when no work runs under its locks. Then all grants are released, and
    * everything that was started ends.
    *
-   * <p>The call waits for the locks and permits that other live threads have acquired, and for the
-   * work of {@code callAsync}. A leader steps down first. New work fails with {@code
-   * ClientClosedException}. After the request timeout the call returns, and the client stays open
-   * until the work or the process ends.
+   * <p>The call waits for the locks and permits that other live threads have acquired, and for
+   * those from {@code acquireAsync} and {@code callAsync}. A leader steps down first. New work
+   * fails with {@code ClientClosedException}. After the request timeout the call returns, and the
+   * client stays open until the work or the process ends.
    *
-   * <p>It does not wait for grants from {@code acquireAsync}, or for those of the calling thread.
-   * {@link QuorateClient#close} waits for no work at all.
+   * <p>It does not wait for grants that the calling thread got from a blocking call. {@link
+   * QuorateClient#close} waits for no work at all.
    */
   @Override
   public void close() {

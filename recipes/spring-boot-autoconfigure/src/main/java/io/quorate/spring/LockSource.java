@@ -1,7 +1,9 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
+import io.quorate.client.Subscription;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.lock.Hold;
 import io.quorate.recipes.internal.lock.RunningWork;
 import io.quorate.recipes.lock.DistributedLock;
@@ -76,7 +78,7 @@ final class LockSource implements GrantSource {
       public @Nullable Hold acquire(List<Hold> enclosing) throws InterruptedException {
         Hold shared = Hold.share(enclosing, at);
         return shared != null
-            ? GrantSource.await(quorate.get().client(), nest(shared))
+            ? GrantSource.await(quorate.get().client(), nest(admit(shared)))
             : hold(skip ? lock(at).tryAcquire(timeout) : lock(at).acquire(timeout));
       }
 
@@ -84,7 +86,7 @@ final class LockSource implements GrantSource {
       public CompletableFuture<@Nullable Hold> acquireAsync(List<Hold> enclosing) {
         Hold shared = Hold.share(enclosing, at);
         if (shared != null) {
-          return nest(shared);
+          return branchOf(admit(shared));
         }
         return skip
             ? GrantSource.then(lock(at).tryAcquireAsync(timeout), LockSource.this::hold)
@@ -98,9 +100,49 @@ final class LockSource implements GrantSource {
     return cached ? lock.cached() : lock;
   }
 
-  private CompletableFuture<@Nullable Hold> nest(Hold shared) {
-    CompletableFuture<?> kept = admit(shared).keepAtLeast(minimum);
+  /** Waits for the other reactive calls that share a hold, as it would for another holder. */
+  private CompletableFuture<@Nullable Hold> branchOf(Hold shared) {
+    CompletableFuture<@Nullable Hold> turn = shared.branch();
+    if (!turn.isDone()) {
+      Subscription timer =
+          quorate.get().client().spi().schedule(timeout, () -> giveUp(turn, shared));
+      var unused = turn.whenComplete((branch, failure) -> timer.close());
+    }
     CompletableFuture<@Nullable Hold> result = new CompletableFuture<>();
+    var unused =
+        turn.whenComplete(
+            (branch, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(failure);
+              } else if (branch == null) {
+                result.complete(null);
+              } else {
+                nest(branch, result);
+              }
+            });
+    var unusedToo = result.whenComplete((branch, failure) -> turn.cancel(false));
+    return result;
+  }
+
+  private void giveUp(CompletableFuture<@Nullable Hold> turn, Hold shared) {
+    if (skip) {
+      turn.complete(null);
+    } else {
+      turn.completeExceptionally(
+          new WaitTimeoutException(
+              "The lock %s was not granted within %d ms, because a parallel nested call has it."
+                  .formatted(shared.grant().path(), timeout.toMillis())));
+    }
+  }
+
+  private CompletableFuture<@Nullable Hold> nest(Hold shared) {
+    CompletableFuture<@Nullable Hold> result = new CompletableFuture<>();
+    nest(shared, result);
+    return result;
+  }
+
+  private void nest(Hold shared, CompletableFuture<@Nullable Hold> result) {
+    CompletableFuture<?> kept = shared.keepAtLeast(minimum);
     var unused =
         kept.whenComplete(
             (done, failure) -> {
@@ -111,7 +153,6 @@ final class LockSource implements GrantSource {
                 shared.leave();
               }
             });
-    return result;
   }
 
   private @Nullable Hold hold(@Nullable Grant grant) {

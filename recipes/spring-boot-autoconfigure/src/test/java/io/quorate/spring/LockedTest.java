@@ -108,6 +108,16 @@ class LockedTest {
       return work;
     }
 
+    @Locked(value = "/locks/#{#key}", skip = true)
+    public Mono<String> monoIfFree(String key) {
+      return Mono.just("ran");
+    }
+
+    @Locked(value = "/locks/#{#key}", timeout = "50ms")
+    public Mono<String> impatient(String key) {
+      return Mono.just("ran");
+    }
+
     @Locked(value = "/locks/#{#key}", skip = true, holdAtLeast = "1h")
     public Optional<String> hourly(String key) {
       return Optional.of("ran");
@@ -253,6 +263,36 @@ class LockedTest {
     }
   }
 
+  static class SelfCallThroughAList {
+    private final List<SelfCallThroughAList> all = new ArrayList<>();
+
+    public void outer() {
+      all.add(this);
+      all.forEach(SelfCallThroughAList::run);
+    }
+
+    @Locked("/locks/a")
+    public void run() {}
+  }
+
+  static class FutureWithATimeout {
+    @Locked("/locks/a")
+    public CompletableFuture<?> run(Runnable work) {
+      return limited(CompletableFuture.runAsync(work));
+    }
+
+    private static CompletableFuture<?> limited(CompletableFuture<?> work) {
+      return work.orTimeout(1, TimeUnit.SECONDS);
+    }
+  }
+
+  static class FutureInAMono {
+    @Locked("/locks/a")
+    public Mono<?> run(Runnable work) {
+      return Mono.defer(() -> Mono.fromFuture(CompletableFuture.runAsync(work)));
+    }
+  }
+
   static Stream<Arguments> mistakes() {
     return Stream.of(
         Arguments.of(MisspeltParameter.class, "uses #invoce, but the parameters are [invoice"),
@@ -267,6 +307,9 @@ class LockedTest {
         Arguments.of(ObjectWithoutText.class, "has no toString"),
         Arguments.of(TimeoutWithoutUnit.class, "with a unit"),
         Arguments.of(NegativeHold.class, "from zero"),
+        Arguments.of(SelfCallThroughAList.class, "calls it directly"),
+        Arguments.of(FutureWithATimeout.class, "calls orTimeout"),
+        Arguments.of(FutureInAMono.class, "calls fromFuture"),
         Arguments.of(InitCallback.class, "without the proxy"),
         Arguments.of(SelfCallWithAnotherLock.class, "calls it directly"));
   }
@@ -490,6 +533,29 @@ class LockedTest {
     assertThat(work.mono("a", Mono.delay(Duration.ofMillis(1)).then(inner)).block(TIMEOUT))
         .isEqualTo("ran");
     awaitFree(other, "/locks/a");
+  }
+
+  @Test
+  void parallelNestedCalls_excludeEachOther(QuorateClient other) throws Exception {
+    Work work = start().getBean(Work.class);
+    CompletableFuture<String> first = new CompletableFuture<>();
+
+    work.value(
+        "p",
+        () -> {
+          work.mono("p", Mono.fromFuture(first)).subscribe();
+          work.mono("p", Mono.never()).subscribe().dispose();
+          CompletableFuture<String> later = work.mono("p", work.monoIfFree("p")).toFuture();
+          assertThat(work.monoIfFree("p").block(TIMEOUT)).isNull();
+          assertThatThrownBy(work.impatient("p")::block).isInstanceOf(WaitTimeoutException.class);
+          assertThat(later).isNotDone();
+          first.complete("ran");
+          return assertThat(later).succeedsWithin(TIMEOUT).isEqualTo("ran");
+        });
+
+    assertThat(work.mono("p", work.monoIfFree("p").then(work.monoIfFree("p"))).block(TIMEOUT))
+        .isEqualTo("ran");
+    awaitFree(other, "/locks/p");
   }
 
   private interface Way {

@@ -138,6 +138,8 @@ class RunningWorkTest {
     ACQUIRE,
     RUN,
     CALL_ASYNC,
+    ACQUIRE_ASYNC,
+    TRY_ACQUIRE_ASYNC,
     READ_LOCK,
     DOWNGRADE,
     MULTI_LOCK,
@@ -179,6 +181,14 @@ class RunningWorkTest {
       case RUN -> lock.run(TIMEOUT, grant -> work.run());
       case CALL_ASYNC ->
           lock.callAsync(TIMEOUT, grant -> CompletableFuture.runAsync(work, threads));
+      case ACQUIRE_ASYNC -> lock.acquireAsync().thenAcceptAsync(this::workUnder, threads);
+      case TRY_ACQUIRE_ASYNC ->
+          quorate
+              .readWriteLock("/work/a")
+              .writeLock()
+              .tryAcquireAsync(TIMEOUT)
+              .thenCompose(write -> write.downgradeAsync())
+              .thenAcceptAsync(this::workUnder, threads);
       case READ_LOCK ->
           quorate.readWriteLock("/work/a").readLock().run(TIMEOUT, grant -> work.run());
       case DOWNGRADE -> {
@@ -195,6 +205,12 @@ class RunningWorkTest {
               .start();
       case LEADER_ONLY -> shop.getBean(Leading.class).run(work);
       case LEADER_ONLY_MONO -> shop.getBean(Leading.class).mono(work.mono()).block();
+    }
+  }
+
+  private void workUnder(Grant grant) {
+    try (grant) {
+      work.run();
     }
   }
 
@@ -290,6 +306,7 @@ class RunningWorkTest {
             () -> {
               try (Grant grant = quorate.lock("/work/a").acquire()) {
                 work.run();
+                quorate.lock("/work/b").acquireAsync().join().close();
                 return further.call();
               }
             });
@@ -298,6 +315,8 @@ class RunningWorkTest {
     closeWithoutWaiting(shop);
 
     assertThatThrownBy(further::call).isInstanceOf(ClientClosedException.class);
+    assertThatThrownBy(quorate.lock("/work/b").acquireAsync()::join)
+        .hasCauseInstanceOf(ClientClosedException.class);
     work.mayEnd.complete(true);
     assertThat(running).succeedsWithin(TIMEOUT).isEqualTo("ran");
   }

@@ -128,7 +128,7 @@ abstract class ConsoleFixture {
 
   Quorate connect(QuorateClientBuilder builder) {
     Quorate quorate = Quorate.on(builder.build());
-    clients.add(quorate);
+    clients.add(quorate.client());
     return quorate;
   }
 

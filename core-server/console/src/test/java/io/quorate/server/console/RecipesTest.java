@@ -97,7 +97,7 @@ class RecipesTest extends ConsoleFixture {
     assertThat(each(requests("/l"), "/owner/name")).containsExactly("first", "second", "third");
     assertThat(each(requests("/l"), "/holds")).containsExactly("true", "false", "false");
 
-    first.close();
+    first.client().close();
     long token = second.join().fencingToken();
 
     JsonNode spans = get("recipes").at("/timeline/rows/0/spans");

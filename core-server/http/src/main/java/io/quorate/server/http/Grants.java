@@ -2,8 +2,8 @@ package io.quorate.server.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.ResultTooLargeException;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
@@ -11,7 +11,6 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.ZnodeReader;
-import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.lock.Ephemeral;
 import io.quorate.recipes.internal.lock.Holders;
@@ -22,8 +21,10 @@ import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import io.quorate.server.web.User;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +34,26 @@ final class Grants {
   /** The state of a lock reads the znodes of so many holders, and of so many requests. */
   private static final int READS_MAX = 100;
 
+  private static final int GRANTS_REMEMBERED = 10_000;
+
   private final FairScheduler scheduler;
   private final LocalClients clients;
   private final Leases leases;
   private final Function<String, LeasedQueue> queues;
   private final Feeds<LockQueue> orders;
   private final View view;
+
+  /**
+   * The czxids of requests that this server has seen as granted. They stay so until they are
+   * deleted.
+   */
+  private final Set<Long> granted =
+      Collections.newSetFromMap(
+          Caffeine.newBuilder()
+              .executor(Runnable::run)
+              .maximumSize(GRANTS_REMEMBERED)
+              .<Long, Boolean>build()
+              .asMap());
 
   record Grant(
       String path, String znode, String fencingToken, long safeForMillis, boolean recalled) {
@@ -165,7 +180,7 @@ final class Grants {
   private static Optional<View.State> electionAt(ZnodeReader tree, String path) {
     LockQueue queue = LockQueue.inspect(tree, path);
     List<String> warnings = queue.warnings();
-    return holders(tree, path, queue, 1)
+    return holders(tree, path, queue.only(LockQueue.Group.LOCKS), 1)
         .map(
             first ->
                 new Election(
@@ -199,7 +214,13 @@ final class Grants {
   }
 
   CompletableFuture<Grant> acquire(ApiRequest request, Parameters in) {
-    return new Waiter(scheduler, clients, leases, orders, queueIn(in), request, in).begin();
+    return new Waiter(scheduler, clients, leases, orders, queueIn(in), request, in)
+        .begin()
+        .thenApply(
+            grant -> {
+              granted.add(Long.valueOf(grant.fencingToken()));
+              return grant;
+            });
   }
 
   CompletableFuture<Grant> renew(ApiRequest request, Parameters in) {
@@ -215,6 +236,9 @@ final class Grants {
                       .filter(queue::contains)
                       .orElseThrow(() -> lost(queue, token));
               Ephemeral znode = new Ephemeral(path, token, lease.sessionId());
+              if (!LeasedQueue.isComplete(znode, open.ephemerals())) {
+                throw lost(queue, token);
+              }
               return confirm(request.user(), queue, znode)
                   .thenApply(stat -> Grant.of(znode, stat.version() > 0, open.timeoutMillis()));
             });
@@ -222,18 +246,31 @@ final class Grants {
 
   /** Returns the stat of a request, and fails unless it is granted. */
   private CompletableFuture<ZnodeStat> confirm(User user, LeasedQueue queue, Ephemeral znode) {
-    CompletableFuture<Boolean> holds =
-        clients
-            .read(user, client -> LockQueue.read(client, queue.path()))
-            .thenApply(order -> order.grants(znode.name()));
-    // A flood of waiters must not cost the holder its lock. It has the token from its grant.
-    return Futures.orIf(ResultTooLargeException.class, holds, true)
-        .thenCombine(
-            clients.of(user).existsAsync(znode.path()),
-            (granted, found) ->
-                found
-                    .filter(stat -> granted && stat.czxid() == znode.czxid())
-                    .orElseThrow(() -> lost(queue, znode.czxid())));
+    // The pages wait for their turn like other large reads, but their sum has no limit.
+    CompletableFuture<Boolean> waiting =
+        granted.contains(znode.czxid())
+            ? completedFuture(false)
+            : clients.read(user, limited -> queue.waits(clients.of(user), znode));
+    return waiting
+        .thenCompose(
+            waits -> {
+              if (waits) {
+                throw lost(queue, znode.czxid());
+              }
+              return clients.of(user).existsAsync(znode.path());
+            })
+        .thenApply(
+            found -> {
+              ZnodeStat stat =
+                  found
+                      .filter(
+                          it ->
+                              it.czxid() == znode.czxid()
+                                  && it.ephemeralOwner() == znode.sessionId())
+                      .orElseThrow(() -> lost(queue, znode.czxid()));
+              granted.add(stat.czxid());
+              return stat;
+            });
   }
 
   private static HttpProblem lost(LeasedQueue queue, long token) {

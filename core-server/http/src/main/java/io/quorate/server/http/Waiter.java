@@ -9,6 +9,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.lock.Ephemeral;
+import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LeasedQueue;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.Placeholder;
@@ -205,7 +206,10 @@ final class Waiter {
 
   private void withdraw(Ephemeral znode, LockQueue order) {
     QuorateClient client = clients.of(request.user());
-    CompletableFuture<String> holder = queue.explain(client, order);
+    CompletableFuture<String> holder =
+        new Holders(client, queue.path(), LockQueue.Group.LOCKS)
+            .explain(order)
+            .exceptionally(failure -> "its holder could not be read");
     then(
         queue.withdraw(client, order, znode),
         withdrawn -> {
@@ -220,7 +224,7 @@ final class Waiter {
   private void refuse(String reason) {
     result.completeExceptionally(
         HttpProblem.Code.NOT_GRANTED.because(
-            "The %s was not granted to '%s' within %d ms. %s Use a new lease to try again.",
+            "The %s was not granted to '%s' within %d ms: %s. Use a new lease to try again.",
             queue, owner, wait.toMillis(), reason));
   }
 

@@ -114,8 +114,8 @@ abstract class HttpFixture {
 
   /** Returns a Java client of the first server. */
   Quorate java(String name) {
-    return closing(
-        Quorate.on(QuorateClient.builder("127.0.0.1:" + at(1).port).clientName(name).build()));
+    return Quorate.on(
+        closing(QuorateClient.builder("127.0.0.1:" + at(1).port).clientName(name).build()));
   }
 
   /** Ends a lease as if its time were over. */

@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.Quorate;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -290,7 +292,7 @@ class LocksTest extends HttpFixture {
       for (String target : List.of("locks/acquire", "elections/acquire")) {
         Reply refused =
             http.post(target, "path", "/" + reason, "lease", http.lease(), "owner", "o");
-        assertThat(refused.detail()).containsSubsequence("It waits for", reason);
+        assertThat(refused.detail()).containsSubsequence("it waits for", reason);
       }
       JsonNode state = http.get("locks?path=/" + reason).ok();
       assertThat(state.path("holders")).isEmpty();
@@ -416,5 +418,48 @@ class LocksTest extends HttpFixture {
     assertThat(http.about("locks/renew", lease, grant).code()).isEqualTo("unavailable");
     assertThat(waiter.join().code()).isEqualTo("unavailable");
     assertThat(follower.next().path("code").asText()).isEqualTo("unavailable");
+  }
+
+  @Test
+  void queueThatIsTooLargeToRead_confirmsOnlyItsHolder() throws Exception {
+    Caller http = start(2, "client.pending.bytes.max", "16MiB");
+    String holder = http.lease();
+    Reply held = http.acquire("/a", holder, "holder", 0);
+    QuorateClient flood = java("flood").client();
+    // These names come before that of the holder.
+    Op request = Op.create("/a/" + "a".repeat(900), null, CreateMode.EPHEMERAL_SEQUENTIAL);
+    for (int i = 0; i < 25; i++) {
+      flood.multi(Collections.nCopies(200, request));
+      http.post("leases/renew", "lease", holder).ok();
+    }
+    String waiter = http.lease();
+    assertThat(http.acquire("/a", waiter, "waiter", 0).detail()).contains("cannot read the queue");
+    String znode = http.post("leases/renew", "lease", waiter).ok().at("/znodes/0").asText();
+    String token = http.get("znodes?path=" + znode).ok().at("/stat/czxid").asText();
+
+    for (Caller server : List.of(http, at(2), at(2))) {
+      server.about("locks/renew", holder, held).ok();
+      assertThat(server.about("locks/renew", waiter, held).code()).isEqualTo("grant-lost");
+      assertThat(
+              server
+                  .post("locks/renew", "path", "/a", "lease", waiter, "fencingToken", token)
+                  .code())
+          .isEqualTo("grant-lost");
+    }
+  }
+
+  @Test
+  void renewal_atAnotherServer_ignoresNestedLocksAndPermits() throws Exception {
+    Caller http = start(2);
+    var unused = java("pool").semaphore("/a", 1).acquire(TIMEOUT);
+    http.acquire("/a/INV0000000000", http.lease(), "nested", 0).ok();
+    String lease = http.lease();
+    Reply held = http.acquire("/a", lease, "holder", 0);
+
+    at(2).about("locks/renew", lease, held).ok();
+
+    assertThat(http.acquire("/a", http.lease(), "late", 0).detail()).contains("'holder'");
+    assertThatThrownBy(() -> java("late").lock("/a").acquire(Duration.ZERO))
+        .hasMessageNotContaining("'pool'");
   }
 }

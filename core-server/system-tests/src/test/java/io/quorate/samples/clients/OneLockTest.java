@@ -110,7 +110,7 @@ class OneLockTest {
   @AfterAll
   void stop() {
     caller.close();
-    owners.forEach(Quorate::close);
+    owners.forEach(owner -> owner.client().close());
     server.close();
     assertThat(faults).isEmpty();
   }

@@ -19,6 +19,7 @@ import io.quorate.recipes.internal.lock.AcquireRequest;
 import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.internal.lock.LockPolicy;
+import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.lock.RequestType;
@@ -359,7 +360,7 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   private Holders queue(QuorateClient asking) {
-    return new Holders(asking, path);
+    return new Holders(asking, path, LockQueue.Group.LOCKS);
   }
 
   private static boolean mayLead(QueueEntry request) {

@@ -94,7 +94,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
 
   /** As {@link #begin}, for a caller that does not wait on its thread. */
   private CompletableFuture<G> beginObserved(Duration timeout) {
-    CompletableFuture<G> request = begin(timeout);
+    CompletableFuture<G> request = usedUntilReleased(begin(timeout));
     LockObservation observation = observe(timeout);
     if (observation == null) {
       return request;
@@ -143,6 +143,24 @@ public abstract class Acquirable<G extends AutoCloseable> {
     return admit(acquired, RunningWork.of(client)::addThread);
   }
 
+  /** Keeps the session open until the grants of a request are released, on any thread. */
+  private CompletableFuture<G> usedUntilReleased(CompletableFuture<G> request) {
+    RunningWork work = RunningWork.of(client);
+    Thread requester = Thread.currentThread();
+    CompletableFuture<G> result = new CompletableFuture<>();
+    Futures.then(
+        request.thenApply(it -> admit(it, grant -> work.addTask(grant, () -> {}, requester))),
+        Runnable::run,
+        acquired -> {
+          if (!result.complete(acquired)) {
+            giveBack(acquired);
+          }
+        },
+        result::completeExceptionally);
+    var unused = result.whenComplete((acquired, failure) -> request.cancel(false));
+    return result;
+  }
+
   private G admit(G acquired, Predicate<AbstractGrant> add) {
     for (AbstractGrant grant : kernelGrants(acquired)) {
       if (!add.test(grant)) {
@@ -162,7 +180,8 @@ public abstract class Acquirable<G extends AutoCloseable> {
    * {@return the result of {@link #acquire(Duration)} as a future}
    *
    * <p>Only the end of this future withdraws the request, not the end of a future that you derive
-   * from it. Use {@link #callAsync} for work that follows.
+   * from it. Use {@link #callAsync} for work that follows. {@code Quorate.close} waits until you
+   * release the grant.
    *
    * @param timeout the longest time to wait; with zero or less, the request does not queue
    */
@@ -309,7 +328,6 @@ public abstract class Acquirable<G extends AutoCloseable> {
       CompletableFuture<T> result) {
     CompletableFuture<T> done =
         CompletableFuture.completedFuture(acquired)
-            .thenApply(it -> admit(it, grant -> RunningWork.of(client).addTask(grant, () -> {})))
             .<T>thenCompose(
                 it -> {
                   try (Subscription scope = scope(it)) {

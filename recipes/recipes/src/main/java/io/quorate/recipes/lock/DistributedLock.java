@@ -9,9 +9,9 @@ import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.internal.lock.LockOptions;
+import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.MinimumHold;
 import io.quorate.recipes.internal.lock.RequestNames;
-import io.quorate.recipes.internal.lock.RequestType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -184,7 +184,7 @@ public final class DistributedLock extends Acquirable<Grant> {
 
   /** {@return the result of {@link #holder} as a future} */
   public CompletableFuture<Optional<LockHolder>> holderAsync() {
-    return queue().first(holder -> holder.type() != RequestType.PERMITS);
+    return queue().first(any -> true);
   }
 
   /**
@@ -200,11 +200,11 @@ public final class DistributedLock extends Acquirable<Grant> {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return queue().recall(type -> type != RequestType.PERMITS);
+    return queue().recall();
   }
 
   private Holders queue() {
-    return new Holders(client, path());
+    return new Holders(client, path(), LockQueue.Group.LOCKS);
   }
 
   @Override

@@ -7,13 +7,12 @@ import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.AcquireRequest;
+import io.quorate.recipes.internal.lock.HeldGrants;
 import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.internal.lock.LockPolicy;
+import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.RequestNames;
-import io.quorate.recipes.internal.lock.RequestType;
-import io.quorate.recipes.internal.lock.ThreadHolds;
-import io.quorate.recipes.internal.lock.ThreadHolds.Side;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +36,7 @@ public final class DistributedReadWriteLock {
   private final RecipeMeters meters;
   private final ReadLock readLock;
   private final WriteLock writeLock;
-  private final ThreadHolds holds;
+  private final HeldGrants held;
 
   /**
    * Use {@code Quorate.readWriteLock}.
@@ -49,7 +48,7 @@ public final class DistributedReadWriteLock {
     this.client = Objects.requireNonNull(client, "client");
     this.path = RequestNames.validPath(path, "a read-write lock");
     this.meters = new RecipeMeters(client.spi().meters(), "lock");
-    this.holds = ThreadHolds.of(client);
+    this.held = HeldGrants.of(client);
     this.readLock = new ReadLock(client);
     this.writeLock = new WriteLock(client);
   }
@@ -93,14 +92,12 @@ public final class DistributedReadWriteLock {
 
     @Override
     public Grant acquire(Duration timeout) throws InterruptedException {
-      if (holds.isHeld(new Side(Thread.currentThread(), path, true))) {
+      if (held.isHeldByThisThread(path, RequestNames.WRITE)) {
         throw new WaitTimeoutException(
             "This thread holds the write lock of %s, so it would wait for itself.".formatted(path)
                 + " Downgrade or release the write lock instead.");
       }
-      Grant grant = super.acquire(timeout);
-      holds.add(new Side(Thread.currentThread(), path, false), (ZnodeGrant) grant);
-      return grant;
+      return super.acquire(timeout);
     }
 
     @Override
@@ -121,20 +118,17 @@ public final class DistributedReadWriteLock {
 
     @Override
     public WriteGrant acquire(Duration timeout) throws InterruptedException {
-      if (holds.isHeld(new Side(Thread.currentThread(), path, false))) {
+      if (held.isHeldByThisThread(path, RequestNames.READ)) {
         throw new WaitTimeoutException(
             "This thread holds the read lock of %s, so it would wait for itself.".formatted(path)
                 + " Release the read lock before you acquire the write lock.");
       }
-      WriteGrant grant = super.acquire(timeout);
-      grant.heldBy(Thread.currentThread());
-      return grant;
+      return super.acquire(timeout);
     }
 
     @Override
     CompletableFuture<WriteGrant> begin(Duration timeout) {
-      return ask(
-          toString(), RequestNames.WRITE, timeout, grant -> new WriteGrant(client, path, grant));
+      return ask(toString(), RequestNames.WRITE, timeout, grant -> new WriteGrant(client, grant));
     }
 
     @Override
@@ -156,7 +150,7 @@ public final class DistributedReadWriteLock {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return new Holders(client, path).recall(type -> type != RequestType.PERMITS);
+    return new Holders(client, path, LockQueue.Group.LOCKS).recall();
   }
 
   @Override

@@ -17,7 +17,6 @@ import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.PermitPolicy;
 import io.quorate.recipes.internal.lock.RequestNames;
-import io.quorate.recipes.internal.lock.RequestType;
 import io.quorate.recipes.internal.lock.StoredLimit;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.time.Duration;
@@ -219,7 +218,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return new Holders(client, path).recall(type -> type == RequestType.PERMITS);
+    return new Holders(client, path, LockQueue.Group.PERMITS).recall();
   }
 
   @Override

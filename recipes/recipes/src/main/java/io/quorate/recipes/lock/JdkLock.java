@@ -76,6 +76,17 @@ final class JdkLock implements Lock {
       hold.leave();
       throw lost("was lost, and this thread has not unlocked it yet", hold.grant());
     }
+    if (!lock.minHold.isZero()) {
+      try {
+        Waits.uninterrupted(
+            lock.client,
+            lock.toString(),
+            () -> hold.keepAtLeast(lock.minHold).thenApply(kept -> true));
+      } catch (RuntimeException e) {
+        hold.leave();
+        throw e;
+      }
+    }
     holds.enter(Thread.currentThread(), Use.JDK_LOCK, hold);
     return true;
   }

@@ -6,33 +6,20 @@ import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.RequestNames;
-import io.quorate.recipes.internal.lock.ThreadHolds;
-import io.quorate.recipes.internal.lock.ThreadHolds.Side;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A write lock that this client holds. Thread-safe. */
 public final class WriteGrant extends ForwardingGrant {
   private final QuorateClient client;
-  private final String lockPath;
   final ZnodeGrant grant;
 
-  /** The thread that waited for this grant; null if it came through a future. */
-  private volatile @Nullable Thread holder;
-
-  WriteGrant(QuorateClient client, String lockPath, ZnodeGrant grant) {
+  WriteGrant(QuorateClient client, ZnodeGrant grant) {
     super(grant);
     this.client = client;
-    this.lockPath = lockPath;
     this.grant = grant;
-  }
-
-  void heldBy(Thread thread) {
-    holder = thread;
-    ThreadHolds.of(client).add(new Side(thread, lockPath, true), grant);
   }
 
   /**
@@ -50,11 +37,11 @@ public final class WriteGrant extends ForwardingGrant {
 
   /** {@return the result of {@link #downgrade} as a future} */
   public CompletableFuture<Grant> downgradeAsync() {
-    return downgradeFor(holder);
+    return downgradeFor(null);
   }
 
   /**
-   * @param thread holds the read lock afterwards; null for none
+   * @param thread holds the read lock afterwards; null for the owner of this grant
    */
   private CompletableFuture<Grant> downgradeFor(@Nullable Thread thread) {
     // The reader takes the number of the writer, so it is before all waiters.
@@ -64,12 +51,6 @@ public final class WriteGrant extends ForwardingGrant {
             ZnodePath.parent(grant.node().path()),
             RequestNames.READ + name.substring(RequestNames.WRITE.length()));
     byte[] data = client.clientName().getBytes(StandardCharsets.UTF_8);
-    Consumer<ZnodeGrant> record =
-        read -> {
-          if (thread != null) {
-            ThreadHolds.of(client).add(new Side(thread, lockPath, false), read);
-          }
-        };
-    return Waits.forCaller(client, grant.moveTo(reader, data, record), Grant::close);
+    return Waits.forCaller(client, grant.moveTo(reader, data, thread), Grant::close);
   }
 }

@@ -26,10 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -364,5 +367,39 @@ class TurnTest extends LockTestBase {
 
       assertThat(zxidNow(lock.client) - first).isLessThan(128);
     }
+  }
+
+  @Test
+  void tenThousandThreads_allGetTheLock() throws InterruptedException {
+    DistributedLock lock = recipes("ann").lock(path);
+    long session = lock.client.sessionId();
+    List<Long> tokens = Collections.synchronizedList(new ArrayList<>());
+    AtomicInteger inside = new AtomicInteger();
+    Callable<Integer> work =
+        () -> {
+          try (Grant grant = lock.acquire()) {
+            inside.incrementAndGet();
+            tokens.add(grant.fencingToken());
+            return inside.getAndDecrement();
+          }
+        };
+    List<FutureTask<Integer>> calls =
+        Stream.generate(() -> new FutureTask<>(work)).limit(10_000).toList();
+    List<Thread> threads =
+        calls.stream().map(call -> new Thread(null, call, "waiter", 256 << 10)).toList();
+
+    try (Grant blocker = recipes("bob").lock(path).acquire(LONG)) {
+      threads.forEach(Thread::start);
+      await(
+          "all threads to wait",
+          () -> threads.stream().allMatch(it -> it.getState() == Thread.State.WAITING));
+      awaitQueued(lock.client, 2);
+    }
+
+    for (FutureTask<Integer> call : calls) {
+      assertThat(call).succeedsWithin(LONG).isEqualTo(1);
+    }
+    assertThat(tokens).isSorted().doesNotHaveDuplicates();
+    assertThat(lock.client.sessionId()).isEqualTo(session);
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
+import io.quorate.recipes.internal.lock.HeldGrants;
 import io.quorate.recipes.internal.lock.ThreadHolds;
 import io.quorate.recipes.queue.Item;
 import java.time.Duration;
@@ -160,7 +161,7 @@ class TwoObjectsTest extends LockTestBase {
 
     ensemble.expireSession(client);
 
-    await("no entry", () -> ThreadHolds.of(client).size() == 0);
+    await("no entry", () -> HeldGrants.of(client).all().isEmpty());
   }
 
   @Test
@@ -189,5 +190,18 @@ class TwoObjectsTest extends LockTestBase {
       assertThat(item.value()).isEqualTo("item " + i);
       item.ack();
     }
+  }
+
+  @Test
+  void nestedLock_keepsItsMinimumHold() throws InterruptedException {
+    DistributedLock lock = Quorate.on(client("a")).lock(path);
+    Lock inner = lock.minHold(Duration.ofHours(1)).asLock();
+
+    assertThat(lock.asLock().tryLock()).isTrue();
+    assertThat(inner.tryLock()).isTrue();
+    inner.unlock();
+    lock.asLock().unlock();
+
+    assertThat(Quorate.on(client("b")).lock(path).tryAcquire()).isNull();
   }
 }

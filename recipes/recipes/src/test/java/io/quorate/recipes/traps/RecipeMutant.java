@@ -32,9 +32,9 @@ public record RecipeMutant(Mutant mutant, String test) {
               "recipes.discovery.DiscoveryTrapsTest#d3_ownZnodeOfAnotherSession_isReplacedInOneStep_andOutlivesThatSession"),
           mutant(
               "release-by-path",
-              KERNEL + "Removal.java",
-              "    ops.add(Op.checkCzxid(znode.path(), znode.czxid()));\n",
-              "    ops.add(Op.check(znode.path(), -1));\n",
+              KERNEL + "Ephemeral.java",
+              "    ops.add(Op.checkCzxid(path, czxid));\n",
+              "    ops.add(Op.check(path, -1));\n",
               "recipes.lock.LockTrapsTest#releaseOfAPlaceWhoseNameWasGivenAnew_takesNothingFromItsNewOwner"),
           mutant(
               "lost-by-wall-clock",

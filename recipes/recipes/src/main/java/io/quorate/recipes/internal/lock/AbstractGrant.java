@@ -30,6 +30,12 @@ public abstract class AbstractGrant implements Grant {
   /** The end of the {@link MinimumHold}; null if there is none. */
   volatile @Nullable Deadline keptUntil;
 
+  /** The thread that works under this grant, if any. Set by {@link RunningWork}. */
+  volatile @Nullable Thread worker;
+
+  /** Asks work that can move between threads to stop; null without such work. */
+  volatile @Nullable Runnable stopWork;
+
   private final String path;
   private final long token;
   private final AtomicBoolean over = new AtomicBoolean();
@@ -70,7 +76,7 @@ public abstract class AbstractGrant implements Grant {
     metered = true;
     closeAtEnd(meters.held());
     if (listed) {
-      closeAtEnd(HeldGrants.of(client).add(this, lost));
+      closeAtEnd(HeldGrants.of(client).add(this));
     }
   }
 

@@ -44,10 +44,7 @@ public record Break(QuorateClient client, String path) {
 
   private CompletableFuture<Duration> replace(Holding holding, Duration timeout) {
     Ephemeral request = holding.request();
-    List<Op> ops = new ArrayList<>();
-    ops.add(Op.checkCzxid(request.path(), request.czxid()));
-    ops.add(Op.delete(request.path()));
-    request.aliases().forEach(alias -> ops.add(Op.delete(alias.path())));
+    List<Op> ops = request.deletion();
     ops.addAll(Placeholder.BROKEN.create(request, null, timeout.plus(TIME_TO_COMMIT)));
     return client.multiAsync(ops).thenCompose(done -> startPause(request, done.zxid(), timeout));
   }
@@ -95,8 +92,7 @@ public record Break(QuorateClient client, String path) {
     List<Op> ops = new ArrayList<>();
     List<String> names = new ArrayList<>();
     if (holding != null) {
-      ops.add(Op.checkCzxid(holding.path(), holding.request().czxid()));
-      ops.add(Op.delete(holding.path()));
+      ops.addAll(holding.request().deletion(List.of()));
       names.addAll(RequestNames.aliasesOf(holding.entry().name()));
       queue = queue.without(Set.of(holding.entry()));
     }

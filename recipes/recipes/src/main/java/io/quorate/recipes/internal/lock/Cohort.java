@@ -134,7 +134,7 @@ final class Cohort extends LocalQueue<LockOptions, TurnGrant> {
   @Override
   CompletableFuture<String> explain(Waiter<LockOptions, TurnGrant> waiter) {
     return turn == null
-        ? readHolder(request == null ? null : request.acquisition)
+        ? readHolder(LockQueue.Group.LOCKS, request == null ? null : request.acquisition)
         : CompletableFuture.completedFuture(
             "held by client '" + client.clientName() + "'" + Holders.THIS_CLIENT);
   }

@@ -3,6 +3,7 @@ package io.quorate.recipes.internal.lock;
 import io.quorate.client.Created;
 import io.quorate.client.Op;
 import io.quorate.data.ZnodePath;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -27,6 +28,22 @@ public record Ephemeral(String path, long czxid, long sessionId) {
     return RequestNames.aliasesOf(name()).stream()
         .map(name -> new Ephemeral(ZnodePath.child(directory, name), czxid, sessionId))
         .toList();
+  }
+
+  /**
+   * Returns a new list of operations that check the czxid, and delete the znode and its aliases.
+   */
+  List<Op> deletion() {
+    return deletion(aliases());
+  }
+
+  /** Like {@link #deletion()}, with only these aliases. */
+  List<Op> deletion(List<Ephemeral> aliases) {
+    List<Op> ops = new ArrayList<>();
+    ops.add(Op.checkCzxid(path, czxid));
+    ops.add(Op.delete(path));
+    aliases.forEach(alias -> ops.add(Op.delete(alias.path())));
+    return ops;
   }
 
   /** Returns an operation that fails with {@code GrantLostException} if the znode is gone. */

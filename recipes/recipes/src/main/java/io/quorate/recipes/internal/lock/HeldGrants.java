@@ -3,15 +3,14 @@ package io.quorate.recipes.internal.lock;
 import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.HeldGrant;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -20,8 +19,8 @@ import java.util.function.Consumer;
 public final class HeldGrants {
   private final ClientSpi spi;
 
-  /** The value is the time of the grant, in nanoseconds of the spi. */
-  private final Map<Grant, Long> held = new ConcurrentHashMap<>();
+  /** By path, each with its time in nanoseconds of the spi. Guarded by this. */
+  private final Map<String, Map<AbstractGrant, Long>> held = new HashMap<>();
 
   private final List<Consumer<GrantLoss>> listeners = new CopyOnWriteArrayList<>();
 
@@ -33,21 +32,46 @@ public final class HeldGrants {
     return client.spi().shared(HeldGrants.class, () -> new HeldGrants(client.spi()));
   }
 
+  /** Adds a grant until the result is closed. */
+  Subscription add(AbstractGrant grant) {
+    synchronized (this) {
+      held.computeIfAbsent(grant.path(), none -> new LinkedHashMap<>(2)).put(grant, spi.nanoTime());
+    }
+    var unused =
+        grant.lost.thenAccept(loss -> listeners.forEach(listener -> listener.accept(loss)));
+    return () -> remove(grant);
+  }
+
+  private synchronized void remove(AbstractGrant grant) {
+    Map<AbstractGrant, Long> atPath = held.get(grant.path());
+    if (atPath != null && atPath.remove(grant) != null && atPath.isEmpty()) {
+      held.remove(grant.path());
+    }
+  }
+
+  /** Returns the grants that have not ended. The safe time of some may have passed. */
+  public synchronized List<AbstractGrant> all() {
+    return held.values().stream().flatMap(atPath -> atPath.keySet().stream()).toList();
+  }
+
   /**
-   * Adds a grant until the result is closed.
-   *
-   * @param lost completes if the grant is lost
+   * Returns whether this thread holds a path through a request with this {@linkplain RequestNames
+   * label}.
    */
-  public Subscription add(Grant grant, CompletableFuture<GrantLoss> lost) {
-    held.put(grant, spi.nanoTime());
-    var unused = lost.thenAccept(loss -> listeners.forEach(listener -> listener.accept(loss)));
-    return () -> held.remove(grant);
+  public synchronized boolean isHeldByThisThread(String path, String label) {
+    return held.getOrDefault(path, Map.of()).keySet().stream()
+        .anyMatch(
+            it ->
+                Thread.currentThread().equals(it.worker)
+                    && it.node.name().startsWith(label)
+                    && it.isHeld());
   }
 
   /** Returns the grants, the oldest first. */
-  public List<HeldGrant> list() {
+  public synchronized List<HeldGrant> list() {
     long now = spi.nanoTime();
-    return held.entrySet().stream()
+    return held.values().stream()
+        .flatMap(atPath -> atPath.entrySet().stream())
         .filter(each -> each.getKey().isHeld())
         .map(
             each ->

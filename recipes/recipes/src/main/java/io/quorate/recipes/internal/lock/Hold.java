@@ -19,6 +19,8 @@ public final class Hold {
   private final @Nullable Consumer<Hold> end;
   private final CompletableFuture<Boolean> revoked = new CompletableFuture<>();
 
+  private final Hold root;
+
   // Guarded by this.
   private int calls = 1;
   private boolean stopping;
@@ -26,12 +28,22 @@ public final class Hold {
   private final Set<Thread> interrupted = new HashSet<>();
   private Duration minimum = Duration.ZERO;
 
+  /** The first branch runs, and the others wait. */
+  private final List<Branch> branches = new ArrayList<>();
+
+  private record Branch(Hold hold, CompletableFuture<@Nullable Hold> turn) {}
+
   /**
    * Creates a hold with one call.
    *
    * @param end runs after the last call; null to release the grant
    */
   public Hold(Grant grant, @Nullable Consumer<Hold> end) {
+    this(grant, end, null);
+  }
+
+  private Hold(Grant grant, @Nullable Consumer<Hold> end, @Nullable Hold root) {
+    this.root = root == null ? this : root;
     this.grant = grant;
     this.end = end;
   }
@@ -48,9 +60,10 @@ public final class Hold {
     return hold;
   }
 
-  /** Joins the hold of an enclosing call with this path. Returns null if no call has it. */
+  /** Joins the hold of the innermost call with this path. Returns null if no call has it. */
   public static @Nullable Hold share(List<Hold> enclosing, String path) {
-    for (Hold hold : enclosing) {
+    for (int i = enclosing.size() - 1; i >= 0; i--) {
+      Hold hold = enclosing.get(i);
       if (hold.grant.path().equals(path) && hold.join()) {
         return hold;
       }
@@ -65,6 +78,50 @@ public final class Hold {
 
   public Grant grant() {
     return grant;
+  }
+
+  /** Returns the hold of the outermost call, whose revocation reaches all branches. */
+  Hold root() {
+    return root;
+  }
+
+  /**
+   * Gives a nested call a hold of its own, after all earlier branches have ended. So nested calls
+   * that start in parallel exclude each other. The call must have joined this hold, and leaves only
+   * the branch. Ending the future early withdraws it.
+   */
+  public CompletableFuture<@Nullable Hold> branch() {
+    Hold hold = new Hold(grant, this::endBranch, root);
+    CompletableFuture<@Nullable Hold> turn = new CompletableFuture<>();
+    synchronized (this) {
+      branches.add(new Branch(hold, turn));
+      if (stopping) {
+        hold.revoke();
+      }
+      if (branches.size() == 1) {
+        turn.complete(hold);
+      }
+    }
+    var unused =
+        turn.whenComplete(
+            (given, failure) -> {
+              if (given == null) {
+                hold.leave();
+              }
+            });
+    return turn;
+  }
+
+  private void endBranch(Hold ended) {
+    Branch first;
+    synchronized (this) {
+      branches.removeIf(branch -> branch.hold().equals(ended));
+      first = branches.isEmpty() ? null : branches.get(0);
+    }
+    if (first != null) {
+      first.turn().complete(first.hold());
+    }
+    leave();
   }
 
   /** Adds a call, unless the hold has ended. */
@@ -102,11 +159,11 @@ public final class Hold {
 
   /** Raises the minimum hold of a lock for a nested call. Completes when the servers have it. */
   public CompletableFuture<?> keepAtLeast(Duration time) {
-    synchronized (this) {
-      if (time.compareTo(minimum) <= 0) {
+    synchronized (root) {
+      if (time.compareTo(root.minimum) <= 0) {
         return CompletableFuture.completedFuture(true);
       }
-      minimum = time;
+      root.minimum = time;
     }
     return keepFromNow(time);
   }
@@ -124,11 +181,14 @@ public final class Hold {
 
   /** Asks all calls to stop. */
   public void revoke() {
+    List<Branch> nested;
     synchronized (this) {
       stopping = true;
       running.forEach(Thread::interrupt);
       interrupted.addAll(running);
+      nested = List.copyOf(branches);
     }
+    nested.forEach(branch -> branch.hold().revoke());
     revoked.complete(true);
   }
 

@@ -7,7 +7,6 @@ import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.RemoteTree;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -19,8 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Reads the clients behind the requests of a {@link LockQueue}, and asks them to release. */
-public record Holders(QuorateClient client, String path) {
+/**
+ * Reads the clients behind one group of requests in a {@link LockQueue}, and asks them to release.
+ */
+public record Holders(QuorateClient client, String path, LockQueue.Group group) {
   static final String THIS_CLIENT =
       ", which is this client itself, in another thread or an enclosing call";
 
@@ -88,7 +89,8 @@ public record Holders(QuorateClient client, String path) {
   private CompletableFuture<List<LockHolder>> read(
       Function<LockQueue, List<QueueEntry>> choice, int attempts) {
     return LockQueue.read(client, path)
-        .thenCompose(queue -> Futures.all(choice.apply(queue).stream().map(this::one).toList()))
+        .thenCompose(
+            queue -> Futures.all(choice.apply(queue.only(group)).stream().map(this::one).toList()))
         .thenCompose(
             chosen -> {
               List<LockHolder> found = chosen.stream().flatMap(Optional::stream).toList();
@@ -107,17 +109,22 @@ public record Holders(QuorateClient client, String path) {
   }
 
   /**
-   * Asks the holders of some types to release what they hold.
+   * Asks the holders to release what they hold.
    *
    * @return the clients that were asked, in the order of the queue
    */
+  public CompletableFuture<List<LockHolder>> recall() {
+    return recall(any -> true);
+  }
+
+  /** Like {@link #recall()}, for the holders of some types. */
   public CompletableFuture<List<LockHolder>> recall(Predicate<RequestType> types) {
     return Holding.all(client, path)
         .thenCompose(
             all ->
                 Futures.all(
                     all.stream()
-                        .filter(it -> types.test(it.entry().type()))
+                        .filter(it -> group.includes(it.entry()) && types.test(it.entry().type()))
                         .map(it -> it.touch(client))
                         .toList()))
         .thenApply(asked -> asked.stream().flatMap(Optional::stream).toList());
@@ -126,10 +133,11 @@ public record Holders(QuorateClient client, String path) {
   /**
    * Describes why a request was not granted.
    *
-   * @param ahead the entries that were last seen before it. If the first one is still a request,
+   * @param earlier the entries that were last seen before it. If the first one is still a request,
    *     this takes only one read
    */
-  CompletableFuture<String> explain(List<QueueEntry> ahead) {
+  CompletableFuture<String> explain(List<QueueEntry> earlier) {
+    List<QueueEntry> ahead = earlier.stream().filter(group::includes).toList();
     if (ahead.isEmpty() || !ahead.get(0).isRequest()) {
       return explain();
     }
@@ -144,19 +152,23 @@ public record Holders(QuorateClient client, String path) {
                     .orElseGet(this::explain));
   }
 
-  /** Describes who holds the path, or why nobody can have it now. */
-  public CompletableFuture<String> explain() {
-    return RemoteTree.read(
-        client,
-        tree -> {
-          LockQueue queue = LockQueue.inspect(tree, path);
-          return queue.holders().stream()
-              .findFirst()
-              .map(holder -> tree.get(ZnodePath.child(path, holder.name())))
-              .map(znode -> heldBy(LockHolder.of(znode)))
-              .or(() -> queue.placeholders().stream().findFirst().map(this::waitsFor))
-              .orElse("its holder has just released it");
-        });
+  private CompletableFuture<String> explain() {
+    return LockQueue.read(client, path).thenCompose(this::explain);
+  }
+
+  /** Describes who holds the path according to a queue, or why nobody can have it. */
+  public CompletableFuture<String> explain(LockQueue queue) {
+    LockQueue own = queue.only(group);
+    return own.holders().stream()
+        .findFirst()
+        .map(this::one)
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
+        .thenApply(
+            holder ->
+                holder
+                    .map(this::heldBy)
+                    .or(() -> own.placeholders().stream().findFirst().map(this::waitsFor))
+                    .orElse("its holder has just released it"));
   }
 
   private String waitsFor(QueueEntry placeholder) {

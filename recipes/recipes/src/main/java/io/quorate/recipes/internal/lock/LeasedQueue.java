@@ -7,8 +7,8 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.RemoteTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -86,31 +86,43 @@ public final class LeasedQueue {
     QueueEntry blocker = queue.firstBlockerOf(Objects.requireNonNull(queue.find(request.name())));
     List<Op> ops = new ArrayList<>();
     ops.add(Op.check(ZnodePath.child(path, blocker.name()), WriteOp.ANY_VERSION));
-    ops.add(Op.checkCzxid(request.path(), request.czxid()));
-    ops.add(Op.delete(request.path()));
-    request.aliases().forEach(alias -> ops.add(Op.delete(alias.path())));
+    ops.addAll(request.deletion());
     return Futures.orIfGone(client.multiAsync(ops).thenApply(done -> true), false);
   }
 
-  /** Returns a sentence that tells why the requests of a queue wait. The future does not fail. */
-  public CompletableFuture<String> explain(QuorateClient client, LockQueue queue) {
-    List<QueueEntry> holders =
-        queue.holders().stream().filter(each -> each.type() != RequestType.PERMITS).toList();
-    if (holders.isEmpty()) {
-      return completedFuture(
-          queue.placeholders().stream()
-              .findFirst()
-              .map(QueueEntry::placeholder)
-              .map(it -> "It waits for " + it.description() + ".")
-              .orElse("Nobody holds it."));
-    }
-    return client
-        .getAsync(ZnodePath.child(path, holders.get(0).name()))
-        .handle(
-            (znode, failure) ->
-                failure == null
-                    ? "It is held by " + LockHolder.of(znode) + "."
-                    : "The holder is unknown: " + Futures.unwrap(failure).getMessage());
+  /** Returns whether a request and all its aliases are among some paths. */
+  public static boolean isComplete(Ephemeral request, List<String> paths) {
+    return isRequest(request.path())
+        && RequestNames.isComplete(request.name(), paths.stream().map(ZnodePath::name).toList());
+  }
+
+  /**
+   * Returns whether an existing request still waits. It reads page by page, so the queue can have
+   * any length.
+   *
+   * @param client a view without a read limit
+   */
+  public CompletableFuture<Boolean> waits(QuorateClient client, Ephemeral request) {
+    // A writer that becomes a reader can move to a page that the first pass has already read.
+    return waits(client, request, "")
+        .thenCompose(waits -> waits ? completedFuture(true) : waits(client, request, ""));
+  }
+
+  private CompletableFuture<Boolean> waits(QuorateClient client, Ephemeral request, String after) {
+    return Futures.orIfGone(
+        client
+            .childrenPageAsync(path, after, LockQueue.NAMES_PER_PAGE)
+            .thenCompose(
+                page ->
+                    RemoteTree.read(
+                            client,
+                            tree -> LockQueue.hasBlocker(tree, path, page.names(), request.name()))
+                        .thenCompose(
+                            blocked ->
+                                blocked || !page.more()
+                                    ? completedFuture(blocked)
+                                    : waits(client, request, page.last()))),
+        true);
   }
 
   @Override

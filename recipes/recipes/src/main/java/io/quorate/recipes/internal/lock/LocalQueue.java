@@ -218,10 +218,10 @@ abstract class LocalQueue<R, G extends AbstractGrant> {
   }
 
   /** Reads the holder for {@link #explain}, before the request is withdrawn. */
-  final CompletableFuture<String> readHolder(@Nullable Acquisition request) {
+  final CompletableFuture<String> readHolder(LockQueue.Group group, @Nullable Acquisition request) {
     if (explanation.isDone()) {
       explanation =
-          new Holders(client.withRequestTimeout(TIME_TO_EXPLAIN), path)
+          new Holders(client.withRequestTimeout(TIME_TO_EXPLAIN), path, group)
               .explain(request == null ? List.of() : request.entriesAhead());
     }
     return explanation;

@@ -14,6 +14,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -32,7 +33,7 @@ public final class LockQueue {
   /** The time that even a request with a timeout of zero gives a cached holder to release. */
   static final Duration TIME_TO_YIELD = Duration.ofMillis(500);
 
-  private static final int NAMES_PER_PAGE = 1_000;
+  static final int NAMES_PER_PAGE = 1_000;
 
   /** The recipe that a request belongs to. */
   public enum Kind {
@@ -40,6 +41,21 @@ public final class LockQueue {
     READ_WRITE_LOCK,
     SEMAPHORE,
     ELECTION
+  }
+
+  /** The two groups of requests at one path, which do not wait for each other. */
+  public enum Group {
+    /** Locks, read-write locks and elections. */
+    LOCKS,
+    PERMITS;
+
+    static Group of(RequestType type) {
+      return type == RequestType.PERMITS ? PERMITS : LOCKS;
+    }
+
+    boolean includes(QueueEntry entry) {
+      return of(entry.type()) == this;
+    }
   }
 
   /** In the order of their arrival. */
@@ -245,6 +261,11 @@ public final class LockQueue {
     return new LockQueue(Stream.concat(entries.stream(), Stream.of(entry)).toList(), more, limit);
   }
 
+  /** Returns this queue with the entries of one group. */
+  public LockQueue only(Group group) {
+    return new LockQueue(entries.stream().filter(group::includes).toList(), names, limit);
+  }
+
   /** Returns this queue without some entries. */
   public LockQueue without(Set<QueueEntry> gone) {
     return new LockQueue(entries.stream().filter(it -> !gone.contains(it)).toList(), names, limit);
@@ -270,6 +291,22 @@ public final class LockQueue {
       }
       queue = queue.without(persistent);
     }
+  }
+
+  /** Returns whether one of these children of the path keeps a lock request of Quorate waiting. */
+  static boolean hasBlocker(ZnodeReader tree, String path, List<String> children, String request) {
+    LockQueue part = of(Stream.concat(Stream.of(request), children.stream()).distinct().toList());
+    QueueEntry own = Objects.requireNonNull(QueueEntry.parse(request));
+    boolean found = false;
+    for (QueueEntry earlier : part.before(own)) {
+      if (part.waitsFor(own, earlier)) {
+        ZnodeStat stat = tree.stat(ZnodePath.child(path, earlier.name()));
+        // A request that has just left may have a replacement, but a nested lock has none.
+        found |=
+            stat == null ? earlier.isKnown() : !earlier.isRequest() || stat.ephemeralOwner() != 0;
+      }
+    }
+    return found;
   }
 
   /** Returns the limit of a semaphore. A deleted one had at least one permit. */
@@ -366,8 +403,7 @@ public final class LockQueue {
 
   /** Returns why requests are unsafe beside the others, by their type; usually empty. */
   Map<RequestType, String> warningsByType() {
-    List<QueueEntry> all =
-        requests().stream().filter(each -> each.type() != RequestType.PERMITS).toList();
+    List<QueueEntry> all = only(Group.LOCKS).requests();
     return Visibility.warnings(all.stream().map(this::visibility).toList());
   }
 

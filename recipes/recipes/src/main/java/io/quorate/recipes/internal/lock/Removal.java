@@ -10,7 +10,6 @@ import io.quorate.client.SessionLostException;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Retries;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -65,10 +64,7 @@ public final class Removal {
     if (client.sessionId() != znode.sessionId()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    List<Op> ops = new ArrayList<>();
-    ops.add(Op.checkCzxid(znode.path(), znode.czxid()));
-    ops.add(Op.delete(znode.path()));
-    aliases.forEach(alias -> ops.add(Op.delete(alias.path())));
+    List<Op> ops = znode.deletion(aliases);
     ops.addAll(also);
     return client
         .multiAsync(ops)

@@ -5,10 +5,10 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,11 +26,6 @@ public final class RunningWork {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   // Guarded by this.
-  private final IdentityHashMap<Grant, Thread> threads = new IdentityHashMap<>();
-
-  /** Work that can move between threads, with the action that asks it to stop. */
-  private final IdentityHashMap<Grant, Runnable> tasks = new IdentityHashMap<>();
-
   private boolean closing;
 
   private RunningWork(QuorateClient client) {
@@ -47,10 +42,9 @@ public final class RunningWork {
    * @return false if the work must not begin, because the client is closing
    */
   public synchronized boolean addThread(AbstractGrant grant) {
-    boolean admitted = admits();
+    boolean admitted = admits(Thread.currentThread());
     if (admitted) {
-      threads.put(grant, Thread.currentThread());
-      grant.closeAtEnd(() -> remove(grant));
+      grant.worker = Thread.currentThread();
     }
     return admitted;
   }
@@ -61,11 +55,17 @@ public final class RunningWork {
    * @param stop asks the work to end when the close begins; must not block
    * @return false if the work must not begin, because the client is closing
    */
-  public synchronized boolean addTask(AbstractGrant grant, Runnable stop) {
-    boolean admitted = admits();
+  public boolean addTask(AbstractGrant grant, Runnable stop) {
+    return addTask(grant, stop, Thread.currentThread());
+  }
+
+  /**
+   * Like {@link #addTask(AbstractGrant, Runnable)}, for a grant that another thread has requested.
+   */
+  public synchronized boolean addTask(AbstractGrant grant, Runnable stop, Thread requester) {
+    boolean admitted = admits(requester);
     if (admitted) {
-      tasks.put(grant, stop);
-      grant.closeAtEnd(() -> remove(grant));
+      grant.stopWork = stop;
     }
     return admitted;
   }
@@ -73,14 +73,14 @@ public final class RunningWork {
   /** Like {@link #addTask}, for the calls that share the hold of a lock. */
   public boolean addHold(Hold hold) {
     // A lock on the path of an enclosing leadership shares its term, which is recorded already.
-    return !(hold.grant() instanceof AbstractGrant grant) || addTask(grant, hold::revoke);
+    return !(hold.grant() instanceof AbstractGrant grant) || addTask(grant, hold.root()::revoke);
   }
 
   /** Records that the work under a grant goes on under its replacement, even during the close. */
-  synchronized void continueUnder(AbstractGrant replacement, Grant former) {
-    threads.computeIfAbsent(replacement, absent -> threads.get(former));
-    tasks.computeIfAbsent(replacement, absent -> tasks.get(former));
-    replacement.closeAtEnd(() -> remove(replacement));
+  synchronized void continueUnder(
+      AbstractGrant replacement, AbstractGrant former, @Nullable Thread thread) {
+    replacement.worker = thread == null ? former.worker : thread;
+    replacement.stopWork = former.stopWork;
   }
 
   /** Returns the exception for work that was not admitted. */
@@ -88,29 +88,24 @@ public final class RunningWork {
     return new ClientClosedException("Cannot acquire " + what + ", because the client is closing.");
   }
 
-  private boolean admits() {
+  private boolean admits(Thread thread) {
     // Running work may need further locks in order to finish.
     return !closing
-        || threads.containsValue(Thread.currentThread())
+        || held().anyMatch(grant -> thread.equals(grant.worker))
         || ThreadHolds.of(client).all().stream().map(Hold::grant).anyMatch(Grant::isHeld);
   }
 
-  private synchronized void remove(Grant grant) {
-    threads.remove(grant);
-    tasks.remove(grant);
+  private Stream<AbstractGrant> held() {
+    return HeldGrants.of(client).all().stream().filter(Grant::isHeld);
   }
 
-  private void purge() {
-    threads.entrySet().removeIf(each -> !each.getKey().isHeld() || !each.getValue().isAlive());
-    tasks.keySet().removeIf(grant -> !grant.isHeld());
+  private static boolean isInUse(AbstractGrant grant) {
+    Thread worker = grant.worker;
+    return grant.stopWork != null || (worker != null && worker.isAlive());
   }
 
   private synchronized List<String> pathsInUse() {
-    purge();
-    return Stream.concat(threads.keySet().stream(), tasks.keySet().stream())
-        .map(Grant::path)
-        .distinct()
-        .toList();
+    return held().filter(RunningWork::isInUse).map(Grant::path).distinct().toList();
   }
 
   /** Closes the client after the last work. The first call waits up to the request timeout. */
@@ -121,9 +116,10 @@ public final class RunningWork {
       first = !closing;
       closing = true;
       // A thread that closes the client has finished with its own locks.
-      threads.values().removeIf(Thread.currentThread()::equals);
-      purge();
-      stops = List.copyOf(tasks.values());
+      held()
+          .filter(grant -> Thread.currentThread().equals(grant.worker))
+          .forEach(grant -> grant.worker = null);
+      stops = held().flatMap(grant -> Stream.ofNullable(grant.stopWork)).toList();
     }
     if (first) {
       stops.forEach(Runnable::run);

@@ -1,13 +1,9 @@
 package io.quorate.recipes.internal.lock;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.Grant;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
 
@@ -28,16 +24,11 @@ public final class ThreadHolds {
 
   private record Entry(Use use, Hold hold) {}
 
-  /** The read lock or the write lock of a path, as one thread holds it. */
-  public record Side(Thread thread, String path, boolean write) {}
-
   /**
    * The innermost entry is the last. A lost lock stays until its thread unlocks it. The keys are
    * weak, because a thread can end without unlocking.
    */
   private final Map<Thread, List<Entry>> holds = new WeakHashMap<>();
-
-  private final Map<Side, Set<Grant>> sides = new HashMap<>();
 
   private ThreadHolds() {}
 
@@ -76,30 +67,7 @@ public final class ThreadHolds {
     }
   }
 
-  /** Records a grant of a read-write lock until it is released or lost. */
-  public void add(Side side, ZnodeGrant grant) {
-    synchronized (this) {
-      sides.computeIfAbsent(side, none -> new HashSet<>()).add(grant);
-    }
-    grant.closeAtEnd(() -> remove(side, grant));
-  }
-
-  private synchronized void remove(Side side, Grant grant) {
-    Set<Grant> grants = sides.get(side);
-    if (grants != null && grants.remove(grant) && grants.isEmpty()) {
-      sides.remove(side);
-    }
-  }
-
-  public boolean isHeld(Side side) {
-    List<Grant> grants;
-    synchronized (this) {
-      grants = List.copyOf(sides.getOrDefault(side, Set.of()));
-    }
-    return grants.stream().anyMatch(Grant::isHeld);
-  }
-
   public synchronized int size() {
-    return holds.size() + sides.size();
+    return holds.size();
   }
 }

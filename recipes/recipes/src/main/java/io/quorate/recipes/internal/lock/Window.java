@@ -70,6 +70,7 @@ final class Window extends LocalQueue<AcquireRequest, ZnodeGrant> {
   @Override
   CompletableFuture<String> explain(Waiter<AcquireRequest, ZnodeGrant> waiter) {
     return readHolder(
+        LockQueue.Group.of(RequestType.of(waiter.request.prefix)),
         requests.stream()
             .filter(request -> request.waiter.ticket <= waiter.ticket)
             .reduce((earlier, later) -> later)

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -219,10 +218,10 @@ public final class ZnodeGrant extends AbstractGrant {
    * takes its place, with the same token. If the transaction fails, this grant goes on unless it is
    * lost. The future completes on the I/O thread. Ending it early releases the result.
    *
-   * @param prepare gets the new grant before the future completes
+   * @param thread works under the new grant; null for the owner of this one
    */
   public CompletableFuture<ZnodeGrant> moveTo(
-      String newNode, byte @Nullable [] data, Consumer<ZnodeGrant> prepare) {
+      String newNode, byte @Nullable [] data, @Nullable Thread thread) {
     CompletableFuture<ZnodeGrant> moved = new CompletableFuture<>();
     List<Op> ops = new ArrayList<>();
     ops.add(guard());
@@ -238,7 +237,7 @@ public final class ZnodeGrant extends AbstractGrant {
     Futures.then(
         client.spi().withoutRequestTimeout().multiAsync(ops),
         client.spi().executor(),
-        answer -> onMoved(Ephemeral.of(answer.created(2)), prepare, moved),
+        answer -> onMoved(Ephemeral.of(answer.created(2)), thread, moved),
         failure -> {
           moving = false;
           presence.read();
@@ -248,12 +247,12 @@ public final class ZnodeGrant extends AbstractGrant {
   }
 
   private void onMoved(
-      Ephemeral there, Consumer<ZnodeGrant> prepare, CompletableFuture<ZnodeGrant> moved) {
+      Ephemeral there, @Nullable Thread thread, CompletableFuture<ZnodeGrant> moved) {
     long token = fencingToken();
     ZnodeGrant grant = new ZnodeGrant(client, path(), there, token, holdUntil, atRelease, meters);
     grant.presence.limitSafeTime(presence.safeUntil(), grant::onUnconfirmed);
     grant.begin();
-    RunningWork.of(client).continueUnder(grant, this);
+    RunningWork.of(client).continueUnder(grant, this, thread);
     if (!end()) {
       // It was released or lost in the meantime, which did not delete the new znode.
       grant.close();
@@ -268,7 +267,6 @@ public final class ZnodeGrant extends AbstractGrant {
       observation = null;
       observed.follow(List.of(grant));
     }
-    prepare.accept(grant);
     if (!moved.complete(grant)) {
       // The release can run observation handlers, which must stay off the I/O thread.
       client.spi().newSerialExecutor("the release of " + path()).execute(grant::close);

@@ -135,7 +135,7 @@ class LossRaceTest extends EnsembleFixture {
     BlockingQueue<GrantLoss> losses = new LinkedBlockingQueue<>();
     grant.onLost(losses::add);
 
-    assertThat(grant.moveTo("/taken", null, moved -> {})).failsWithin(LONG);
+    assertThat(grant.moveTo("/taken", null, null)).failsWithin(LONG);
     assertThat(grant.isHeld()).isTrue();
     get(client.deleteAsync(own.path()));
 
