@@ -4,6 +4,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ZnodeStat;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,6 +37,16 @@ final class Converters {
   static ChildrenPage childrenPage(OpResult result, long zxid) {
     OpResult.ChildNames names = (OpResult.ChildNames) result;
     return new ChildrenPage(names.names(), names.more(), names.stat());
+  }
+
+  static ChildrenData childrenData(OpResult result, long zxid) {
+    OpResult.ChildZnodes page = (OpResult.ChildZnodes) result;
+    List<ChildrenData.Child> children = new ArrayList<>(page.children().size());
+    for (OpResult.ChildZnodes.Child child : page.children()) {
+      OpResult.Data data = child.znode();
+      children.add(new ChildrenData.Child(child.name(), data == null ? null : znode(data, zxid)));
+    }
+    return new ChildrenData(children, page.more());
   }
 
   static ZnodeAcl acl(OpResult result, long zxid) {

@@ -275,6 +275,17 @@ final class DefaultQuorateClient extends QuorateClient {
   }
 
   @Override
+  public CompletableFuture<ChildrenData> childrenDataAsync(
+      String path, String afterName, int limit) {
+    return read(
+        path,
+        at -> new ReadOp.ChildrenData(at, afterName, Paths.validLimit(limit)),
+        Consistency.SESSION,
+        null,
+        Converters::childrenData);
+  }
+
+  @Override
   public CompletableFuture<ZnodeAcl> getAclAsync(String path) {
     return read(path, ReadOp.GetAcl::new, Consistency.SESSION, null, Converters::acl);
   }

@@ -665,6 +665,32 @@ public abstract class QuorateClient implements AutoCloseable {
       String path, String afterName, int limit);
 
   /**
+   * Reads a page of the children of a znode together with their data. A page ends at about 128 KiB.
+   *
+   * @param path the path of the parent
+   * @param afterName the last name of the previous page; empty for the first page
+   * @param limit the largest number of children, from 1 to {@link #PAGE_MAX}
+   * @return the page
+   * @throws NoNodeException if the parent does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public final ChildrenData childrenData(String path, String afterName, int limit)
+      throws InterruptedException {
+    return call(client -> client.childrenDataAsync(path, afterName, limit));
+  }
+
+  /**
+   * As {@link #childrenData}, with a future.
+   *
+   * @param path the path of the parent
+   * @param afterName the last name of the previous page; empty for the first page
+   * @param limit the largest number of children, from 1 to {@link #PAGE_MAX}
+   * @return a future of the page
+   */
+  public abstract CompletableFuture<ChildrenData> childrenDataAsync(
+      String path, String afterName, int limit);
+
+  /**
    * Reads the access control list of a znode. Needs the permission READ or ADMIN.
    *
    * <p>Without ADMIN, the hashes of digest identities are masked.

@@ -243,6 +243,42 @@ public sealed interface OpResult {
     }
   }
 
+  /**
+   * A page of children with their data.
+   *
+   * @param children in name order
+   * @param more whether there are children after the last one
+   */
+  record ChildZnodes(List<Child> children, boolean more) implements OpResult {
+    /**
+     * One child.
+     *
+     * @param name its name, without the path
+     * @param znode null if the child needs a read of its own
+     */
+    public record Child(String name, @Nullable Data znode) {}
+
+    /**
+     * Copies the list.
+     *
+     * @param children in name order
+     * @param more whether there are children after the last one
+     */
+    public ChildZnodes {
+      children = List.copyOf(children);
+    }
+
+    @Override
+    public long bytes() {
+      long bytes = FIXED_BYTES;
+      for (Child child : children) {
+        Data znode = child.znode();
+        bytes += Utf8Size.of(child.name()) + (znode == null ? FIXED_BYTES : znode.bytes());
+      }
+      return bytes;
+    }
+  }
+
   /** Success without a result, for example of a sync or of a new watch. */
   record Done() implements OpResult {}
 

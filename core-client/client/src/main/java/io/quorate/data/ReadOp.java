@@ -60,6 +60,31 @@ public sealed interface ReadOp {
   }
 
   /**
+   * Reads a page of the direct children with their data, in name order. Not for a multi.
+   *
+   * @param path the path of the parent
+   * @param afterName the page starts after this name; empty for the first page
+   * @param limit the largest number of children; at least 1
+   */
+  record ChildrenData(String path, String afterName, int limit) implements ReadOp {
+    /**
+     * Checks the limit.
+     *
+     * @param path the path of the parent
+     * @param afterName the page starts after this name; empty for the first page
+     * @param limit the largest number of children; at least 1
+     */
+    public ChildrenData {
+      requireAtLeast(1, limit, "limit");
+    }
+
+    @Override
+    public long bytes() {
+      return ReadOp.super.bytes() + Utf8Size.of(afterName);
+    }
+  }
+
+  /**
    * Reads the access control list of a znode. Without ADMIN, the hashes of digest identities are
    * masked.
    *

@@ -156,8 +156,9 @@ final class OperationWire {
               WireValues.atLeast(
                   0, op.getSetExpiry().getExpireAfterMillis(), "expire_after_millis"));
       case READ -> {
-        if (op.getRead().hasGetLifetime()) { // the log has no format for it
-          throw new ProtocolException("a multi cannot contain get_lifetime");
+        // The log has no format for these.
+        if (op.getRead().hasGetLifetime() || op.getRead().hasChildrenData()) {
+          throw new ProtocolException("a multi cannot contain get_lifetime or children_data");
         }
         if (multiAllowed) {
           throw new ProtocolException("a read can be sent as a write only in a multi");
@@ -193,6 +194,12 @@ final class OperationWire {
               .setPath(children.path())
               .setAfterName(children.afterName())
               .setLimit(children.limit()));
+    } else if (op instanceof ReadOp.ChildrenData page) {
+      wire.setChildrenData(
+          Wire.Children.newBuilder()
+              .setPath(page.path())
+              .setAfterName(page.afterName())
+              .setLimit(page.limit()));
     } else if (op instanceof ReadOp.GetAcl get) {
       wire.setGetAcl(Wire.GetAcl.newBuilder().setPath(get.path()));
     } else if (op instanceof ReadOp.GetLifetime get) {
@@ -223,6 +230,11 @@ final class OperationWire {
               op.getChildren().getPath(),
               op.getChildren().getAfterName(),
               (int) WireValues.atLeast(1, op.getChildren().getLimit(), "limit"));
+      case CHILDREN_DATA ->
+          new ReadOp.ChildrenData(
+              op.getChildrenData().getPath(),
+              op.getChildrenData().getAfterName(),
+              (int) WireValues.atLeast(1, op.getChildrenData().getLimit(), "limit"));
       case GET_ACL -> new ReadOp.GetAcl(op.getGetAcl().getPath());
       case GET_LIFETIME -> new ReadOp.GetLifetime(op.getGetLifetime().getPath());
       case SUBTREE_COUNT ->
@@ -272,6 +284,8 @@ final class OperationWire {
               .addAllNames(names.names())
               .setMore(names.more())
               .setStat(toWire(names.stat())));
+    } else if (result instanceof OpResult.ChildZnodes page) {
+      wire.setChildZnodes(pageToWire(page));
     } else if (result instanceof OpResult.MultiDone done) {
       Wire.MultiDone.Builder builder = Wire.MultiDone.newBuilder();
       for (OpResult inner : done.results()) {
@@ -340,6 +354,7 @@ final class OperationWire {
               result.getChildNames().getNamesList(),
               result.getChildNames().getMore(),
               fromWire(result.getChildNames().getStat()));
+      case CHILD_ZNODES -> pageFromWire(result.getChildZnodes());
       case MULTI_DONE -> {
         if (!multiAllowed) {
           throw new ProtocolException("a multi cannot contain another multi");
@@ -383,6 +398,26 @@ final class OperationWire {
   }
 
   // --- values ------------------------------------------------------------------------------------
+
+  private static Wire.ChildZnodes.Builder pageToWire(OpResult.ChildZnodes page) {
+    Wire.ChildZnodes.Builder wire = Wire.ChildZnodes.newBuilder().setMore(page.more());
+    for (OpResult.ChildZnodes.Child child : page.children()) {
+      Wire.ChildZnode.Builder named = Wire.ChildZnode.newBuilder().setName(child.name());
+      OpResult.Data znode = child.znode();
+      wire.addChildren(znode == null ? named : named.setZnode(dataToWire(znode)));
+    }
+    return wire;
+  }
+
+  private static OpResult pageFromWire(Wire.ChildZnodes page) {
+    List<OpResult.ChildZnodes.Child> children = new ArrayList<>(page.getChildrenCount());
+    for (Wire.ChildZnode child : page.getChildrenList()) {
+      children.add(
+          new OpResult.ChildZnodes.Child(
+              child.getName(), child.hasZnode() ? dataFromWire(child.getZnode()) : null));
+    }
+    return new OpResult.ChildZnodes(children, page.getMore());
+  }
 
   static Wire.Data.Builder dataToWire(OpResult.Data data) {
     Wire.Data.Builder wire = Wire.Data.newBuilder().setStat(toWire(data.stat()));

@@ -72,6 +72,7 @@ public final class ExampleMessages {
       inMulti.add(new WriteOp.Read(read));
     }
     messages.add(new ClientMessage.Read(1, new ReadOp.GetLifetime("/a"), 0, false));
+    messages.add(new ClientMessage.Read(1, new ReadOp.ChildrenData("/a", "b", 2), 0, false));
     messages.add(new ClientMessage.Write(0, 1, 0, new WriteOp.Multi(inMulti)));
     messages.add(new ClientMessage.OpenSession(10_000, "billing-A@host7 pid 4711"));
     messages.add(new ClientMessage.AttachSession(1L << 32, SECRET, 0));
@@ -112,6 +113,12 @@ public final class ExampleMessages {
     results.add(new OpResult.AclSet(STAT));
     results.add(new OpResult.ExpirySet(STAT));
     results.add(new OpResult.AclRead(ACL, STAT));
+    results.add(
+        new OpResult.ChildZnodes(
+            List.of(
+                new OpResult.ChildZnodes.Child("a", null),
+                new OpResult.ChildZnodes.Child("b", new OpResult.Data(null, STAT))),
+            true));
     results.add(new OpResult.Lifetime(true, 5, Long.MAX_VALUE, 7));
     results.add(new OpResult.Count(Long.MAX_VALUE));
     results.add(new OpResult.Paths(List.of("/a", "/b"), true));

@@ -148,6 +148,7 @@ final class NativeCodecTest {
         arguments(write, check, ""),
         arguments(write, check, "read { get { path: '/' } }"),
         arguments(multi, ops, ""),
+        arguments(multi, check, "read { children_data { path: '/a' limit: 1 } }"),
         arguments(multi, check, "read { get_lifetime { path: '/a' } }"),
         arguments(multi, check, "multi { " + ops + " }"),
         arguments(multi, ops, ops.repeat(DataLimits.MULTI_OPS_MAX + 1)),

@@ -64,4 +64,13 @@ public interface ZnodeReader {
     ZnodeStat stat = stat(path);
     return stat == null ? 0 : stat.numChildren();
   }
+
+  /**
+   * Announces that the caller will read the children of a znode. A remote reader then fetches them
+   * in pages instead of one by one.
+   *
+   * @param path the absolute path of the parent
+   * @param max the largest number of children, from the first one on
+   */
+  default void prefetch(String path, int max) {}
 }

@@ -5,28 +5,36 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
+import io.quorate.client.NoAuthException;
 import io.quorate.client.NoChildrenForEphemeralsException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
+import io.quorate.data.Identity;
 import io.quorate.data.ReadOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.recipes.cache.NearCache;
+import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.cache.TreeChange;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.internal.EnsembleFixture;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.lock.Acquirable;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
 import io.quorate.server.faults.FaultProxy;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -82,6 +90,54 @@ class RequestCountsTest extends EnsembleFixture {
   @Test
   void newSemaphore_costsOneMoreWrite_forItsLimit() throws Exception {
     assertWrites(3, at -> counted.semaphore(at, 2).acquire(LONG).close());
+  }
+
+  /** Creates 1,000 children of 300 bytes, which fill a few pages. */
+  private void createChildren() throws InterruptedException {
+    counted
+        .configTree(path)
+        .update(
+            IntStream.range(1000, 2000)
+                .boxed()
+                .collect(Collectors.toMap(String::valueOf, i -> "x".repeat(300))));
+  }
+
+  @Test
+  void wideTree_loadsInPages_withItsLargeAndNestedChildren_andWithoutRefusedOnes()
+      throws Exception {
+    createChildren();
+    client.set(path + "/1100", new byte[1 << 20]);
+    client.create(path + "/1999/below", null);
+    client.setAcl(path + "/1500", List.of(new Acl(Acl.ALL, new Identity("ip", "10.9.9.9"))));
+    long reads = proxy.reads();
+    long writes = proxy.writes();
+
+    try (TreeCache cache = counted.treeCache(path).start()) {
+      cache.await(LONG);
+      assertThat(proxy.reads() - reads).isLessThan(30);
+      assertThat(proxy.writes()).isEqualTo(writes);
+      assertThat(cache.children(path)).hasSize(999).doesNotContain("1500");
+      assertThat(cache.get(path + "/1100").orElseThrow().data()).hasSize(1 << 20);
+      assertThat(cache.get(path + "/1999/below")).isPresent();
+      assertThat(cache.problem()).containsInstanceOf(NoAuthException.class);
+    }
+    assertThatThrownBy(() -> client.childrenData(path + "/1500", "", 1))
+        .isInstanceOf(NoAuthException.class);
+    assertThat(client.childrenData("/zookeeper", "", 9).children())
+        .isNotEmpty()
+        .allMatch(child -> child.znode() == null);
+  }
+
+  @Test
+  void childThatMovesToAnEarlierPageDuringALoad_isShownOnce() throws Exception {
+    createChildren();
+    List<CompletableFuture<Integer>> sizes = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      TreeCache cache = counted.treeCache(path).start();
+      sizes.add(cache.awaitAsync().thenApply(loaded -> cache.children(path).size()));
+      client.multi(Op.delete(path + "/199" + i), Op.create(path + "/0" + i, null));
+    }
+    assertThat(get(Futures.all(sizes))).containsOnly(1000);
   }
 
   /** Waits until the counted client has queued and has sent all its reads. */

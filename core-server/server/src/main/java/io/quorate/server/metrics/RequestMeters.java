@@ -135,6 +135,8 @@ final class RequestMeters {
     if (op instanceof ReadOp.Exists) {
       return "exists";
     }
-    return op instanceof ReadOp.Children ? "children" : "otherRead";
+    return op instanceof ReadOp.Children || op instanceof ReadOp.ChildrenData
+        ? "children"
+        : "otherRead";
   }
 }

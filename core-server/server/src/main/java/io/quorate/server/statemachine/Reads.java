@@ -62,6 +62,9 @@ final class Reads {
     if (!permissions.may(permission, found.acl())) {
       return OpResult.Failure.of(ErrorCode.NO_AUTH);
     }
+    if (op instanceof ReadOp.ChildrenData page) {
+      return DataPages.read(found, page, caller);
+    }
     if (op instanceof ReadOp.GetLifetime) {
       ZnodeTerms terms = found.terms();
       SessionInfo owner = found.owner() == 0 ? null : sessions.info(found.owner());
@@ -109,10 +112,16 @@ final class Reads {
       return TreeLimits.PAGE_BYTES_MAX / 16; // rare, and it depends on the caller
     }
     boolean mayBeLarge =
-        op instanceof ReadOp.Get || op instanceof ReadOp.GetAcl || op instanceof ReadOp.Children;
+        op instanceof ReadOp.Get
+            || op instanceof ReadOp.GetAcl
+            || op instanceof ReadOp.Children
+            || op instanceof ReadOp.ChildrenData;
     FoundZnode found = mayBeLarge ? tree.at(op.path()) : null;
     if (found == null) {
       return 0;
+    }
+    if (op instanceof ReadOp.ChildrenData page) {
+      return DataPages.answerBytes(found, page);
     }
     return op instanceof ReadOp.Children children
         ? found.childrenBytes(children.afterName(), children.limit())

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
 import io.quorate.data.OpResult;
+import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.base.OrderedPages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -149,5 +151,26 @@ public final class FoundZnode {
       bytes += ZnodeRecord.nameLength(record);
     }
     return new OpResult.ChildNames(names, cursor.hasNext(), stat());
+  }
+
+  /** Returns the children after a name, in name order. See {@link #children}. */
+  public Iterator<FoundZnode> childrenAfter(String afterName) {
+    byte[] after = afterName.getBytes(UTF_8);
+    OrderedPages.Cursor<Object> cursor =
+        pages.after(inner == null ? null : inner.children, after, 0, after.length);
+    String own = new String(path, UTF_8);
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return cursor.hasNext();
+      }
+
+      @Override
+      public FoundZnode next() {
+        Object slot = cursor.next();
+        String name = ZnodeRecord.name(ZnodePages.record(slot));
+        return new FoundZnode(pages, ZnodePath.child(own, name).getBytes(UTF_8), slot);
+      }
+    };
   }
 }

@@ -430,7 +430,7 @@ class AccessMatrixTest {
 
   @TestFactory
   Stream<DynamicTest> everyRecipe() {
-    Set<String> local = Set.of("client", "close", "grants", "onGrantLost");
+    Set<String> local = Set.of("client", "close", "grants", "keepLocalCopy", "onGrantLost");
     assertThat(recipes())
         .extracting(Recipe::name)
         .hasSameElementsAs(

@@ -1,10 +1,12 @@
 package io.quorate.recipes.internal;
 
 import io.quorate.client.Children;
+import io.quorate.client.ChildrenData;
 import io.quorate.client.ChildrenPage;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
+import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.ZnodeReader;
 import java.util.HashMap;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,6 +36,7 @@ public final class RemoteTree implements ZnodeReader {
   private final Predicate<String> skips;
   private final Map<List<?>, CompletableFuture<?>> answered = new HashMap<>();
   private final Map<List<?>, CompletableFuture<?>> pending = new LinkedHashMap<>();
+  private final Map<String, Znode> prefetched = new ConcurrentHashMap<>();
 
   private RemoteTree(QuorateClient client, Predicate<String> skips) {
     this.client = client;
@@ -86,7 +90,36 @@ public final class RemoteTree implements ZnodeReader {
   }
 
   @Override
+  public void prefetch(String path, int max) {
+    if (max > 0) {
+      var unused = ask(List.of("prefetch", path, max), () -> fetch(path, "", max), true);
+    }
+  }
+
+  private CompletableFuture<Boolean> fetch(String path, String afterName, int max) {
+    return client
+        .childrenDataAsync(path, afterName, Math.min(max, QuorateClient.PAGE_MAX))
+        .thenCompose(
+            page -> {
+              for (ChildrenData.Child child : page.children()) {
+                Znode znode = child.znode();
+                if (znode != null) {
+                  prefetched.put(ZnodePath.child(path, child.name()), znode);
+                }
+              }
+              int left = max - page.children().size();
+              return page.more() && left > 0
+                  ? fetch(path, page.last(), left)
+                  : CompletableFuture.completedFuture(true);
+            });
+  }
+
+  @Override
   public @Nullable Znode get(String path) {
+    Znode fetched = prefetched.get(path);
+    if (fetched != null) {
+      return fetched;
+    }
     Optional<Znode> znode =
         ask(
             List.of("get", path),
@@ -97,6 +130,10 @@ public final class RemoteTree implements ZnodeReader {
 
   @Override
   public @Nullable ZnodeStat stat(String path) {
+    Znode fetched = prefetched.get(path);
+    if (fetched != null) {
+      return fetched.stat();
+    }
     Optional<ZnodeStat> stat =
         ask(List.of("stat", path), () -> client.existsAsync(path), Optional.empty());
     return stat.orElse(null);

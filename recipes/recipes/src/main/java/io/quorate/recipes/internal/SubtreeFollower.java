@@ -1,5 +1,6 @@
 package io.quorate.recipes.internal;
 
+import io.quorate.client.ChildrenData;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
@@ -18,8 +19,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,13 +34,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Follows a subtree, and tells its owner how all of it was at one zxid.
  *
- * <p>One watch tells which znodes have changed. An event that carries the new state counts as the
- * answer to a read at its zxid. Plain reads get the data of the others, 64 at a time. An event
- * arrives before every answer that shows its change. So when all reads of a round are answered, the
- * known znodes are the subtree at each zxid from the newest change that was read up to the last one
- * before the oldest change that was not read. If there is no such zxid, the next round reads all
- * znodes again that have changed meanwhile. If they change faster than plain reads, a round is a
- * multi, whose reads are all of one zxid.
+ * <p>It loads the children of each znode in pages with their data. One watch tells which znodes
+ * have changed. An event that carries the new state counts as the answer to a read at its zxid.
+ * Plain reads get the data of the others, 64 at a time. An event arrives before every answer that
+ * shows its change. So when all reads of a round are answered, the known znodes are the subtree at
+ * each zxid from the newest change that was read up to the last one before the oldest change that
+ * was not read. If there is no such zxid, the next round reads all znodes again that have changed
+ * meanwhile. If they change faster than plain reads, a round is a multi, whose reads are all of one
+ * zxid.
  *
  * <p>No event tells that a permission was given or taken away. So refused reads are repeated, and
  * now and then the whole subtree is read again.
@@ -114,6 +118,9 @@ public final class SubtreeFollower {
   private final TreeMap<String, Znode> known = new TreeMap<>();
   private final TreeSet<String> refused = new TreeSet<>();
 
+  /** When the refused znodes are read again. Other changes do not cause that. */
+  private long retryNanos;
+
   /** What the owner knows of each znode that may have changed since; empty for an absent one. */
   private final TreeMap<String, Optional<Znode>> told = new TreeMap<>();
 
@@ -147,7 +154,7 @@ public final class SubtreeFollower {
   private boolean reloading;
   private boolean reloadDue = true;
   private long reloadNanos;
-  private final TreeSet<String> listed = new TreeSet<>();
+  private final Set<String> listed = new HashSet<>();
 
   /**
    * @param ownersExecutor runs tasks one after another
@@ -240,6 +247,10 @@ public final class SubtreeFollower {
         || (before != null && event.zxid() <= before.zxid())) {
       return false;
     }
+    if (event.type() == ZnodeEvent.Type.DELETED && before == null && (reloading || reloadDue)) {
+      // The pages leave this znode out, so they show its deletion.
+      newestChange = Math.max(newestChange, event.zxid());
+    }
     unread.merge(
         event.path(),
         new Unread(event.zxid(), event.zxid(), reloading ? null : event),
@@ -283,9 +294,12 @@ public final class SubtreeFollower {
       listed.clear();
       changing.clear();
       vainRounds = 0;
-      visit(root, 0);
+      visit(root, 0, null);
     } else {
-      refused.forEach(path -> unread.putIfAbsent(path, Unread.IN_ANY_CASE));
+      if (!refused.isEmpty() && roundSentNanos - retryNanos >= 0) {
+        retryNanos = roundSentNanos + pause.next().toNanos();
+        refused.forEach(path -> unread.putIfAbsent(path, Unread.IN_ANY_CASE));
+      }
       changing.addAll(unread.keySet());
       if (!fitIntoAMulti()) {
         changing.retainAll(unread.keySet());
@@ -316,16 +330,20 @@ public final class SubtreeFollower {
     }
   }
 
-  private void visit(String path, int level) {
+  /**
+   * @param znode from the page of its parent; null if it has to be read
+   */
+  private void visit(String path, int level, @Nullable Znode znode) {
     listed.add(path);
-    Consumer<Znode> descend =
-        znode -> {
-          put(path, znode);
-          if (level < depth && znode.stat().numChildren() > 0) {
-            queue.add(() -> list(path, level));
-          }
-        };
-    queue.add(() -> read(client.getAsync(path), descend, failure -> failed(path, failure)));
+    if (znode == null) {
+      queue.add(() -> get(path));
+    } else {
+      put(path, znode);
+    }
+    // An event announces each later child.
+    if (level < depth && (znode == null || znode.stat().numChildren() > 0)) {
+      queue.add(() -> list(path, level, ""));
+    }
   }
 
   private void pump() {
@@ -378,7 +396,7 @@ public final class SubtreeFollower {
       long left = reloadNanos - client.spi().nanoTime();
       nextRoundIn(Duration.ofNanos(Math.max(0, left)));
     } else {
-      nextRoundIn(pause.next());
+      nextRoundIn(Duration.ofNanos(retryNanos - client.spi().nanoTime()));
     }
   }
 
@@ -425,13 +443,20 @@ public final class SubtreeFollower {
     read(client.getAsync(path), znode -> put(path, znode), failure -> failed(path, failure));
   }
 
-  private void list(String path, int level) {
+  private void list(String path, int level, String afterName) {
     read(
-        client.childrenAsync(path),
-        children ->
-            children.names().stream()
-                .filter(name -> !RecipePaths.isInternal(name))
-                .forEach(name -> visit(ZnodePath.child(path, name), level + 1)),
+        client.childrenDataAsync(path, afterName, QuorateClient.PAGE_MAX),
+        page -> {
+          if (page.more()) {
+            String last = page.last();
+            queue.add(() -> list(path, level, last));
+          }
+          for (ChildrenData.Child child : page.children()) {
+            if (!RecipePaths.isInternal(child.name())) {
+              visit(ZnodePath.child(path, child.name()), level + 1, child.znode());
+            }
+          }
+        },
         failure -> failed(path, failure));
   }
 
@@ -494,6 +519,9 @@ public final class SubtreeFollower {
       absent(path, heardZxid);
     } else if (failure instanceof OperationException refusal) {
       unread.remove(path);
+      if (refused.isEmpty()) {
+        retryNanos = client.spi().nanoTime() + pause.next().toNanos();
+      }
       refused.add(path);
       ownersExecutor.execute(() -> owner.refused(path, refusal));
     } else if (failure instanceof ClientClosedException end) {
