@@ -42,6 +42,9 @@ final class BenchmarkMain {
   /** The warm-up of their next workloads, which share most of their code with the first one. */
   private static final int NEXT_WARM_UP = 15;
 
+  /** The warm-up of a fleet, in rounds with its smaller size. */
+  private static final int FLEET_WARM_UP = 2;
+
   private static final long MILLIS = 2000;
   private static final long SHORT_MILLIS = 1000;
   private static final Set<String> SWITCHES =
@@ -259,6 +262,12 @@ final class BenchmarkMain {
           processes.run(Workload.of(BusyWorkloads.WARM_UP), side, 0, millis * length);
         }
         busyWarm = true;
+      }
+    } else if (workload.group == Workload.Group.FLEET) {
+      for (Side side : sides) {
+        for (int done = 0; done < Math.min(rounds, FLEET_WARM_UP); done++) {
+          processes.run(workload, side, -done, millis);
+        }
       }
     } else if (workload.group.unit == Workload.Unit.RATE) {
       for (Side side : sides) {

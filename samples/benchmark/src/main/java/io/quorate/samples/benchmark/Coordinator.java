@@ -3,6 +3,7 @@ package io.quorate.samples.benchmark;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * The locks and notifications of one client library. Each call does what the library's
@@ -50,6 +51,23 @@ interface Coordinator extends AutoCloseable {
    * value when this returns.
    */
   Writer value(String path, Consumer<String> onChange) throws Exception;
+
+  /** One service as seen by one connected client. */
+  interface Registry {
+    /** Registers {@link FleetWorkloads#json} until the client closes, and waits for the answer. */
+    void register(String host) throws Exception;
+
+    /** Loads and decodes all instances, and then follows their changes. */
+    Caller follow() throws Exception;
+  }
+
+  /** A copy of the instances of a service. */
+  record Caller(IntSupplier size, Handle handle) {}
+
+  /** Connects the client with this number, if the library offers discovery. */
+  default Registry registry(int client, String service) throws Exception {
+    throw new UnsupportedOperationException(getClass().getSimpleName() + " has no discovery.");
+  }
 
   @Override
   void close();

@@ -24,6 +24,7 @@ import org.apache.curator.x.discovery.ServiceDiscovery;
 import org.apache.curator.x.discovery.ServiceDiscoveryBuilder;
 import org.apache.curator.x.discovery.ServiceInstance;
 import org.apache.curator.x.discovery.details.ServiceCacheListener;
+import org.apache.zookeeper.CreateMode;
 
 /** Curator's client and recipes. */
 class CuratorContender implements TreeCoordinator {
@@ -169,6 +170,30 @@ class CuratorContender implements TreeCoordinator {
     return () -> {
       cache.close();
       discovery.close();
+    };
+  }
+
+  @Override
+  public Registry registry(int client, String service) throws Exception {
+    CuratorFramework curator = curator(client);
+    ServiceDiscovery<Void> discovery = discovery(client);
+    return new Registry() {
+      /** Does what {@code registerService} does, but with the JSON that all sides share. */
+      @Override
+      public void register(String host) throws Exception {
+        curator
+            .create()
+            .creatingParentContainersIfNeeded()
+            .withMode(CreateMode.EPHEMERAL)
+            .forPath(FleetWorkloads.path(service, host), FleetWorkloads.json(service, host));
+      }
+
+      @Override
+      public Caller follow() throws Exception {
+        ServiceCache<Void> cache = discovery.serviceCacheBuilder().name(service).build();
+        cache.start();
+        return new Caller(() -> cache.getInstances().size(), cache::close);
+      }
     };
   }
 

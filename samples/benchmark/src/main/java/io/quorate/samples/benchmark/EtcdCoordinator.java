@@ -2,17 +2,29 @@ package io.quorate.samples.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
+import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.Watch;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.support.Observers;
+import io.etcd.jetcd.watch.WatchEvent;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** etcd's Java client, jetcd. */
 final class EtcdCoordinator implements Coordinator {
@@ -108,7 +120,104 @@ final class EtcdCoordinator implements Coordinator {
   }
 
   @Override
+  public Registry registry(int client, String service) throws Exception {
+    return new PrefixRegistry(session(client), service);
+  }
+
+  private record UriPart(String value, boolean variable) {}
+
+  private record UriSpec(List<UriPart> parts) {}
+
+  /** The fields of {@link FleetWorkloads#json}. */
+  private record Instance(
+      String name,
+      String id,
+      String address,
+      int port,
+      @Nullable Integer sslPort,
+      UriSpec uriSpec,
+      boolean enabled,
+      @Nullable Object payload,
+      String scheme,
+      String zone,
+      int weight,
+      String health,
+      boolean draining,
+      Map<String, String> attributes,
+      String registration) {}
+
+  /** jetcd has no discovery. A caller reads a prefix, and watches it from that revision on. */
+  private record PrefixRegistry(Session session, String service) implements Registry {
+    private static final ObjectReader JSON = new ObjectMapper().readerFor(Instance.class);
+
+    @Override
+    public void register(String host) throws Exception {
+      await(
+          session
+              .client()
+              .getKVClient()
+              .put(
+                  bytes(FleetWorkloads.path(service, host)),
+                  ByteSequence.from(FleetWorkloads.json(service, host)),
+                  PutOption.builder().withLeaseId(session.lease()).build()));
+    }
+
+    @Override
+    public Caller follow() throws Exception {
+      ByteSequence prefix = bytes(FleetWorkloads.prefix(service));
+      Map<ByteSequence, Instance> instances = new ConcurrentHashMap<>();
+      GetResponse all =
+          await(
+              session
+                  .client()
+                  .getKVClient()
+                  .get(prefix, GetOption.builder().isPrefix(true).build()));
+      all.getKvs().forEach(each -> instances.put(each.getKey(), decode(each)));
+      WatchOption later =
+          WatchOption.builder()
+              .isPrefix(true)
+              .withRevision(all.getHeader().getRevision() + 1)
+              .build();
+      Watch.Watcher watcher =
+          session
+              .client()
+              .getWatchClient()
+              .watch(
+                  prefix,
+                  later,
+                  response -> response.getEvents().forEach(event -> apply(event, instances)));
+      return new Caller(instances::size, watcher::close);
+    }
+
+    private static void apply(WatchEvent event, Map<ByteSequence, Instance> instances) {
+      KeyValue changed = event.getKeyValue();
+      if (event.getEventType() == WatchEvent.EventType.DELETE) {
+        instances.remove(changed.getKey());
+      } else {
+        instances.put(changed.getKey(), decode(changed));
+      }
+    }
+
+    private static Instance decode(KeyValue stored) {
+      try {
+        return JSON.readValue(stored.getValue().getBytes());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  @Override
   public void close() {
-    sessions.forEach(each -> each.client().close());
+    for (Session each : sessions) {
+      // Otherwise its keys would expire during a later round.
+      try (Client client = each.client()) {
+        client
+            .getLeaseClient()
+            .revoke(each.lease())
+            .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            .join();
+      }
+    }
   }
 }

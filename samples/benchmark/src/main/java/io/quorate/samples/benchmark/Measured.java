@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
  * @param medianNanos the median latency
  * @param slowNanos the 99th percentile of the latency
  * @param longestNanos the longest latency
- * @param cpuNanos processor time of the servers
+ * @param cpuNanos processor time of the servers; for a fleet also that of the clients
  * @param heapBytes of one server for each znode; 0 unless the workload measures it
  */
 record Measured(

@@ -154,6 +154,25 @@ final class QuorateContender implements TreeCoordinator {
   }
 
   @Override
+  public Registry registry(int client, String service) throws InterruptedException {
+    Quorate quorate = recipes(client);
+    quorate.client().sync();
+    return new Registry() {
+      @Override
+      public void register(String host) throws InterruptedException {
+        quorate.register(service, Instance.at(host, FleetWorkloads.PORT)).start().await(TIMEOUT);
+      }
+
+      @Override
+      public Caller follow() throws InterruptedException {
+        Discovery discovery = quorate.discover(service).start();
+        discovery.await(TIMEOUT);
+        return new Caller(() -> discovery.instances().list().size(), discovery::close);
+      }
+    };
+  }
+
+  @Override
   public Handle register(String service, String id) throws InterruptedException {
     Registration registration =
         recipes(0).register(service, Instance.at("127.0.0.1", 8080).id(id)).start();

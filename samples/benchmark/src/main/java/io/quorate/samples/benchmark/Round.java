@@ -69,9 +69,15 @@ final class Round {
     cpuBefore = cpuNanos();
   }
 
-  /** Adds the processor time of the servers to a result. */
+  /** Adds the processor time of the servers to a result that has none. */
   Measured withCpu(Measured measured) {
-    return measured.withCpu(cpuNanos() - cpuBefore);
+    return measured.cpuNanos() != 0 ? measured : measured.withCpu(cpuNanos() - cpuBefore);
+  }
+
+  /** Returns the processor time of the servers and of this process so far. */
+  long cpuNanosWithClients() {
+    return cpuNanos()
+        + ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
   }
 
   private long cpuNanos() {

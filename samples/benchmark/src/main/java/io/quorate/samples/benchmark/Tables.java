@@ -82,6 +82,11 @@ final class Tables {
       case LATENCY -> List.of(SLOW, CPU);
       case MEAN -> List.of(SLOW, LONGEST, CPU);
       case LONGEST_WAIT -> List.of(MEDIAN);
+      case DURATION ->
+          List.of(
+              new Detail("lock: median ms", "%.0f", MEDIAN.value()),
+              new Detail("lock: longest ms", "%.0f", LONGEST.value()),
+              new Detail("CPU s", "%.1f", each -> each.cpuNanos() / 1e9));
       case PAUSE, HEAP -> List.of();
     };
   }

@@ -34,6 +34,10 @@ record Target(String workload, List<Side> rivals, double goal) {
           new Target("lock-960", REDISSON, 4),
           new Target("lock-work", REDISSON, NO_WORSE),
           new Target("lock-wait", REDISSON, NO_WORSE),
+          new Target("fleet-register-500", BOTH, 1),
+          new Target("fleet-load-500", BOTH, 1),
+          new Target("fleet-register-2000", BOTH, 1),
+          new Target("fleet-load-2000", BOTH, 1),
           new Target("writes-1x1", ZOOKEEPER, 1.2),
           new Target("writes-million", ZOOKEEPER, 6),
           new Target("writes-million", List.of(Side.QUORATE_EMPTY), 0.85),
@@ -42,14 +46,20 @@ record Target(String workload, List<Side> rivals, double goal) {
           new Target("heap", ZOOKEEPER, NO_WORSE),
           new Target("kill-all", ZOOKEEPER, NO_WORSE));
 
-  /** Returns the workloads that have a target. The short form needs a number as the goal. */
+  /**
+   * Returns the workloads that have a target. The short form needs a number as the goal, and has no
+   * time for a fleet.
+   */
   static List<Workload> workloads(boolean shortForm) {
     List<String> ids =
         ALL.stream()
             .filter(each -> !shortForm || each.goal != NO_WORSE)
             .map(Target::workload)
             .toList();
-    return Workload.ALL.stream().filter(each -> ids.contains(each.id)).toList();
+    return Workload.ALL.stream()
+        .filter(each -> ids.contains(each.id))
+        .filter(each -> !shortForm || each.group != Workload.Group.FLEET)
+        .toList();
   }
 
   /** Returns whether a target compares this workload with another side. */

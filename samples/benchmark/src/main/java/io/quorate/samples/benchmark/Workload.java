@@ -19,6 +19,8 @@ final class Workload {
     LONGEST_WAIT("%,.0f ms"),
     /** The longest one. */
     PAUSE("%.1f s"),
+    /** The time of the whole round. */
+    DURATION("%.2f s"),
     HEAP("%.0f bytes");
 
     private final String format;
@@ -34,6 +36,7 @@ final class Workload {
         case MEAN -> 1e3 / measured.perSecond();
         case LONGEST_WAIT -> measured.longestNanos() / 1e6;
         case PAUSE -> measured.longestNanos() / 1e9;
+        case DURATION -> measured.nanos() / 1e9;
         case HEAP -> (double) measured.heapBytes();
       };
     }
@@ -80,6 +83,7 @@ final class Workload {
         Side.ZOOKEEPER_ON_QUORATE,
         Side.QUORATE),
     RECIPES("Recipes", Unit.RATE, Side.CURATOR, Side.QUORATE),
+    FLEET("A fleet with 50 callers", Unit.DURATION, Side.CURATOR, Side.ETCD, Side.QUORATE),
     /** Runs late, because its znodes stay in the servers. */
     YCSB("A million znodes", Unit.RATE, Side.ZOOKEEPER, Side.QUORATE),
     TREE_SIZE(
@@ -128,6 +132,7 @@ final class Workload {
               FailoverWorkloads.all(),
               RawWorkloads.all(),
               CallWorkloads.all(),
+              FleetWorkloads.all(),
               RecipeWorkloads.all())
           .flatMap(Collection::stream)
           .sorted(Comparator.comparing((Workload each) -> each.group))

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.samples.benchmark.Results.Result;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -258,5 +260,19 @@ class BenchmarkTest {
         directory,
         "leader-kill writes-16x32 creates-16x1 insert ycsb-d get delete lock-ten lock-shared"
             + " config register queue-many tls-16x32 kill-all");
+  }
+
+  @Test
+  void allSidesOfAFleet_storeTheJsonOfQuorate() {
+    Instance instance = Instance.at("10.0.0.1", FleetWorkloads.PORT);
+    assertThat(FleetWorkloads.json("pay", instance.host()))
+        .isEqualTo(ServiceZnodes.data("pay", instance, FleetWorkloads.REGISTRATION));
+  }
+
+  @Test
+  @Tag("long")
+  void fleet_runsOnAllSides(@TempDir Path directory) throws Exception {
+    assertThat(run(directory, "fleet-register-500 fleet-load-500"))
+        .contains("|  | Quorate | Curator | etcd | lock: median ms |");
   }
 }
