@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +45,9 @@ final class InstancePayload {
           .disable(JsonNodeFeature.READ_NULL_PROPERTIES)
           .build();
 
+  private static final ObjectReader LENIENT = JSON.readerFor(JsonNode.class);
   private static final ObjectReader STRICT =
-      JSON.reader(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
+      LENIENT.with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
 
   private InstancePayload() {}
 
@@ -129,14 +129,25 @@ final class InstancePayload {
         throw new IOException("expected a JSON object");
       }
       ObjectNode fields = JSON.createObjectNode();
-      Set<String> names = new HashSet<>();
+      Set<String> nulls = new HashSet<>();
       for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-        if (!names.add(name)) {
+        if (fields.has(name) || nulls.contains(name)) {
           throw new IOException("the field " + name + " appears twice");
         }
-        if (parser.nextToken() != JsonToken.VALUE_NULL) {
+        // Each call of readTree creates a context, which costs more than a plain value.
+        JsonToken token = parser.nextToken();
+        if (token == JsonToken.VALUE_NULL) {
+          nulls.add(name);
+        } else if (token == JsonToken.VALUE_STRING) {
+          fields.put(name, parser.getText());
+        } else if (token.isBoolean()) {
+          fields.put(name, parser.getBooleanValue());
+        } else if (token == JsonToken.VALUE_NUMBER_INT
+            && parser.getNumberType() == JsonParser.NumberType.INT) {
+          fields.put(name, parser.getIntValue());
+        } else {
           // Curator can write a name twice in a payload.
-          fields.set(name, (name.equals("payload") ? JSON.reader() : STRICT).readTree(parser));
+          fields.set(name, (name.equals("payload") ? LENIENT : STRICT).readTree(parser));
         }
       }
       if (parser.nextToken() != null) {
@@ -152,7 +163,6 @@ final class InstancePayload {
 
   private static Instance instance(String id, JsonNode fields) {
     String built = buildUriSpec(id, fields);
-    InstanceUri uri = built == null ? null : InstanceUri.parse(built);
     String address = text(fields, "address", "");
     // Curator requires no address and does not check ports. It always writes the time.
     boolean isChecked = built == null && !fields.has("registrationTimeUTC");
@@ -165,20 +175,14 @@ final class InstancePayload {
       Numbers.inRange("a port", number(fields, "port", 0), 0, Instance.PORT_MAX);
       Numbers.inRange("an SSL port", number(fields, "sslPort", 0), 0, Instance.PORT_MAX);
     }
+    boolean needsUri = address.isBlank() || !isPort(plainPort) || !fields.has("scheme");
+    InstanceUri uri = built != null && needsUri ? InstanceUri.parse(built) : null;
     String usualScheme = sslPort > 0 ? HTTPS : "http";
     String scheme =
         text(fields, "scheme", uri == null || uri.scheme().isBlank() ? usualScheme : uri.scheme());
     String host =
         InstanceUri.withoutBrackets(address.isBlank() && uri != null ? uri.host() : address);
-    int port =
-        IntStream.of(
-                scheme.equals(HTTPS) ? sslPort : -1,
-                plainPort,
-                uri == null ? -1 : uri.port(),
-                sslPort)
-            .filter(each -> each > 0 && each <= Instance.PORT_MAX)
-            .findFirst()
-            .orElse(plainPort == 0 ? 0 : -1);
+    int port = port(scheme, plainPort, sslPort, uri);
     if (built == null) {
       built = host.isBlank() ? "" : InstanceUri.of(scheme, host, port).text();
     }
@@ -194,15 +198,37 @@ final class InstancePayload {
         scheme,
         text(fields, "zone", ""),
         number(fields, "weight", 1),
-        // One that a newer writer knows is better than DOWN, and worse than UP.
-        Stream.of(Health.values())
-            .filter(each -> each.name().equals(health))
-            .findFirst()
-            .orElse(Health.DEGRADED),
+        health(health),
         flag(fields, "draining", disabled),
         attributes,
         built,
         number(fields, "warmth", Instance.WARM));
+  }
+
+  private static int port(String scheme, int plainPort, int sslPort, @Nullable InstanceUri uri) {
+    if (scheme.equals(HTTPS) && isPort(sslPort)) {
+      return sslPort;
+    }
+    if (isPort(plainPort)) {
+      return plainPort;
+    }
+    return IntStream.of(uri == null ? -1 : uri.port(), sslPort)
+        .filter(InstancePayload::isPort)
+        .findFirst()
+        .orElse(plainPort == 0 ? 0 : -1);
+  }
+
+  private static boolean isPort(int number) {
+    return number > 0 && number <= Instance.PORT_MAX;
+  }
+
+  private static Health health(String name) {
+    try {
+      return Health.valueOf(name);
+    } catch (IllegalArgumentException e) {
+      // One that a newer writer knows is better than DOWN, and worse than UP.
+      return Health.DEGRADED;
+    }
   }
 
   /** Returns the same text as Curator's {@code buildUriSpec()}, or null if there is no spec. */
