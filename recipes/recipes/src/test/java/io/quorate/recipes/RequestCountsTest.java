@@ -19,8 +19,10 @@ import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.cache.TreeChange;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.discovery.Roster;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.lock.Acquirable;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
@@ -126,6 +128,15 @@ class RequestCountsTest extends EnsembleFixture {
     assertThat(client.childrenData("/zookeeper", "", 9).children())
         .isNotEmpty()
         .allMatch(child -> child.znode() == null);
+  }
+
+  @Test
+  void largeService_isInspectedInPages() throws Exception {
+    createChildren();
+    long reads = proxy.reads();
+    assertThat(get(RemoteTree.read(client, tree -> Roster.read(tree, path))).invalid())
+        .hasSize(1000);
+    assertThat(proxy.reads() - reads).isLessThan(30);
   }
 
   @Test

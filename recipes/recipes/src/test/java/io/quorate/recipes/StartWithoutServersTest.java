@@ -9,9 +9,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.ZnodePath;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
+import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.Instances;
+import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.discovery.Traffic;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,6 +116,52 @@ class StartWithoutServersTest {
       ensemble.await("the initial value", () -> heard.contains("0"));
       ensemble.await("the deleted key", () -> tree.value("b").isEmpty());
       ensemble.await("the deleted tree", () -> emptied.snapshot().values().isEmpty());
+    }
+  }
+
+  private static Registration register(QuorateClient client, String service, String id)
+      throws InterruptedException {
+    Registration registration =
+        Quorate.on(client)
+            .register(service, Instance.at("host", 80).id(id).zone("zürich"))
+            .minDrainTime(Duration.ZERO)
+            .start();
+    registration.await(LONG);
+    return registration;
+  }
+
+  @Test
+  void discovery_startsWithMissingInstancesAndOverrides_untilTheServersReplaceThem()
+      throws Exception {
+    QuorateClient leaving = ensemble.client("leaving");
+    register(leaving, "scaled", "a");
+    register(operator, "pay", "drained");
+    Traffic traffic = new Traffic(operator, "/services/pay", "ann");
+    get(traffic.drain("drained", "slow disk"));
+    operator.create("/services/pay/" + ZnodePath.MISSING, null);
+    String missing = "/services/pay/" + ZnodePath.MISSING + "/missing";
+    operator.create(missing, ServiceZnodes.data("pay", Instance.at("host", 81), "run"));
+    List<Instances.Entry> saved;
+    try (Quorate first = online()) {
+      saved = loaded(first.discover("pay").start()).instances().entries();
+      Discovery scaled = loaded(first.discover("scaled").start());
+      leaving.close();
+      ensemble.await("no instance", () -> scaled.instances().entries().isEmpty());
+      assertThat(first.services()).containsExactly("pay");
+    }
+    get(traffic.resume("drained", "repaired"));
+    operator.delete(missing);
+
+    try (Quorate second = offline()) {
+      assertThat(second.services()).containsExactly("pay");
+      assertThat(loaded(second.discover("scaled").start()).instances().entries()).isEmpty();
+      Discovery pay = loaded(second.discover("pay").start());
+      assertThat(pay.instances().entries()).hasSize(2).isEqualTo(saved);
+      assertThat(pay.usable()).extracting(Instance::id).containsExactly("missing");
+
+      ensemble.restart(1);
+      ensemble.await("the live instances", () -> pay.instances().missing().isEmpty());
+      assertThat(pay.usable()).extracting(Instance::id).containsExactly("drained");
     }
   }
 }

@@ -46,6 +46,7 @@ public final class Discovery extends LocalCopy<Long> {
   private final Strategy strategy;
   private final Predicate<? super Instance> wanted;
   private final Endpoints endpoints;
+  private final SavedZnodes saved = new SavedZnodes();
   private final Report<Callers.Confirmation> report;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private volatile Duration drainDelay = Duration.ZERO;
@@ -183,6 +184,7 @@ public final class Discovery extends LocalCopy<Long> {
    * @return this
    */
   public Discovery start() {
+    keepOnDisk(() -> Optional.of(saved.entries()), entries -> apply(0, saved.restore(entries)));
     begin(Roster.LEVELS);
     return this;
   }
@@ -321,6 +323,13 @@ public final class Discovery extends LocalCopy<Long> {
   @Override
   protected @Nullable Long update(
       long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes) {
+    return apply(zxid, saved.update(changes));
+  }
+
+  /**
+   * @param zxid 0 for the local copy, which must not confirm a drain
+   */
+  private @Nullable Long apply(long zxid, List<ZnodeChange> changes) {
     synchronized (endpoints) {
       Map<String, Optional<Instances.Entry>> before = new HashMap<>();
       for (ZnodeChange change : changes) {
@@ -333,7 +342,7 @@ public final class Discovery extends LocalCopy<Long> {
       roster.setZxid(zxid);
       snapshot = null;
       boolean isNew = changeCount == 0;
-      boolean needsReport = isNew;
+      boolean needsReport = drainZxid == 0;
       for (Map.Entry<String, Optional<Instances.Entry>> each : before.entrySet()) {
         Optional<Instances.Entry> now = Optional.ofNullable(roster.entry(each.getKey()));
         endpoints.put(each.getKey(), now.orElse(null));

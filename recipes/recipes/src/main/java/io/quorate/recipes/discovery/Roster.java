@@ -218,6 +218,7 @@ public final class Roster {
     boolean wasComplete = isComplete;
     isComplete = true;
     for (String folder : folders()) {
+      tree.prefetch(folder, isBrief ? BRIEF_CHILDREN_MAX : Integer.MAX_VALUE);
       List<String> names =
           isBrief ? tree.page(folder, "", BRIEF_CHILDREN_MAX) : tree.children(folder);
       isComplete &= !isBrief || names.size() >= tree.childCount(folder);

@@ -51,6 +51,7 @@ public final class ServiceZnodes {
    * @return the instances in name order
    */
   public static List<Entry> inspect(ZnodeReader tree, String path, int max) {
+    tree.prefetch(path, max + INTERNAL_NAMES_MAX);
     return tree.page(path, "", max + INTERNAL_NAMES_MAX).stream()
         .filter(Roster::isListed)
         .limit(max)

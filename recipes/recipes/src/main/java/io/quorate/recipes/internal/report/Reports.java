@@ -43,6 +43,7 @@ public record Reports<T>(String folder, Codec<T> codec) {
 
   /** Reads the first {@code max} reports. */
   public List<Filed<T>> read(ZnodeReader tree, int max) {
+    tree.prefetch(folder, max);
     return tree.page(folder, "", max).stream()
         .flatMap(name -> decode(tree.get(ZnodePath.child(folder, name))).stream())
         .toList();
