@@ -143,6 +143,9 @@ final class ApplyContext {
   FoundZnode require(String path, WriteOp op) {
     FoundZnode found = require(path);
     Refusal.unless(may(op.kind().permission(), found.acl()), ErrorCode.NO_AUTH);
+    if (op.kind().permission() != Acl.READ) {
+      HiddenFolders.requireWriteAbove(this, op.path());
+    }
     return found;
   }
 
@@ -409,6 +412,10 @@ final class ApplyContext {
   }
 
   // --- multi -------------------------------------------------------------------------------------
+
+  boolean isMulti() {
+    return savepoint != null;
+  }
 
   /** Begins a multi: all further changes can be undone. */
   void begin() {

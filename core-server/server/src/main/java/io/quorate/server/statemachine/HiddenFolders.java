@@ -7,7 +7,6 @@ import io.quorate.data.ErrorCode;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.SystemPaths;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The children that ZooKeeper's clients do not see, see {@link ZnodePath#HIDDEN_PREFIX}. */
@@ -15,8 +14,8 @@ final class HiddenFolders {
   /** A service has one for missing instances and one for overrides. */
   private static final int FOLDERS_MAX = 2;
 
-  /** Limits the work of one deletion. */
-  private static final int DELETED_MAX = 1_000;
+  /** The work to delete a znode, without its data and its path. See {@link WriteCost}. */
+  private static final int DELETION_WORK = 1 << 10;
 
   private HiddenFolders() {}
 
@@ -32,28 +31,38 @@ final class HiddenFolders {
    * Such a znode looks empty to ZooKeeper's clients, so they must be able to delete it.
    */
   static void deleteBelow(ApplyContext context, String path, FoundZnode parent) {
-    List<String> folders = of(parent);
+    // A transaction could repeat this work and undo it, at no cost to its client.
+    unless(!context.isMulti() && parent.childCount() <= FOLDERS_MAX, ErrorCode.NOT_EMPTY);
+    List<String> folders = of(parent).stream().map(name -> ZnodePath.child(path, name)).toList();
+    long work = parent.descendants() * (DELETION_WORK + path.length()) + parent.subtreeBytes();
     unless(
         folders.size() == parent.childCount()
-            && parent.descendants() <= DELETED_MAX
-            && parent.descendants() * WriteCost.ofParent(path) <= WriteCost.WORK_MAX
+            && work <= WriteCost.WORK_MAX
             && !SystemPaths.isSystem(path)
             && context.may(Acl.DELETE, parent.acl()),
         ErrorCode.NOT_EMPTY);
-    List<String> below = new ArrayList<>();
-    for (String name : folders) {
-      String folder = ZnodePath.child(path, name);
+    for (String folder : folders) {
       FoundZnode found = context.existing(folder);
       unless(
           found.descendants() == found.childCount() && context.may(Acl.DELETE, found.acl()),
           ErrorCode.NOT_EMPTY);
-      found.children("", DELETED_MAX).names().forEach(it -> below.add(ZnodePath.child(folder, it)));
-      below.add(folder);
     }
-    unless(below.size() == parent.descendants(), ErrorCode.NOT_EMPTY);
-    for (String each : below) {
-      context.addWork(WriteCost.ofParent(each));
-      context.deleteExpired(each);
+    for (String folder : folders) {
+      while (context.existing(folder).childCount() > 0) {
+        String first = context.existing(folder).children("", 1).names().get(0);
+        context.deleteExpired(ZnodePath.child(folder, first));
+      }
+      context.deleteExpired(folder);
     }
+  }
+
+  /**
+   * Refuses a change of a hidden znode unless the caller may write the visible znode above it. The
+   * tools of ZooKeeper cannot take a permission away from a folder that they do not see.
+   */
+  static void requireWriteAbove(ApplyContext context, String path) {
+    int end = path.indexOf("/" + ZnodePath.HIDDEN_PREFIX);
+    FoundZnode above = end < 0 ? null : context.tree().at(path.substring(0, Math.max(1, end)));
+    unless(above == null || context.may(Acl.WRITE, above.acl()), ErrorCode.NO_AUTH);
   }
 }

@@ -18,10 +18,14 @@ import org.jspecify.annotations.Nullable;
  * <p>When its session expires, {@code /a/b} moves to {@code /a/.quorate-missing/b}. It is forgotten
  * after its time to live, or when {@code /a/b} is created again.
  *
- * <p>While the missing znodes do not outnumber the present ones, each arrival and each departure
- * also forgets one of them. So crashes do not add up, and scaling to zero leaves nothing.
+ * <p>Crashes must not add up, so other znodes can take its place. Each arrival or departure forgets
+ * one missing znode if enough present ones remain. An expiring znode replaces one that was already
+ * missing at its creation.
  */
 final class MissingZnodes {
+  /** Limits the search for a predecessor. */
+  private static final int SEARCHED_MAX = 16;
+
   private MissingZnodes() {}
 
   /** Removes an ephemeral znode whose session has expired or was closed. */
@@ -32,6 +36,7 @@ final class MissingZnodes {
       return;
     }
     byte[] data = found.data().data();
+    long czxid = found.stat().czxid();
     ZnodeTerms terms = found.terms();
     context.delete(null, path, found);
     String moved = movedPath(path);
@@ -46,7 +51,25 @@ final class MissingZnodes {
       context.createUnasked(folder, null, new ZnodeTerms(acl, 0, 0, 0, true));
     }
     if (context.existing(folder).owner() == 0) { // a client can have taken the name
+      forgetPredecessor(context, folder, czxid);
       context.createUnasked(moved, data, terms);
+    }
+  }
+
+  /** Takes the newest one, so that a crash loop replaces only its own earlier runs. */
+  private static void forgetPredecessor(ApplyContext context, String folder, long beforeZxid) {
+    String newest = null;
+    long newestZxid = 0;
+    for (String name : context.existing(folder).children("", SEARCHED_MAX).names()) {
+      FoundZnode missing = find(context, ZnodePath.child(ZnodePath.parent(folder), name));
+      long since = missing == null ? 0 : missing.stat().czxid();
+      if (since > newestZxid && since < beforeZxid) {
+        newest = name;
+        newestZxid = since;
+      }
+    }
+    if (newest != null) {
+      context.deleteExpired(ZnodePath.child(folder, newest));
     }
   }
 
@@ -56,18 +79,19 @@ final class MissingZnodes {
    * @param op null unless a client deletes it
    */
   static void leave(ApplyContext context, @Nullable WriteOp op, String path, FoundZnode found) {
-    String spare = canBeMissed(found) ? spareBeside(context, path) : null;
+    String spare = canBeMissed(found) ? spareBeside(context, path, true) : null;
     context.delete(op, path, found);
     if (spare != null) {
-      context.deleteExpired(spare);
+      forget(context, spare);
     }
   }
 
   /** Follows the creation of a znode that can be missed. */
   static void arrived(ApplyContext context, String path) {
-    String spare = find(context, path) != null ? movedPath(path) : spareBeside(context, path);
+    String spare =
+        find(context, path) != null ? movedPath(path) : spareBeside(context, path, false);
     if (spare != null) {
-      context.deleteExpired(spare);
+      forget(context, spare);
     }
   }
 
@@ -84,7 +108,7 @@ final class MissingZnodes {
   }
 
   /** Returns the path of a missing znode that can be forgotten; null if there is none. */
-  private static @Nullable String spareBeside(ApplyContext context, String path) {
+  private static @Nullable String spareBeside(ApplyContext context, String path, boolean leaves) {
     FoundZnode folder = context.tree().at(ZnodePath.parent(movedPath(path)));
     if (folder == null || folder.childCount() == 0) {
       return null;
@@ -93,7 +117,14 @@ final class MissingZnodes {
     int present = parent.childCount() - HiddenFolders.of(parent).size();
     String first = ZnodePath.child(ZnodePath.parent(path), folder.children("", 1).names().get(0));
     context.addWork(WriteCost.ofParent(first));
-    return present >= folder.childCount() && find(context, first) != null ? movedPath(first) : null;
+    // A single newcomer may not take requests yet.
+    boolean areEnough = present > 1 && present - (leaves ? 1 : 0) >= folder.childCount();
+    return areEnough && find(context, first) != null ? movedPath(first) : null;
+  }
+
+  private static void forget(ApplyContext context, String path) {
+    context.addWork(context.existing(path).recordBytes());
+    context.deleteExpired(path);
   }
 
   private static boolean canBeMissed(FoundZnode znode) {

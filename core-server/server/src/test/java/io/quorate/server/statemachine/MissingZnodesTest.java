@@ -10,6 +10,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.WriteOp;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -69,13 +70,14 @@ class MissingZnodesTest {
   }
 
   @Test
-  void crashes_doNotAddUp_andScalingToZeroLeavesNothing() {
+  void crashes_doNotAddUp_andAReplacementEndsTheLast() {
     subject.write(instance("steady"));
     for (int i = 0; i < 9; i++) {
       lose("crash" + i);
     }
     assertThat(subject.children(FOLDER)).containsExactly("crash8");
 
+    subject.write(instance("replacement"));
     subject.write(new WriteOp.Delete("/s/steady", -1));
     assertThat(subject.children(FOLDER)).isEmpty();
   }
@@ -144,5 +146,55 @@ class MissingZnodesTest {
     subject.write(new WriteOp.Delete("/s", -1));
     assertThat(subject.stat("/s")).isNull();
     assertThat(subject.machine.dueAt(Long.MAX_VALUE, 9)).isEmpty();
+  }
+
+  @Test
+  void onlyOtherInstance_comesAndGoes_withoutEndingAMissingOne() {
+    lose("a");
+    subject.write(instance("b"));
+    subject.write(new WriteOp.Delete("/s/b", -1));
+    assertThat(subject.children(FOLDER)).containsExactly("a");
+  }
+
+  @Test
+  void scalingToZero_afterTheCrashOfAMinority_leavesNothing() {
+    long others = sessionWith(subject, "a", "b");
+    lose("c");
+    subject.entry(new Command.CloseSession(others, others));
+    assertThat(subject.children(FOLDER)).isEmpty();
+  }
+
+  @Test
+  void crashLoopBesideAMissingMajority_takesOnePlace() {
+    lose("a", "b", "c");
+    for (int i = 0; i < 50; i++) {
+      lose("loop" + i);
+    }
+    assertThat(subject.children(FOLDER)).containsExactly("b", "c", "loop49");
+  }
+
+  @Test
+  void changesOfHiddenZnodes_needThePresentPermissionToWriteTheService() {
+    lose("a");
+    subject.write(
+        new WriteOp.SetAcl("/s", List.of(new Acl(Acl.ALL & ~Acl.WRITE, Identity.ANYONE)), -1));
+    for (WriteOp op :
+        List.of(
+            new WriteOp.Create("/s/.quorate-overrides", null, CreateMode.PERSISTENT),
+            new WriteOp.Create(FOLDER + "/forged", null, CreateMode.PERSISTENT),
+            new WriteOp.SetData(FOLDER, null, -1),
+            new WriteOp.SetAcl(FOLDER, Acl.OPEN, -1),
+            new WriteOp.SetExpiry(FOLDER, 1),
+            new WriteOp.Delete(FOLDER + "/a", -1))) {
+      assertThat(Subject.code(subject.write(op))).as("%s", op).isEqualTo(ErrorCode.NO_AUTH);
+    }
+  }
+
+  @Test
+  void missingFleet_isDeletedWithItsService_butNotInATransaction() {
+    lose(IntStream.range(0, 2_000).mapToObj(i -> "i" + i).toArray(String[]::new));
+    WriteOp delete = new WriteOp.Delete("/s", -1);
+    assertThat(Subject.code(subject.multi(delete))).isEqualTo(ErrorCode.NOT_EMPTY);
+    assertThat(subject.write(delete)).isInstanceOf(OpResult.Deleted.class);
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.recipes.internal.report.Report;
 import io.quorate.recipes.internal.report.Reports;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The processes that call a service, for tools such as the console. Each {@link Discovery} reports
@@ -36,6 +37,11 @@ public final class Callers {
    * @param busy the hash codes of the ids of draining instances at which it still has open picks
    */
   record Confirmation(String name, long zxid, List<Integer> busy, long delayMillis) {
+    Confirmation {
+      Objects.requireNonNull(name, "name");
+      busy = List.copyOf(busy);
+    }
+
     boolean confirms(String id, long drainZxid) {
       return zxid >= drainZxid && !busy.contains(id.hashCode());
     }

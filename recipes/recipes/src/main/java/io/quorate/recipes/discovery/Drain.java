@@ -9,6 +9,7 @@ import io.quorate.recipes.internal.Futures;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,10 @@ final class Drain {
   private long beganNanos;
   private @Nullable List<Callers.Confirmation> reports;
   private boolean hadReports;
+
+  /** The time that the callers needed to confirm; null while one has not. */
+  private @Nullable Duration confirmedAfter;
+
   private Subscription timer = () -> {};
 
   /**
@@ -98,10 +103,17 @@ final class Drain {
     String id = ZnodePath.name(path);
     List<String> late =
         all.stream().filter(it -> !it.confirms(id, zxid)).map(Callers.Confirmation::name).toList();
-    Duration needed = reports != null && late.isEmpty() ? delay(all) : timeout;
+    Duration elapsed = Duration.ofNanos(client.spi().nanoTime() - beganNanos);
+    confirmedAfter =
+        reports != null && late.isEmpty()
+            ? Objects.requireNonNullElse(confirmedAfter, elapsed)
+            : null;
+    Duration needed =
+        confirmedAfter == null
+            ? timeout
+            : Collections.min(List.of(timeout, confirmedAfter.plus(delay(all))));
     Duration left =
-        Collections.max(List.of(needed, minimum == null ? Duration.ZERO : minimum))
-            .minusNanos(client.spi().nanoTime() - beganNanos);
+        Collections.max(List.of(needed, minimum == null ? Duration.ZERO : minimum)).minus(elapsed);
     if (left.compareTo(Duration.ZERO) > 0) {
       timer = client.spi().schedule(left, () -> executor.execute(this::check));
     } else if (reports == null && client.state() != ConnectionState.CONNECTED) {
@@ -123,6 +135,6 @@ final class Drain {
     long guessed = hadReports || minimum != null ? 0 : WITHOUT_REPORTS.toMillis();
     long millis =
         all.stream().mapToLong(Callers.Confirmation::delayMillis).reduce(guessed, Math::max);
-    return Collections.min(List.of(timeout, Duration.ofMillis(millis)));
+    return Duration.ofMillis(millis);
   }
 }

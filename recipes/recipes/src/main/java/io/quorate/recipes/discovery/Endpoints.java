@@ -5,13 +5,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +78,10 @@ final class Endpoints {
   private final LongSupplier dice;
   private final Runnable onDrained;
   private final TreeMap<String, Endpoint> all = new TreeMap<>();
+
+  /** Removed instances with open picks. These count again if the instance returns. */
+  private final Map<String, Endpoint> removed = new HashMap<>();
+
   private long failureCount;
 
   /** The candidates for a first attempt; null after a change. */
@@ -105,10 +113,15 @@ final class Endpoints {
   synchronized void put(String id, Instances.@Nullable Entry entry) {
     usable = null;
     if (entry == null) {
-      all.remove(id);
+      Endpoint gone = all.remove(id);
+      if (gone != null && gone.outstanding > 0) {
+        removed.put(id, gone);
+      }
       return;
     }
-    Endpoint endpoint = all.computeIfAbsent(id, key -> new Endpoint(entry));
+    Endpoint endpoint =
+        all.computeIfAbsent(
+            id, key -> Objects.requireNonNullElse(removed.remove(id), new Endpoint(entry)));
     boolean isBack =
         entry.stat().czxid() != endpoint.entry.stat().czxid() || !endpoint.instance().isAvailable();
     if (isBack && !entry.missing()) {
@@ -190,20 +203,27 @@ final class Endpoints {
         all.values().stream()
             .filter(each -> takesRequests(each) && !ids.contains(each.instance().id()))
             .toList();
-    List<Instances.Entry> awake =
-        possible.stream().filter(each -> !each.rests(now)).map(each -> each.entry).toList();
-    if (awake.isEmpty() && !possible.isEmpty()) {
-      return List.of(Collections.min(possible, Comparator.comparingLong(each -> each.lastFailure)));
+    List<Endpoint> trusted =
+        apply(Instances::trusted, possible.stream().filter(each -> !each.isDead));
+    if (trusted.isEmpty()) {
+      // The fault may have been this caller's, and a rare try costs no request that could succeed.
+      return List.copyOf(possible.stream().filter(each -> !each.rests(now)).toList());
     }
-    List<Candidate> candidates = new ArrayList<>();
-    Instances.preferred(awake).forEach(entry -> candidates.add(all.get(entry.instance().id())));
-    return List.copyOf(candidates);
+    List<Endpoint> best =
+        apply(Instances::fittest, trusted.stream().filter(each -> !each.rests(now)));
+    return best.isEmpty()
+        ? List.of(Collections.min(trusted, Comparator.comparingLong(each -> each.lastFailure)))
+        : List.copyOf(best);
+  }
+
+  private List<Endpoint> apply(UnaryOperator<List<Instances.Entry>> rule, Stream<Endpoint> to) {
+    return rule.apply(to.map(each -> each.entry).toList()).stream()
+        .map(entry -> Objects.requireNonNull(all.get(entry.instance().id())))
+        .toList();
   }
 
   private boolean takesRequests(Endpoint endpoint) {
-    return endpoint.instance().isAvailable()
-        && !endpoint.isDead
-        && wanted.test(endpoint.instance());
+    return endpoint.instance().isAvailable() && wanted.test(endpoint.instance());
   }
 
   /**
@@ -245,8 +265,11 @@ final class Endpoints {
     if (!pick.failed && (pick.isTry || endpoint.failures == 0)) {
       recovered(endpoint);
     }
-    if (endpoint.outstanding == 0 && endpoint.instance().draining()) {
-      onDrained.run();
+    if (endpoint.outstanding == 0) {
+      removed.remove(endpoint.instance().id());
+      if (endpoint.instance().draining()) {
+        onDrained.run();
+      }
     }
   }
 

@@ -103,12 +103,17 @@ public final class Instances {
    * <p>One half is also the default of Envoy's panic threshold.
    */
   public List<Instance> preferred() {
-    return instancesOf(preferred(entries));
+    return instancesOf(fittest(trusted(entries)));
   }
 
-  static List<Entry> preferred(List<Entry> all) {
+  /** Applies the first rule of {@link #preferred}. */
+  static List<Entry> trusted(List<Entry> all) {
     List<Entry> available = where(all, entry -> entry.instance().isAvailable());
-    List<Entry> trusted = unlessTooFew(available, entry -> !entry.missing());
+    return unlessTooFew(available, entry -> !entry.missing());
+  }
+
+  /** Applies the other rules of {@link #preferred}. */
+  static List<Entry> fittest(List<Entry> trusted) {
     List<Entry> weighted = where(trusted, entry -> entry.instance().weight() > 0);
     return unlessTooFew(
         weighted.isEmpty() ? trusted : weighted, entry -> entry.instance().health() == Health.UP);

@@ -1,6 +1,7 @@
 package io.quorate.recipes.discovery;
 
 import io.quorate.client.CreateOptions;
+import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
@@ -255,6 +256,33 @@ public final class Registration extends PersistentNode<Instance> {
   /** {@return a future that completes when the result of {@link #resume} is written} */
   public CompletableFuture<Void> resumeAsync() {
     return updateAsync(instance -> instance.draining(false));
+  }
+
+  @Override
+  public CompletableFuture<Void> closeAsync() {
+    CompletableFuture<Void> closed = super.closeAsync();
+    // The znode of a lost session is missing now, or will be.
+    String folder = ZnodePath.child(ZnodePath.parent(path()), ZnodePath.MISSING);
+    var unused =
+        closed
+            .thenCompose(done -> deleteIfOwn(path()))
+            .thenCompose(done -> deleteIfOwn(ZnodePath.child(folder, value().id())));
+    return closed;
+  }
+
+  /** Never fails, because the time to live ends the znode in any case. */
+  private CompletableFuture<Boolean> deleteIfOwn(String at) {
+    QuorateClient patient = client.withRequestTimeout(KEEP_IF_MISSING);
+    return patient
+        .getAsync(at)
+        .thenCompose(
+            found ->
+                isOwn(found)
+                    ? patient
+                        .multiAsync(Op.checkCzxid(at, found.stat().czxid()), Op.delete(at))
+                        .thenApply(done -> true)
+                    : CompletableFuture.completedFuture(false))
+        .exceptionally(failure -> false);
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -225,7 +226,7 @@ class EndpointsTest {
 
   /** Callers retried dead addresses for ever in apache/dubbo#9623. */
   @Test
-  void missingInstanceThatKeepsFailing_isForgotten_untilItRegistersAgain() {
+  void missingInstanceThatKeepsFailing_isTriedRarely_andOnlyIfThereIsNoOther() {
     Endpoints endpoints = endpoints(Strategy.random());
     endpoints.put("a", entry(instance("a"), 2, true));
     fail(endpoints);
@@ -234,8 +235,30 @@ class EndpointsTest {
     fail(endpoints);
     assertThatThrownBy(() -> endpoints.pick("s")).hasMessageContaining("1 missing and unreachable");
 
-    replace(endpoints, 3, instance("a"));
-    assertThat(pickAndClose(endpoints)).isEqualTo("a");
+    pass(REST_MAX);
+    assertThat(endpoints.usable()).containsExactly(instance("a"));
+    endpoints.put("b", entry(instance("b"), 2, true));
+    assertThat(endpoints.usable()).containsExactly(instance("b"));
+  }
+
+  @Test
+  void failureOfTheSurvivor_sendsOnlyRetriesToACrashedInstance() {
+    Endpoints endpoints = endpoints(Strategy.random(), instance("a"));
+    endpoints.put("b", entry(instance("b"), 2, true));
+    fail(endpoints);
+    assertThat(endpoints.usable()).containsExactly(instance("a"));
+    assertThat(endpoints.pickExcept(Set.of("a"))).isPresent();
+  }
+
+  @Test
+  void openPick_countsAgain_whenItsInstanceReturns() {
+    Endpoints endpoints = endpoints(Strategy.random(), instance("a"));
+    Pick open = endpoints.pick("s");
+    replace(endpoints, 2);
+    replace(endpoints, 3, instance("a").draining(true));
+    assertThat(endpoints.busy()).containsExactly("a");
+    open.close();
+    assertThat(endpoints.busy()).isEmpty();
   }
 
   @Test

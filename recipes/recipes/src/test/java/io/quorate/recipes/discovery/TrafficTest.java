@@ -10,6 +10,7 @@ import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.RemoteTree;
@@ -234,5 +235,31 @@ class TrafficTest extends EnsembleFixture {
     vandal.set(registration.path(), "{oops".getBytes(UTF_8));
 
     awaitOnly(caller(vandal), registration.value());
+  }
+
+  @Test
+  void instanceThatClosesWhileItIsMissing_hasLeft() throws Exception {
+    QuorateClient host = client("host");
+    Registration registration = started(instance(host, "a"));
+    Discovery discovery = caller(client("caller"));
+    try (Subscription cut = cutOff(host)) {
+      ensemble.await("the expiry", () -> discovery.instances().list().isEmpty());
+      var unused = registration.closeAsync();
+    }
+    ensemble.await("no instance", () -> discovery.instances().entries().isEmpty());
+  }
+
+  @Test
+  void invalidReports_doNotStopADrain() throws Exception {
+    QuorateClient client = client("both");
+    Registration registration = started(instance(client, "a"));
+    caller(client);
+    for (String fields : List.of("'name':null,'busy':[]", "'name':'x','busy':null", "[")) {
+      byte[] data =
+          ("{'zxid':0,'delayMillis':0," + fields + "}").replace("'", "\"").getBytes(UTF_8);
+      client.create(
+          Callers.reports(service()).folder() + "/bad", data, CreateMode.EPHEMERAL_SEQUENTIAL);
+    }
+    assertThat(get(registration.drainAsync())).isEqualTo(new DrainResult(1, List.of()));
   }
 }
