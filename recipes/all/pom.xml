@@ -57,6 +57,7 @@
             <ignore>*:quorate-recipes</ignore>
             <!-- For Javadoc. -->
             <ignore>*:shedlock-core</ignore>
+            <ignore>*:grpc-api</ignore>
           </ignoredUnusedDeclaredDependencies>
         </configuration>
       </plugin>
@@ -72,6 +73,12 @@
           <groupId>net.javacrumbs.shedlock</groupId>
           <artifactId>shedlock-core</artifactId>
           <version>${shedlock.version}</version>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-api</artifactId>
+          <version>${grpc.version}</version>
           <scope>provided</scope>
         </dependency>
       </dependencies>

@@ -66,6 +66,13 @@
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jdk8</artifactId>
     </dependency>
+    <!-- Only the package io.quorate.grpc needs it. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-api</artifactId>
+      <version>${grpc.version}</version>
+      <optional>true</optional>
+    </dependency>
     <!-- Only the package io.quorate.shedlock needs it. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
@@ -175,6 +182,18 @@
       <artifactId>shedlock-test-support</artifactId>
       <version>${shedlock.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+      <scope>test</scope>
+      <version>${grpc.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+      <scope>test</scope>
+      <version>${grpc.version}</version>
     </dependency>
   </dependencies>
 

@@ -23,6 +23,7 @@ final class Arrows {
           "client",
           "recipes",
           "shedlock",
+          "grpc",
           "spring",
           "samples",
           "server");

@@ -130,10 +130,16 @@ public final class Discovery extends LocalCopy<Long> {
    * {@return a new discovery that picks only some instances} It is not started. {@link
    * Strategy#prefer} falls back to the others, and this method does not.
    *
-   * @param condition for example a test of the attribute {@code version}; must not wait
+   * @param condition for example a test of the attribute {@code version}; must not wait. Earlier
+   *     conditions still apply.
    */
   public Discovery only(Predicate<? super Instance> condition) {
-    return new Discovery(client, ZnodePath.parent(path()), service, strategy, condition)
+    return new Discovery(
+            client,
+            ZnodePath.parent(path()),
+            service,
+            strategy,
+            instance -> wanted.test(instance) && condition.test(instance))
         .delayDrains(drainDelay)
         .reporting(reporting);
   }
@@ -225,6 +231,28 @@ public final class Discovery extends LocalCopy<Long> {
    */
   public List<Instance> usable() {
     return isClosed() ? List.of() : endpoints.usable();
+  }
+
+  /**
+   * {@return the instances that can get requests, also those that do only if others fail} This is
+   * for a client that connects in advance.
+   *
+   * @throws UnavailableException if nothing is loaded yet
+   */
+  public List<Instances.Entry> eligible() {
+    requireReady();
+    return isClosed() ? List.of() : endpoints.eligible();
+  }
+
+  /**
+   * Chooses an instance like {@link #pickExcept}, but counts no request. Call {@link #track} if you
+   * send one.
+   *
+   * @param except the ids of the instances to leave out
+   * @return empty if no other instance takes requests
+   */
+  public Optional<Instance> choose(Set<String> except) {
+    return isClosed() ? Optional.empty() : endpoints.choose(except);
   }
 
   /**

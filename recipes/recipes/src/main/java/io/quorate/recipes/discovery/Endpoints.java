@@ -152,6 +152,18 @@ final class Endpoints {
   }
 
   synchronized Optional<Pick> pickExcept(Set<String> ids) {
+    return chooseExcept(ids).map(this::open);
+  }
+
+  synchronized Optional<Instance> choose(Set<String> except) {
+    return chooseExcept(except).map(Endpoint::instance);
+  }
+
+  synchronized List<Instances.Entry> eligible() {
+    return all.values().stream().filter(this::takesRequests).map(each -> each.entry).toList();
+  }
+
+  private Optional<Endpoint> chooseExcept(Set<String> ids) {
     List<Candidate> candidates =
         ids.isEmpty() ? candidates() : candidatesExcept(ids, clock.getAsLong());
     if (candidates.isEmpty()) {
@@ -162,7 +174,7 @@ final class Endpoints {
       throw new IllegalStateException(
           "Expected the strategy to return one of its candidates, found " + choice.instance().id());
     }
-    return Optional.of(open(endpoint));
+    return Optional.of(endpoint);
   }
 
   synchronized Optional<Pick> track(String id) {

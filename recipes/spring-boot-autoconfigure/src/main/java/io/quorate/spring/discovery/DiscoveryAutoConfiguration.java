@@ -92,4 +92,14 @@ public class DiscoveryAutoConfiguration {
       return new LoadBalancingFilter(services.start());
     }
   }
+
+  /** The resolver needs this class, which old versions of gRPC lack. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "io.grpc.StatusOr")
+  static class Grpc {
+    @Bean
+    static GrpcScheme quorateGrpcScheme() {
+      return new GrpcScheme();
+    }
+  }
 }

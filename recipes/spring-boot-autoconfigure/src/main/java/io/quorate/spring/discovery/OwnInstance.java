@@ -1,6 +1,7 @@
 package io.quorate.spring.discovery;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.grpc.QuorateNameResolverProvider;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.internal.OwnAddress;
 import io.quorate.spring.QuorateProperties;
@@ -18,6 +19,8 @@ import javax.management.ObjectName;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
+import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
+import org.springframework.util.ClassUtils;
 
 /** Finds the name, the address and the attributes under which this application registers. */
 record OwnInstance(
@@ -38,6 +41,9 @@ record OwnInstance(
             .scheme(Objects.requireNonNullElse(settings.scheme(), port.scheme()))
             .zone(settings.zone())
             .weight(settings.weight());
+    if (grpcPort() > 0 && grpcPort() != port.number()) {
+      instance = instance.with(QuorateNameResolverProvider.PORT_ATTRIBUTE, "" + grpcPort());
+    }
     String id = settings.id();
     return withAttributes(
         id == null || id.isEmpty() ? instance : instance.id(id), management(port.number(), number));
@@ -61,7 +67,8 @@ record OwnInstance(
   private Port port() {
     String scheme = usesTls("server") ? "https" : "http";
     if (!isDeployed()) {
-      return new Port(number("local.server.port"), scheme);
+      int web = number("local.server.port");
+      return new Port(web > 0 ? web : grpcPort(), scheme);
     }
     Port configured = new Port(number("server.port"), scheme);
     return tomcatsPorts().stream()
@@ -70,6 +77,19 @@ record OwnInstance(
                 .thenComparing(Port::scheme)
                 .thenComparingInt(Port::number))
         .orElse(configured);
+  }
+
+  /** Returns the port of Spring's gRPC server, or 0. A server inside the process has none. */
+  private int grpcPort() {
+    int port = 0;
+    if (ClassUtils.isPresent(
+        "org.springframework.grpc.server.lifecycle.GrpcServerLifecycle",
+        getClass().getClassLoader())) {
+      for (GrpcServerLifecycle server : application.getBeanProvider(GrpcServerLifecycle.class)) {
+        port = Math.max(port, server.getPort());
+      }
+    }
+    return port;
   }
 
   private static List<Port> tomcatsPorts() {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * One service in memory, and what this process reports about its use of it. Thread-safe.
@@ -23,7 +24,7 @@ final class Service implements AutoCloseable {
 
   private final String name;
   private final Discovery discovery;
-  private final Map<String, String> required;
+  private final Predicate<Map<String, String>> required;
   private final CompletableFuture<Boolean> tried = new CompletableFuture<>();
   private volatile boolean loaded;
   private volatile boolean existed;
@@ -32,12 +33,12 @@ final class Service implements AutoCloseable {
   private volatile boolean hidesFailed;
 
   /**
-   * @param required the attributes that an instance needs to get calls
+   * @param required the test of the attributes that the discovery applies
    */
-  Service(String name, Discovery discovery, Map<String, String> required) {
+  Service(String name, Discovery discovery, Predicate<Map<String, String>> required) {
     this.name = name;
     this.required = required;
-    this.discovery = discovery.only(instance -> matches(instance.attributes())).reporting(false);
+    this.discovery = discovery.reporting(false);
   }
 
   void start(Runnable onChange) {
@@ -80,7 +81,7 @@ final class Service implements AutoCloseable {
   }
 
   boolean matches(Map<String, String> attributes) {
-    return attributes.entrySet().containsAll(required.entrySet());
+    return required.test(attributes);
   }
 
   /** Returns whether no instance is known, in any state. */

@@ -3,6 +3,7 @@ package io.quorate.spring.discovery;
 import io.quorate.Quorate;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Strategy;
 import io.quorate.spring.QuorateProperties;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.PatternMatchUtils;
@@ -121,15 +123,27 @@ final class Services implements AutoCloseable {
     return service != null ? service : follow(exact);
   }
 
+  /**
+   * Returns a discovery with the strategy and the routing of this application. It is not started.
+   */
+  Discovery newDiscovery(String name) {
+    Predicate<Map<String, String>> requirement = requirement(name);
+    return quorate
+        .discover(name)
+        .strategy(strategy)
+        .only(instance -> requirement.test(instance.attributes()));
+  }
+
+  private Predicate<Map<String, String>> requirement(String name) {
+    Map<String, String> wanted = required.getOrDefault(name, Map.of());
+    return attributes -> attributes.entrySet().containsAll(wanted.entrySet());
+  }
+
   private synchronized Service follow(String name) {
     return services.computeIfAbsent(
         name,
         key -> {
-          Service service =
-              new Service(
-                  name,
-                  quorate.discover(name).strategy(strategy),
-                  required.getOrDefault(name, Map.of()));
+          Service service = new Service(name, newDiscovery(name), requirement(name));
           service.start(
               () -> {
                 dropIfRetired(service);

@@ -1,0 +1,243 @@
+package io.quorate.grpc;
+
+import io.grpc.ClientStreamTracer;
+import io.grpc.ConnectivityState;
+import io.grpc.ConnectivityStateInfo;
+import io.grpc.LoadBalancer;
+import io.grpc.LoadBalancerProvider;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.Pick;
+import java.net.HttpURLConnection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The load balancing policy {@code quorate}. gRPC connects, reconnects and retries. The {@link
+ * Discovery} chooses among the connected instances, and hears how each call ends.
+ *
+ * <p>Confined to the synchronization context of the channel, except for the picker.
+ */
+final class DiscoveryBalancer extends LoadBalancer {
+  static final class Provider extends LoadBalancerProvider {
+    @Override
+    public boolean isAvailable() {
+      return true;
+    }
+
+    @Override
+    public int getPriority() {
+      return 5; // gRPC's default
+    }
+
+    @Override
+    public String getPolicyName() {
+      return "quorate";
+    }
+
+    @Override
+    public LoadBalancer newLoadBalancer(Helper helper) {
+      return new DiscoveryBalancer(helper);
+    }
+  }
+
+  private final Helper helper;
+  private final Map<Resolver.Backend, Connection> connections = new HashMap<>();
+
+  private DiscoveryBalancer(Helper helper) {
+    this.helper = helper;
+  }
+
+  @Override
+  public Status acceptResolvedAddresses(ResolvedAddresses addresses) {
+    Resolver.Resolution resolution = addresses.getAttributes().get(Resolver.RESOLUTION);
+    if (resolution == null) {
+      Status error =
+          Status.UNAVAILABLE.withDescription(
+              "The load balancing policy 'quorate' needs a target such as quorate:///pay.");
+      handleNameResolutionError(error);
+      return error;
+    }
+    resolution.onAccepted().run();
+    keepOnly(resolution.backends());
+    for (Resolver.Backend backend : resolution.backends()) {
+      connections.computeIfAbsent(backend, key -> new Connection(resolution.discovery(), backend));
+    }
+    publish(resolution.discovery());
+    return Status.OK;
+  }
+
+  /** A subchannel that is shut down still finishes its open calls. */
+  private void keepOnly(Set<Resolver.Backend> backends) {
+    connections.forEach(
+        (backend, connection) -> {
+          if (!backends.contains(backend)) {
+            connection.subchannel.shutdown();
+          }
+        });
+    connections.keySet().retainAll(backends);
+  }
+
+  private void publish(Discovery discovery) {
+    Picker picker = new Picker(discovery);
+    helper.updateBalancingState(picker.state(), picker);
+  }
+
+  @Override
+  public void handleNameResolutionError(Status error) {
+    helper.updateBalancingState(
+        ConnectivityState.TRANSIENT_FAILURE, new FixedResultPicker(PickResult.withError(error)));
+  }
+
+  @Override
+  public void shutdown() {
+    keepOnly(Set.of());
+  }
+
+  private final class Connection {
+    private final Discovery discovery;
+    private final Resolver.Backend backend;
+    private final Subchannel subchannel;
+    private boolean isReady;
+
+    /** Stays during further attempts, so that calls do not wait for a dead instance. */
+    private @Nullable Status failure;
+
+    Connection(Discovery discovery, Resolver.Backend backend) {
+      this.discovery = discovery;
+      this.backend = backend;
+      this.subchannel =
+          helper.createSubchannel(
+              CreateSubchannelArgs.newBuilder().setAddresses(backend.address()).build());
+      subchannel.start(this::onState);
+      subchannel.requestConnection();
+    }
+
+    private void onState(ConnectivityStateInfo info) {
+      if (!equals(connections.get(backend))) {
+        return;
+      }
+      isReady = info.getState() == ConnectivityState.READY;
+      if (info.getState() == ConnectivityState.IDLE) {
+        subchannel.requestConnection();
+      } else if (info.getState() == ConnectivityState.TRANSIENT_FAILURE) {
+        failure = info.getStatus();
+        discovery
+            .track(backend.id())
+            .ifPresent(
+                pick -> {
+                  pick.failed();
+                  pick.close();
+                });
+        helper.refreshNameResolution();
+      } else if (isReady && failure != null) {
+        failure = null;
+        discovery.track(backend.id()).ifPresent(Pick::close); // A success ends the rest.
+      }
+      publish(discovery);
+    }
+  }
+
+  /** Uses a copy of the states of the connections, by the ids of their instances. */
+  private final class Picker extends SubchannelPicker {
+    private final Discovery discovery;
+    private final Map<String, Subchannel> ready = new HashMap<>();
+    private final Set<String> notReady = new HashSet<>();
+    private final Set<String> connecting = new HashSet<>();
+    private final Status failure;
+
+    Picker(Discovery discovery) {
+      this.discovery = discovery;
+      Status last = Status.UNAVAILABLE;
+      for (Connection connection : connections.values()) {
+        String id = connection.backend.id();
+        if (connection.isReady) {
+          ready.put(id, connection.subchannel);
+          continue;
+        }
+        notReady.add(id);
+        if (connection.failure == null) {
+          connecting.add(id);
+        } else {
+          last = connection.failure;
+        }
+      }
+      this.failure =
+          last.augmentDescription(
+              "No instance of " + discovery.path() + " matches the target and takes calls.");
+    }
+
+    ConnectivityState state() {
+      if (!ready.isEmpty()) {
+        return ConnectivityState.READY;
+      }
+      return connecting.isEmpty()
+          ? ConnectivityState.TRANSIENT_FAILURE
+          : ConnectivityState.CONNECTING;
+    }
+
+    @Override
+    public PickResult pickSubchannel(PickSubchannelArgs call) {
+      String id = discovery.choose(notReady).map(Instance::id).orElse(null);
+      if (id == null) {
+        return connecting.isEmpty() ? PickResult.withError(failure) : PickResult.withNoResult();
+      }
+      Subchannel subchannel = ready.get(id);
+      if (subchannel == null) { // The discovery is ahead of this picker.
+        helper.getSynchronizationContext().execute(helper::refreshNameResolution);
+        return PickResult.withNoResult();
+      }
+      return isBetterOneConnecting(id)
+          ? PickResult.withNoResult()
+          : PickResult.withSubchannel(subchannel, new Tracking(discovery, id));
+    }
+
+    /** A reserve, such as an instance with weight 0, must not get calls by connecting first. */
+    private boolean isBetterOneConnecting(String id) {
+      if (connecting.isEmpty()) {
+        return false;
+      }
+      List<String> usable = discovery.usable().stream().map(Instance::id).toList();
+      return !usable.contains(id) && usable.stream().anyMatch(connecting::contains);
+    }
+  }
+
+  /** Opens the pick only with the stream, because gRPC can discard a choice without notice. */
+  private static final class Tracking extends ClientStreamTracer.Factory {
+    private final Discovery discovery;
+    private final String id;
+
+    Tracking(Discovery discovery, String id) {
+      this.discovery = discovery;
+      this.id = id;
+    }
+
+    @Override
+    public ClientStreamTracer newClientStreamTracer(
+        ClientStreamTracer.StreamInfo info, Metadata headers) {
+      Optional<Pick> pick = discovery.track(id);
+      return new ClientStreamTracer() {
+        @Override
+        public void streamClosed(Status status) {
+          pick.ifPresent(open -> close(open, status.getCode()));
+        }
+      };
+    }
+
+    private static void close(Pick pick, Status.Code code) {
+      if (code == Status.Code.UNAVAILABLE) {
+        pick.answered(HttpURLConnection.HTTP_UNAVAILABLE);
+      } else if (code == Status.Code.DEADLINE_EXCEEDED) {
+        pick.answered(HttpURLConnection.HTTP_GATEWAY_TIMEOUT);
+      }
+      pick.close();
+    }
+  }
+}
