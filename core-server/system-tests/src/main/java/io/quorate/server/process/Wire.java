@@ -23,7 +23,7 @@ public final class Wire implements Link {
   /** How often the connections have been reset. */
   private int resets;
 
-  Wire(String name) {
+  public Wire(String name) {
     this.name = name;
   }
 
@@ -60,7 +60,7 @@ public final class Wire implements Link {
    *
    * @param begin the bytes that were already read from the dialler
    */
-  void connect(Socket dialler, byte[] begin, int port) {
+  public void connect(Socket dialler, byte[] begin, int port) {
     SocketThread.start(name + " connects", () -> connectWhenWhole(dialler, begin, port));
   }
 

@@ -1,0 +1,14 @@
+package traffic;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.cloud.netflix.eureka.server.EnableEurekaServer;
+
+/** A standalone Eureka server. */
+@SpringBootApplication(proxyBeanMethods = false)
+@EnableEurekaServer
+public class EurekaServer {
+  public static void main(String[] args) {
+    SpringApplication.run(EurekaServer.class, args);
+  }
+}
