@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * {@code samples/bin/dev benchmark}: lets all sides work in turn, and compares them round by round.
@@ -42,8 +43,8 @@ final class BenchmarkMain {
   /** The warm-up of their next workloads, which share most of their code with the first one. */
   private static final int NEXT_WARM_UP = 15;
 
-  /** The warm-up of a fleet, in rounds with its smaller size. */
-  private static final int FLEET_WARM_UP = 2;
+  /** The warm-up that the workloads of a fleet share, in rounds. */
+  private static final int FLEET_WARM_UP = 4;
 
   private static final long MILLIS = 2000;
   private static final long SHORT_MILLIS = 1000;
@@ -162,7 +163,13 @@ final class BenchmarkMain {
       stored = stored.withRoundTrip(nanos);
       measure("network", loopback.with(network), delayed);
     }
-    measure("loopback", loopback, chosen.stream().filter(each -> !each.group.isDelayed()).toList());
+    // A fleet has its own processes, because its callers stay connected.
+    Map<Boolean, List<Workload>> isFleet =
+        chosen.stream()
+            .filter(each -> !each.group.isDelayed())
+            .collect(Collectors.partitioningBy(each -> each.group == Workload.Group.FLEET));
+    measure("loopback", loopback, isFleet.getOrDefault(false, List.of()));
+    measure("fleet", loopback, isFleet.getOrDefault(true, List.of()));
     out.printf(
         "%n%n%s%nAll figures are in %s.%n", Tables.of(results) + Target.table(results), file());
     if (failed.isEmpty()) {
@@ -265,8 +272,9 @@ final class BenchmarkMain {
       }
     } else if (workload.group == Workload.Group.FLEET) {
       for (Side side : sides) {
-        for (int done = 0; done < Math.min(rounds, FLEET_WARM_UP); done++) {
-          processes.run(workload, side, -done, millis);
+        int length = processes.hasRun(side) ? 0 : FLEET_WARM_UP;
+        for (int done = 0; done < length; done++) {
+          processes.run(FleetWorkloads.warmUp(done), side, -done, millis);
         }
       }
     } else if (workload.group.unit == Workload.Unit.RATE) {

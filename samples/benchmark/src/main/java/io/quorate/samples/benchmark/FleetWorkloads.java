@@ -42,7 +42,7 @@ final class FleetWorkloads {
 
   static List<Workload> all() {
     List<Workload> all = new ArrayList<>();
-    for (int size : List.of(SMALL, LARGE)) {
+    for (int size : List.of(LARGE, SMALL)) {
       String instances = String.format(Locale.ROOT, "%,d instances", size);
       all.add(
           new Workload(
@@ -58,6 +58,11 @@ final class FleetWorkloads {
               round -> run(round, size, false)));
     }
     return all;
+  }
+
+  /** Returns the workload for a round of the warm-up. */
+  static Workload warmUp(int round) {
+    return Workload.of((round % 2 == 0 ? "fleet-register-" : "fleet-load-") + SMALL);
   }
 
   static String prefix(String service) {
@@ -81,9 +86,12 @@ final class FleetWorkloads {
   }
 
   private static Measured run(Round round, int size, boolean callersFirst) throws Exception {
-    FleetWorkloads fleet = new FleetWorkloads(round, round.number() > 0 ? size : SMALL);
+    FleetWorkloads fleet = new FleetWorkloads(round, size);
     try (Coordinator library = round.side().connect(round.coordinator().servers())) {
-      for (int client = 0; client < CALLERS + REGISTRARS; client++) {
+      for (int client = 1; client <= CALLERS; client++) {
+        fleet.clients.add(round.coordinator().registry(client, round.name()));
+      }
+      for (int client = 0; client < REGISTRARS; client++) {
         fleet.clients.add(library.registry(client, round.name()));
       }
       try {
