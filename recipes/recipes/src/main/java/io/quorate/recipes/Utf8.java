@@ -8,6 +8,8 @@ import java.nio.charset.CharacterCodingException;
 
 /** Converts text to UTF-8 and back. Unlike {@link String}, it never replaces a character. */
 final class Utf8 {
+  private static final int REPLACEMENT = 0xFFFD;
+
   private Utf8() {}
 
   static byte[] encode(String text) {
@@ -24,6 +26,11 @@ final class Utf8 {
   }
 
   static String decode(byte[] bytes) {
+    // This is much faster than a decoder, and marks each error with the replacement character.
+    String text = new String(bytes, UTF_8);
+    if (text.indexOf(REPLACEMENT) < 0) {
+      return text;
+    }
     ByteBuffer in = ByteBuffer.wrap(bytes);
     try {
       return UTF_8.newDecoder().decode(in).toString();

@@ -176,7 +176,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
    * @return what the listeners hear; null for nothing
    */
   protected abstract @Nullable C update(
-      long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes);
+      long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes);
 
   /** {@return whether there is something to show after an {@link #update}} */
   protected boolean isComplete() {
@@ -391,7 +391,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
 
   private final class Owner implements SubtreeFollower.Owner {
     @Override
-    public void changed(long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes) {
+    public void changed(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
       C change = update(zxid, znodes, changes);
       answered.complete(Optional.empty());
       restoredAsOfNanos = null;

@@ -6,8 +6,8 @@ import io.quorate.client.Znode;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.internal.RecipePaths;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -127,7 +127,7 @@ public final class TreeCache extends LocalCopy<TreeChange> {
 
   @Override
   protected synchronized @Nullable TreeChange update(
-      long now, SortedMap<String, Znode> all, List<ZnodeChange> changes) {
+      long now, Map<String, Znode> all, List<ZnodeChange> changes) {
     zxid = now;
     snapshot = null;
     for (ZnodeChange change : changes) {

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -181,8 +180,7 @@ public final class Config<T> extends LocalCopy<T> {
   }
 
   @Override
-  protected @Nullable T update(
-      long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes) {
+  protected @Nullable T update(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
     Znode found = znodes.get(path());
     copied = found;
     if (found == null || isUnset(found)) {

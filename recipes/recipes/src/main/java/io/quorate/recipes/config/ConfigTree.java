@@ -155,7 +155,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
 
   @Override
   protected @Nullable ConfigSnapshot update(
-      long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes) {
+      long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
     ConfigSnapshot was = snapshot;
     if (was != null && lastComplete != null && changes.isEmpty()) {
       snapshot = new ConfigSnapshot(zxid, was.values());
@@ -167,7 +167,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
         checked(change.path(), null);
       }
     }
-    ConfigSnapshot now = new ConfigSnapshot(zxid, values(znodes, was));
+    ConfigSnapshot now = new ConfigSnapshot(zxid, values(new TreeMap<>(znodes), was));
     snapshot = now;
     boolean isNews =
         was == null

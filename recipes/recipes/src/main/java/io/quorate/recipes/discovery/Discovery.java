@@ -16,12 +16,11 @@ import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.recipes.internal.disk.CopyFile;
 import io.quorate.recipes.internal.report.Report;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -349,8 +348,7 @@ public final class Discovery extends LocalCopy<Long> {
   }
 
   @Override
-  protected @Nullable Long update(
-      long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes) {
+  protected @Nullable Long update(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
     return apply(zxid, saved.update(changes));
   }
 
@@ -359,7 +357,7 @@ public final class Discovery extends LocalCopy<Long> {
    */
   private @Nullable Long apply(long zxid, List<ZnodeChange> changes) {
     synchronized (endpoints) {
-      Map<String, Optional<Instances.Entry>> before = new HashMap<>();
+      Map<String, Optional<Instances.Entry>> before = new LinkedHashMap<>();
       for (ZnodeChange change : changes) {
         if (roster.includes(change.path())) {
           String id = ZnodePath.name(change.path());
@@ -374,7 +372,7 @@ public final class Discovery extends LocalCopy<Long> {
       for (Map.Entry<String, Optional<Instances.Entry>> each : before.entrySet()) {
         Optional<Instances.Entry> now = Optional.ofNullable(roster.entry(each.getKey()));
         endpoints.put(each.getKey(), now.orElse(null));
-        isNew |= !now.map(Discovery::heard).equals(each.getValue().map(Discovery::heard));
+        isNew = isNew || !now.map(Discovery::heard).equals(each.getValue().map(Discovery::heard));
         needsReport |= now.isPresent() && now.get().instance().draining();
       }
       changeCount += isNew ? 1 : 0;

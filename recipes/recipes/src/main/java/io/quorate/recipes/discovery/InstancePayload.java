@@ -6,20 +6,19 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.internal.Numbers;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -44,10 +43,6 @@ final class InstancePayload {
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .disable(JsonNodeFeature.READ_NULL_PROPERTIES)
           .build();
-
-  private static final ObjectReader LENIENT = JSON.readerFor(JsonNode.class);
-  private static final ObjectReader STRICT =
-      LENIENT.with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
 
   private InstancePayload() {}
 
@@ -128,28 +123,7 @@ final class InstancePayload {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw new IOException("expected a JSON object");
       }
-      ObjectNode fields = JSON.createObjectNode();
-      Set<String> nulls = new HashSet<>();
-      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-        if (fields.has(name) || nulls.contains(name)) {
-          throw new IOException("the field " + name + " appears twice");
-        }
-        // Each call of readTree creates a context, which costs more than a plain value.
-        JsonToken token = parser.nextToken();
-        if (token == JsonToken.VALUE_NULL) {
-          nulls.add(name);
-        } else if (token == JsonToken.VALUE_STRING) {
-          fields.put(name, parser.getText());
-        } else if (token.isBoolean()) {
-          fields.put(name, parser.getBooleanValue());
-        } else if (token == JsonToken.VALUE_NUMBER_INT
-            && parser.getNumberType() == JsonParser.NumberType.INT) {
-          fields.put(name, parser.getIntValue());
-        } else {
-          // Curator can write a name twice in a payload.
-          fields.set(name, (name.equals("payload") ? LENIENT : STRICT).readTree(parser));
-        }
-      }
+      JsonNode fields = object(parser);
       if (parser.nextToken() != null) {
         throw new IOException("more data follows the JSON object");
       }
@@ -159,6 +133,44 @@ final class InstancePayload {
     } catch (NumberFormatException e) {
       throw new IOException("the exponent of a number is too large", e);
     }
+  }
+
+  private static JsonNode object(JsonParser parser) throws IOException {
+    boolean isRoot = parser.getParsingContext().getParent().inRoot();
+    Map<String, JsonNode> fields = new LinkedHashMap<>(isRoot ? 32 : 4);
+    for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+      // Curator can write a name twice in a payload.
+      boolean isPayload = parser.nextToken().isStructStart() && isRoot && name.equals("payload");
+      JsonNode value = isPayload ? JSON.readTree(parser) : value(parser);
+      if (fields.put(name, value) != null) {
+        throw new IOException("the field " + name + " appears twice");
+      }
+    }
+    fields.values().removeIf(JsonNode::isNull);
+    return new ObjectNode(JSON.getNodeFactory(), fields);
+  }
+
+  /** Avoids {@code readTree}, which creates a context for each value. */
+  private static JsonNode value(JsonParser parser) throws IOException {
+    JsonNodeFactory nodes = JSON.getNodeFactory();
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> object(parser);
+      case START_ARRAY -> {
+        ArrayNode array = nodes.arrayNode();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          array.add(value(parser));
+        }
+        yield array;
+      }
+      case VALUE_STRING -> nodes.textNode(parser.getText());
+      case VALUE_TRUE, VALUE_FALSE -> nodes.booleanNode(parser.getBooleanValue());
+      case VALUE_NULL -> nodes.nullNode();
+      default ->
+          parser.currentToken() == JsonToken.VALUE_NUMBER_INT
+                  && parser.getNumberType() == JsonParser.NumberType.INT
+              ? nodes.numberNode(parser.getIntValue())
+              : JSON.<JsonNode>readTree(parser);
+    };
   }
 
   private static Instance instance(String id, JsonNode fields) {

@@ -50,6 +50,10 @@ public final class Roster {
   private final Map<String, Decoded> znodes = new HashMap<>();
 
   private final TreeMap<String, Instances.Entry> entries = new TreeMap<>();
+
+  /** The same entries, for fast lookups. */
+  private final Map<String, Instances.Entry> byId = new HashMap<>();
+
   private final TreeSet<String> invalid = new TreeSet<>();
   private long zxid;
   private boolean isComplete = true;
@@ -265,7 +269,7 @@ public final class Roster {
   }
 
   Instances.@Nullable Entry entry(String id) {
-    return entries.get(id);
+    return byId.get(id);
   }
 
   void setZxid(long newZxid) {
@@ -313,6 +317,7 @@ public final class Roster {
     }
     if (found == null || own == null) {
       entries.remove(id);
+      byId.remove(id);
       return;
     }
     Decoded stored = znodes.get(ZnodePath.child(overridesFolder, id));
@@ -321,8 +326,9 @@ public final class Roster {
       override = null;
     }
     Instance used = override == null ? own.instance() : override.applyTo(own.instance());
-    entries.put(
-        id,
-        new Instances.Entry(used, found.stat(), own.registration(), registered == null, override));
+    Instances.Entry entry =
+        new Instances.Entry(used, found.stat(), own.registration(), registered == null, override);
+    entries.put(id, entry);
+    byId.put(id, entry);
   }
 }

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -183,7 +182,7 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
 
   @Override
   protected @Nullable MembersChange<T> update(
-      long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes) {
+      long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
     ownSessions.add(client.sessionId());
     Map<String, Member<T>> members = new HashMap<>();
     stored.list().forEach(member -> members.put(member.id(), member));

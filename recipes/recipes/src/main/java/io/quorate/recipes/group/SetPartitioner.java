@@ -366,11 +366,15 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
 
   @Override
   protected @Nullable ItemOwners update(
-      long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes) {
+      long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
     tried.clear();
     Known before = known;
     known =
-        new Known(changes.isEmpty() && before != null ? before.division() : division(znodes), zxid);
+        new Known(
+            changes.isEmpty() && before != null
+                ? before.division()
+                : division(new TreeMap<>(znodes)),
+            zxid);
     step();
     return null;
   }

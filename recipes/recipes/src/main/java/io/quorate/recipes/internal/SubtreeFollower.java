@@ -19,11 +19,14 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +73,15 @@ public final class SubtreeFollower {
 
   private static final Duration SPREAD_MAX = Duration.ofSeconds(2);
 
+  /**
+   * A large subtree rests after each round, so that frequent changes share the work of its owner. A
+   * change after a quiet time does not wait.
+   */
+  private static final int REST_ZNODES_MIN = 100;
+
+  private static final Duration REST_PER_ZNODE = Duration.ofNanos(100_000);
+  private static final Duration REST_MAX = Duration.ofMillis(50);
+
   /** Hears about the subtree, on the owner's executor. */
   public interface Owner {
     /**
@@ -78,7 +90,7 @@ public final class SubtreeFollower {
      * @param znodes by path; read-only, and only valid during this call
      * @param changes since the last call, in path order
      */
-    void changed(long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes);
+    void changed(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes);
 
     /**
      * A znode cannot be read any more; its last data stays.
@@ -115,14 +127,14 @@ public final class SubtreeFollower {
   private @Nullable Watch watch;
   private Subscription timer = () -> {};
 
-  private final TreeMap<String, Znode> known = new TreeMap<>();
+  private final Map<String, Znode> known = new HashMap<>();
   private final TreeSet<String> refused = new TreeSet<>();
 
   /** When the refused znodes are read again. Other changes do not cause that. */
   private long retryNanos;
 
   /** What the owner knows of each znode that may have changed since; empty for an absent one. */
-  private final TreeMap<String, Optional<Znode>> told = new TreeMap<>();
+  private Map<String, Optional<Znode>> told = new LinkedHashMap<>();
 
   private final TreeMap<String, Unread> unread = new TreeMap<>();
 
@@ -130,6 +142,7 @@ public final class SubtreeFollower {
   private final TreeSet<String> changing = new TreeSet<>();
 
   private int vainRounds;
+  private boolean isRoundQueued;
 
   /** The newest change in {@link #known}. */
   private long newestChange;
@@ -142,7 +155,7 @@ public final class SubtreeFollower {
   private int underWay;
   private boolean roundRuns;
 
-  /** Whether the owner is reading {@link #known}. */
+  /** Whether the owner is reading {@link #known}, or the rest after that lasts. */
   private boolean telling;
 
   private boolean roundFailed;
@@ -221,7 +234,21 @@ public final class SubtreeFollower {
     for (ZnodeEvent event : transaction) {
       isAnyNew |= note(event);
     }
-    if (isAnyNew && !reloadDue) {
+    if (isAnyNew && !isRoundQueued) {
+      // The transactions that have arrived together share one round.
+      isRoundQueued = true;
+      executor.execute(this::afterEvents);
+    }
+  }
+
+  private void afterEvents() {
+    isRoundQueued = false;
+    if (unread.isEmpty() || reloadDue) {
+      return;
+    }
+    if (telling) {
+      staleness.doubtful();
+    } else {
       nextRound();
     }
   }
@@ -301,7 +328,7 @@ public final class SubtreeFollower {
         refused.forEach(path -> unread.putIfAbsent(path, Unread.IN_ANY_CASE));
       }
       changing.addAll(unread.keySet());
-      if (!fitIntoAMulti()) {
+      if (changing.size() > unread.size() && !fitIntoAMulti()) {
         changing.retainAll(unread.keySet());
       }
       if (vainRounds >= PLAIN_ROUNDS_MAX && fitIntoAMulti()) {
@@ -412,14 +439,15 @@ public final class SubtreeFollower {
             changes.add(new ZnodeChange(path, was, now));
           }
         });
-    told.clear();
+    told = new LinkedHashMap<>(); // clearing would take as long as the largest round
+    changes.sort(Comparator.comparing(ZnodeChange::path));
     boolean isAny = refused.isEmpty() || !known.isEmpty() || !changes.isEmpty();
     telling = true;
     ownersExecutor.execute(
         () -> {
           try {
             if (isAny && !closed) {
-              owner.changed(zxid, Collections.unmodifiableSortedMap(known), changes);
+              owner.changed(zxid, Collections.unmodifiableMap(known), changes);
             }
           } finally {
             executor.execute(this::onTold);
@@ -428,7 +456,6 @@ public final class SubtreeFollower {
   }
 
   private void onTold() {
-    telling = false;
     if (refused.contains(root)) {
       staleness.doubtful();
     } else if (unread.isEmpty()) {
@@ -436,6 +463,16 @@ public final class SubtreeFollower {
     } else {
       staleness.wasCurrentAt(roundSentNanos);
     }
+    if (known.size() < REST_ZNODES_MIN) {
+      afterRest();
+    } else {
+      long nanos = Math.min(REST_MAX.toNanos(), REST_PER_ZNODE.toNanos() * known.size());
+      client.spi().schedule(Duration.ofNanos(nanos), this::afterRest);
+    }
+  }
+
+  private void afterRest() {
+    telling = false;
     afterRound();
   }
 

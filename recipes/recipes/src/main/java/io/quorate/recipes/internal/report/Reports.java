@@ -15,7 +15,6 @@ import io.quorate.recipes.internal.SubtreeFollower;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -59,7 +58,7 @@ public record Reports<T>(String folder, Codec<T> codec) {
     SubtreeFollower.Owner owner =
         new SubtreeFollower.Owner() {
           @Override
-          public void changed(long zxid, SortedMap<String, Znode> all, List<ZnodeChange> changes) {
+          public void changed(long zxid, Map<String, Znode> all, List<ZnodeChange> changes) {
             for (ZnodeChange change : changes) {
               known.remove(change.path());
               decode(change.now()).ifPresent(filed -> known.put(change.path(), filed.value()));
