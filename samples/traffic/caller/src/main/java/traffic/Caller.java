@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
@@ -22,6 +23,7 @@ import org.springframework.web.reactive.function.server.RouterFunction;
 import org.springframework.web.reactive.function.server.RouterFunctions;
 import org.springframework.web.reactive.function.server.ServerResponse;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /** Passes each request on to the service. The path selects the gateway or one of three clients. */
@@ -35,6 +37,8 @@ public class Caller {
           .setType(MethodDescriptor.MethodType.UNARY)
           .setFullMethodName("Pay/Balance")
           .build();
+
+  private static final Scheduler THREADS = Schedulers.fromExecutor(Executors.newCachedThreadPool());
 
   @FeignClient("pay")
   interface PayClient {
@@ -83,7 +87,7 @@ public class Caller {
   private static HandlerFunction<ServerResponse> answer(Callable<String> call) {
     return request ->
         Mono.fromCallable(call)
-            .subscribeOn(Schedulers.boundedElastic())
+            .subscribeOn(THREADS)
             .flatMap(body -> ServerResponse.ok().bodyValue(body))
             .onErrorResume(e -> ServerResponse.status(500).bodyValue(e.toString()));
   }

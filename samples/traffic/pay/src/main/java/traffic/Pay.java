@@ -34,14 +34,14 @@ public class Pay {
           .setFullMethodName("Pay/Balance")
           .build();
 
-  /** Long enough that each fault meets open calls. */
-  private static final long WORK_MILLIS = 500;
+  /** Long enough that each fault meets open calls, also on a busy machine. */
+  private static final long WORK_MILLIS = 3000;
 
   enum State {
     HEALTHY,
-    /** Calls and the readiness check fail. */
+    /** New calls and the readiness check fail. */
     SICK,
-    /** Calls fail, but the readiness check passes. */
+    /** New and open calls fail, but the readiness check passes. */
     MAINTENANCE
   }
 
@@ -96,12 +96,15 @@ public class Pay {
   }
 
   private Optional<String> work() {
+    if (state != State.HEALTHY) {
+      return Optional.empty();
+    }
     try {
       Thread.sleep(WORK_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();
     }
-    return state == State.HEALTHY ? Optional.of(closing ? "closing" : port) : Optional.empty();
+    return state != State.MAINTENANCE ? Optional.of(closing ? "closing" : port) : Optional.empty();
   }
 }

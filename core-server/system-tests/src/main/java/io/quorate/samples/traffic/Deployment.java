@@ -57,7 +57,7 @@ final class Deployment implements AutoCloseable {
   Result run(Fault fault, Weakness wanted) throws IOException, InterruptedException {
     prepare(wanted);
     load.awaitSteady(instances);
-    int first = load.sent();
+    int first = load.firstOpen();
     Instant began = Instant.now();
     switch (fault) {
       case CUT -> cut();

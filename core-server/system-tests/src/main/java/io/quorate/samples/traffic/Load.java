@@ -65,7 +65,12 @@ final class Load implements AutoCloseable {
     }
   }
 
-  synchronized int sent() {
+  /** Returns the number of the oldest call that a fault can still hit. */
+  synchronized int firstOpen() {
+    return (int) calls.stream().takeWhile(CompletableFuture::isDone).count();
+  }
+
+  private synchronized int sent() {
     return calls.size();
   }
 
