@@ -102,7 +102,7 @@ final class Call implements AutoCloseable {
         Answer<T> answer;
         try {
           answer = sender.send(instance());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException e) {
           if (retriesAfter(e)) {
             continue;
           }

@@ -78,16 +78,9 @@ final class CloudBalancer implements ReactorServiceInstanceLoadBalancer {
   private Mono<Response<ServiceInstance>> choose(Service service, Request<?> request) {
     if (service.isEmpty()) {
       // A service of another registry must not appear as one that has lost its instances.
-      return wrapped
-          .choose(request)
-          .doOnNext(
-              response -> {
-                if (!response.hasServer()) {
-                  service.called();
-                }
-              });
+      return wrapped.choose(request).doOnNext(response -> service.setCalled(!response.hasServer()));
     }
-    service.called();
+    service.setCalled(true);
     if (!customized && eureka.beside(service).isEmpty()) {
       return Mono.just(
           service

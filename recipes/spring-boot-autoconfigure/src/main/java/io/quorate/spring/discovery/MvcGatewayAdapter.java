@@ -40,16 +40,24 @@ record MvcGatewayAdapter(ProxyExchange http) implements ProxyExchange {
     try {
       return call.send(instance -> send(request, chosen.at(instance, request.getUri())));
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      throw e.getCause() instanceof RuntimeException original
+          ? original
+          : new UncheckedIOException(e);
     }
   }
 
-  private Call.Answer<ServerResponse> send(ProxyExchange.Request request, URI url) {
+  private Call.Answer<ServerResponse> send(ProxyExchange.Request request, URI url)
+      throws IOException {
     ServerRequest incoming = request.getServerRequest();
     ProxyExchange.RequestBuilder attempt =
         http.request(incoming).method(request.getMethod()).uri(url).headers(request.getHeaders());
     request.getResponseConsumers().forEach(attempt::responseConsumer);
-    ServerResponse response = http.exchange(attempt.build());
+    ServerResponse response;
+    try {
+      response = http.exchange(attempt.build());
+    } catch (RuntimeException e) {
+      throw new IOException(e); // The gateway reports network errors as unchecked exceptions.
+    }
     return new Call.Answer<>(
         response,
         response.statusCode().value(),

@@ -97,9 +97,9 @@ final class Service implements AutoCloseable {
     return called;
   }
 
-  void called() {
-    if (!called) {
-      called = true;
+  void setCalled(boolean now) {
+    if (called != now) {
+      called = now;
       report();
     }
   }
@@ -130,7 +130,7 @@ final class Service implements AutoCloseable {
    * @throws io.quorate.recipes.discovery.NoInstanceException if no instance takes calls
    */
   Call call(boolean repeatable) {
-    called();
+    setCalled(true);
     return new Call(name, repeatable, new Target(discovery.pick()), this::pick);
   }
 

@@ -16,6 +16,7 @@ import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import io.quorate.spring.Applications;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -202,6 +203,25 @@ class LoadBalancingTest {
     assertThatThrownBy(() -> client.post().uri("http://pay/redirect").retrieve().toBodilessEntity())
         .hasCauseInstanceOf(ConnectException.class);
     assertThat(requests).containsExactly("a /redirect");
+  }
+
+  @Test
+  void failedCallOfALaterInterceptor_doesNotCountAgainstTheInstance() throws Exception {
+    answering("a", "");
+    answering("b", "");
+    RuntimeException noToken = new UncheckedIOException(new ConnectException());
+    RestClient client =
+        RestClient.builder()
+            .requestInterceptor(shop.getBean(LoadBalancingInterceptor.class))
+            .requestInterceptor(
+                (request, body, next) -> {
+                  throw noToken;
+                })
+            .build();
+
+    assertThatThrownBy(() -> client.get().uri("http://pay/").retrieve().toBodilessEntity())
+        .isSameAs(noToken);
+    assertThat(requests).isEmpty();
   }
 
   record Injected(

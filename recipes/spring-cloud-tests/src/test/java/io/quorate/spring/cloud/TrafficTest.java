@@ -10,6 +10,7 @@ import feign.RequestLine;
 import feign.Retryer;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.discovery.Callers;
+import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.recipes.discovery.Strategy;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.recipes.internal.RemoteTree;
@@ -441,6 +442,28 @@ class TrafficTest {
 
     ensemble.await("no trace", () -> !hasRoute() && callers().isEmpty());
     assertThat(gateway.getBean(DiscoveryClient.class).getServices()).doesNotContain(service);
+  }
+
+  @Test
+  void serviceWhoseInstancesAreAllMissing_keepsItsRouteAndItsCalls() throws Exception {
+    Backend live = backend("live");
+    String path = live.registration.path();
+    // Unlike a registration, this copy does not come back with the next session.
+    client.create(
+        path + "-cut",
+        client.get(path).data(),
+        ServiceZnodes.createOptions(Duration.ofMinutes(10)));
+    live.registration.close();
+    ensemble.expireSession(client);
+    for (ApplicationContext each : List.of(servlet, gateway)) {
+      each.getBean(QuorateClient.class).sync();
+    }
+    gateway.publishEvent(new RefreshRoutesEvent(this));
+
+    for (Caller caller : Caller.values()) {
+      assertThat(call(caller, GET, "/a")).isEqualTo("live");
+    }
+    assertThat(gateway.getBean(DiscoveryClient.class).getServices()).contains(service);
   }
 
   /** Spring Cloud Netflix #3313. */
