@@ -165,6 +165,9 @@ final class SelfRegistration
   /** Drains the instance, and then removes it. */
   synchronized void deregister() {
     wanted = false;
+    if (health != null) {
+      health.close(); // The readiness fails during each shutdown, which is no reason for a warning.
+    }
     Registration present = registration;
     if (present != null) {
       hooks()
