@@ -171,9 +171,7 @@ public record QuotaCommand(QuorateCommand quorate) {
       ops.add(0, Op.create(at, null));
     }
     if (client.exists(quota + SystemPaths.USAGE).isEmpty()) {
-      ops.add(
-          Op.create(
-              quota + SystemPaths.USAGE, "count=0,bytes=0".getBytes(StandardCharsets.US_ASCII)));
+      ops.add(createUsage(quota));
     }
     boolean isNew = client.exists(quota + SystemPaths.LIMITS).isEmpty();
     byte[] text = limits.encode();
@@ -182,6 +180,11 @@ public record QuotaCommand(QuorateCommand quorate) {
             ? Op.create(quota + SystemPaths.LIMITS, text)
             : Op.set(quota + SystemPaths.LIMITS, text));
     return ops;
+  }
+
+  static Op createUsage(String quota) {
+    return Op.create(
+        quota + SystemPaths.USAGE, "count=0,bytes=0".getBytes(StandardCharsets.US_ASCII));
   }
 
   @Command(

@@ -18,7 +18,9 @@ import io.quorate.data.Identity;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.znode.Subtree;
@@ -309,15 +311,39 @@ class TenantTest {
   }
 
   @Test
+  void reader_reportsAsACaller_withinATenthOfTheQuota() throws InterruptedException {
+    run("admin", "tenant add shop --owner user:ann --reader user:reader --znodes 50 --bytes 10KiB");
+    QuorateClient ann = client("ann", "/shop");
+    try (Quorate reader = Quorate.on(client("reader", "/shop"))) {
+      reader.discover("pay").start();
+      ensemble.await(
+          "the report",
+          () -> RemoteTree.read(ann, tree -> Callers.exist(tree, "/services/pay")).join());
+      assertThatThrownBy(() -> reader.client().create("/.reports/a", new byte[1024]))
+          .isInstanceOf(QuotaExceededException.class);
+      reader.client().create("/.reports/a", null);
+      assertThatThrownBy(() -> reader.client().create("/.reports/b", null))
+          .isInstanceOf(QuotaExceededException.class);
+      assertThatThrownBy(() -> reader.client().create("/a", null))
+          .isInstanceOf(NoAuthException.class);
+      ann.create("/a", new byte[8 << 10]);
+      ann.delete("/a");
+
+      assertThat(run("admin", "tenant remove shop").exitCode()).isZero();
+      assertThat(admin.exists("/shop")).isEmpty();
+    }
+  }
+
+  @Test
   void tenant_isAddedShownListedAndRemoved() throws InterruptedException {
-    String add = "tenant add billing --owner user:ann --reader user:reader --znodes 3 --bytes 1KiB";
+    String add = "tenant add billing --owner user:ann --reader user:reader --znodes 4 --bytes 1KiB";
     assertThat(run("ann", add).err()).contains("expected an identity from auth.admins");
     assertThat(run("admin", add).exitCode()).isZero();
     assertThat(run("admin", add.replace("ann", "bob")).err()).contains("/billing exists already");
 
     QuorateClient ann = client("ann", "/billing");
     ann.create("/a", new byte[5]);
-    assertAllBelongToAnn("/billing");
+    assertAllBelongToAnn("/billing/a");
     assertThatThrownBy(() -> ann.create("/b", new byte[1024]))
         .isInstanceOf(QuotaExceededException.class);
     assertThat(run("ann", "quota rm /billing").err()).contains("not permitted");
@@ -326,14 +352,14 @@ class TenantTest {
             "path    /billing",
             "owner   user:ann",
             "reader  user:reader",
-            "znodes  2 of 3",
+            "znodes  3 of 4",
             "bytes   5 of 1024");
     assertThat(run("admin", "tenant list").out())
-        .containsPattern("billing +2 +3 +5 +1024 +user:ann");
+        .containsPattern("billing +3 +4 +5 +1024 +user:ann");
     assertThat(run("admin", "tenant list --json").out()).contains("\"owners\":[\"user:ann\"]");
 
-    assertThat(run("operator", "quota set /billing --count-hard 4").exitCode()).isZero();
-    assertThat(run("operator", "quota ls").out()).containsPattern("4 +- +1024 +- +- +/billing");
+    assertThat(run("operator", "quota set /billing --count-hard 5").exitCode()).isZero();
+    assertThat(run("operator", "quota ls").out()).containsPattern("5 +- +1024 +- +- +/billing");
 
     assertThat(run("admin", "tenant remove billing").err()).contains("Use --recursive");
     assertThat(run("admin", "tenant remove billing --recursive").exitCode()).isZero();
