@@ -128,20 +128,23 @@ export class Quorate {
     let working;
     let stopping = false;
     const timeout = 6000; // a stop waits for the current call
+    const registration = randomUUID(); // an operator's override then survives a lost lease
     const stayRegistered = async ({ lease, ttlMillis }) => {
       if (stopping) return;
       const instance = { service, id: `${host}:${port}`, lease };
       const interval = ttlMillis / 5;
-      await this.call('/v1/services/register', { ...instance, host, port }, { timeout });
+      await this.call('/v1/services/register', { ...instance, host, port, registration }, { timeout });
       if (!working) {
         working = Promise.resolve().then(work);
         working.catch(() => {}).then(() => (stopping = true)); // the caller gets the failure at the end
       }
       for (await sleep(interval); !stopping; await sleep(interval)) {
-        await this.call('/v1/leases/renew', { lease }, { timeout: 4 * interval });
+        await this.call('/v1/leases/renew', { lease }, { timeout: 4 * interval }).catch((problem) => {
+          if (problem.code !== 'unavailable') throw problem; // the lease can outlast an outage
+        });
       }
-      await this.call('/v1/services/drain', instance, { timeout: interval });
-      await sleep(interval); // callers finish their requests
+      const wait = Math.min(10_000, Math.floor(4 * interval)); // for the callers, within the time of the lease
+      await this.call('/v1/services/drain', { ...instance, waitMillis: wait }, { timeout: interval, wait });
     };
     while (!stopping) {
       await this.lease(service, stayRegistered, timeout).catch(async (problem) => {

@@ -134,17 +134,23 @@ class Quorate:
     def register(self, service, host, port):
         """Waits until an instance is registered, and keeps it so. The end of the block drains and removes it."""
         registered, stopping = concurrent.futures.Future(), threading.Event()
+        # With the same registration, an operator's override survives a lost lease.
+        process = {"host": host, "port": port, "registration": str(uuid.uuid4())}
 
         def stay_registered(lease):
             instance = {"service": service, "id": f"{host}:{port}", "lease": lease["lease"]}
             interval = lease["ttlMillis"] / 5000
-            self.call("/v1/services/register", {**instance, "host": host, "port": port}, timeout=6)
+            self.call("/v1/services/register", {**instance, **process}, timeout=6)
             if not registered.done():
                 registered.set_result(None)
             while not stopping.wait(interval):
-                self.call("/v1/leases/renew", {"lease": lease["lease"]}, timeout=4 * interval)
-            self.call("/v1/services/drain", instance, timeout=interval)
-            time.sleep(interval)  # callers finish their requests
+                try:
+                    self.call("/v1/leases/renew", {"lease": lease["lease"]}, timeout=4 * interval)
+                except Problem as problem:
+                    if problem.code != "unavailable":  # the lease can outlast an outage
+                        raise
+            wait = min(10, 4 * interval)  # for the callers, within the time of the lease
+            self.call("/v1/services/drain", {**instance, "waitMillis": int(1000 * wait)}, interval, wait)
 
         def run():
             while not stopping.is_set():

@@ -3,7 +3,7 @@ set -euo pipefail
 source "$(dirname "$0")/quorate.sh"
 
 show() {
-  uris=$(field 'instances | map(select(.available).uri) | join(" ")')
+  uris=$(field 'preferred | map(.uri) | join(" ")')
   echo "pay is at ${uris:-no address}"
 }
 

@@ -2,19 +2,22 @@
 set -euo pipefail
 source "$(dirname "$0")/quorate.sh"
 host=$1 port=$2 stopping=false
+registration=$(</proc/sys/kernel/random/uuid) # an operator's override then survives a lost lease
 
 stay_registered() {
   lease pay || return
   instance=$(jq --arg id "$host:$port" '{service: "pay", $id, lease}' <<<"$ANSWER")
   interval=$((TTL / 5))
-  body=$(jq --arg host "$host" --argjson port "$port" '. + {$host, $port}' <<<"$instance")
+  body=$(jq --arg host "$host" --argjson port "$port" --arg registration "$registration" \
+    '. + {$host, $port, $registration}' <<<"$instance")
   call /v1/services/register "$body" || return
   until $stopping; do
-    call /v1/leases/renew "{\"lease\":\"$LEASE\"}" $((4 * interval)) || return
+    # The lease can outlast an outage, and its revocation would remove the instance.
+    call /v1/leases/renew "{\"lease\":\"$LEASE\"}" $((4 * interval)) || [[ $CODE == unavailable ]] || return
     sleep "$(seconds $interval)"
   done
-  call /v1/services/drain "$instance" $interval || return
-  sleep "$(seconds $interval)" # callers finish their requests
+  local wait=$((interval < 2500 ? 4 * interval : 10000)) # for the callers, within the time of the lease
+  call /v1/services/drain "$(jq ".waitMillis = $wait" <<<"$instance")" $interval $wait
 }
 
 trap stopping=true TERM INT

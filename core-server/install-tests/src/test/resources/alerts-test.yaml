@@ -180,3 +180,20 @@ tests:
         exp_samples:
           - { labels: '{alertname="QuorateNoBackup"}', value: 1 }
           - { labels: '{alertname="QuorateMixedReleases"}', value: 1 }
+  - name: a service loses its instances, and only a serving server counts
+    interval: 1m
+    input_series:
+      - { series: 'quorate_server_serving{job="quorate",instance="n1"}', values: '1+0x20' }
+      - { series: 'quorate_server_serving{job="quorate",instance="n2"}', values: '0+0x20' }
+      - { series: 'quorate_server_services_on_missing{job="quorate",instance="n1"}', values: '1+0x9 0+0x10' }
+      - { series: 'quorate_server_services_on_missing{job="quorate",instance="n2"}', values: '1+0x20' }
+      - { series: 'quorate_server_services_unavailable{job="quorate",instance="n1"}', values: '0+0x9 1+0x10' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"QuorateService.*"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="QuorateServiceOnMissingInstances"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"QuorateService.*"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="QuorateServiceUnavailable"}', value: 1 }

@@ -127,6 +127,20 @@ groups:
         annotations:
           summary: "Server {{ $labels.server }} loses lines of its audit log."
           runbook_url: https://quorate.io/docs/operations/runbook.html#full-disk-slow-disk
+      - alert: QuorateServiceUnavailable
+        expr: max by (namespace, job) (quorate_server_services_unavailable{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A service has callers, but no available instance. The console names it."
+          runbook_url: https://quorate.io/docs/operations/runbook.html#a-service-without-instances
+      - alert: QuorateServiceOnMissingInstances
+        expr: max by (namespace, job) (quorate_server_services_on_missing{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The calls of a service go to instances that have crashed or are cut off. The console names it."
+          runbook_url: https://quorate.io/docs/operations/runbook.html#missing-instances
       - alert: QuorateMixedReleases
         expr: count by (namespace, job) (count by (namespace, job, version) (quorate_server_release{job="quorate"})) > 1
         for: 24h

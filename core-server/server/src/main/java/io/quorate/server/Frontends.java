@@ -28,7 +28,7 @@ public final class Frontends {
     WebConsole start(QuorateServer server);
   }
 
-  /** Answers DNS queries at {@code dns.port}. */
+  /** Answers DNS queries at {@code dns.port}. It starts after the HTTP API. */
   public interface Dns {
     /**
      * @throws java.io.UncheckedIOException if the port cannot be opened

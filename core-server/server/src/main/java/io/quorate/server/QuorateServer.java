@@ -153,8 +153,8 @@ public final class QuorateServer implements AutoCloseable {
         first = open(this.config, null);
         running = first;
         security.reportProblemsTo(problems -> post(node -> node.setFileProblems(problems)));
-        dns = config.dns().isOn() ? startDns() : null;
         Frontends.find(Frontends.Http.class).ifPresent(api -> http = above(api.start(this)));
+        dns = config.dns().isOn() ? startDns() : null;
         first.sockets().clients().accept();
 
         Frontends.find(Frontends.Console.class).ifPresent(web -> console = above(web.start(this)));

@@ -47,12 +47,13 @@ public final class Console implements WebConsole {
     String name = "quorate-" + server.id() + "-console";
     browsers = new Worker(name, 2);
     peers = new Worker(name);
-    sampler = new Worker(name);
+    sampler = new Worker(name, 2);
     LocalNode node = new LocalNode(server);
     LoadHistory history = new LoadHistory();
     reports = new Reports(server, node, history);
     api = new Lazy<>(() -> new Api(server, node, reports, http));
     sampler.every(Duration.ofMillis(LoadHistory.INTERVAL_MILLIS), () -> history.add(server.load()));
+    sampler.every(ServiceMeters.INTERVAL, new ServiceMeters(server, node)::update);
   }
 
   /** Lets each server serve a console. */

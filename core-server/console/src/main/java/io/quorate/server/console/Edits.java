@@ -45,6 +45,9 @@ final class Edits {
           "v1/config/set",
           "v1/locks/recall",
           "v1/locks/break",
+          "v1/services/traffic/drain",
+          "v1/services/traffic/resume",
+          "v1/services/traffic/weight",
           "v1/queues/requeue");
 
   /** The identities to which each permit was given. */

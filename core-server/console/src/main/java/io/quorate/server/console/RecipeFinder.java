@@ -3,13 +3,17 @@ package io.quorate.server.console;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.config.ConfigZnodes;
+import io.quorate.recipes.discovery.Callers;
+import io.quorate.recipes.discovery.Roster;
 import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.queue.QueueZnodes;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +23,7 @@ record RecipeFinder(ReadableTree tree) {
 
   private static final String CONFIG_ROOT = "/config";
   private static final int CONFIGS_PER_FOLDER_MAX = 1_000;
-  private static final int NAMES_TO_RECOGNIZE_A_SERVICE = 12;
+  private static final int INTERNAL_NAMES_MAX = 3;
 
   /**
    * Reports each recipe at a wanted path. In a folder of leaves, it reads only the names.
@@ -29,10 +33,13 @@ record RecipeFinder(ReadableTree tree) {
   Set<String> find(Predicate<String> wanted, BiConsumer<RecipeKind, String> found) {
     Set<String> gaps = new LinkedHashSet<>();
     Set<String> configs = new HashSet<>();
+    Set<String> services = new HashSet<>();
     BiConsumer<RecipeKind, String> report =
         (kind, path) -> {
           tree.budget().spend(path.length());
-          found.accept(kind, path);
+          if (kind != RecipeKind.SERVICE || services.add(path)) {
+            found.accept(kind, path);
+          }
         };
     tree.walk(
         ZnodePath.ROOT,
@@ -42,6 +49,16 @@ record RecipeFinder(ReadableTree tree) {
           }
           if (path.length() > ReadableTree.PATH_CHARS_MAX) {
             gaps.add("Very long paths were skipped.");
+            return false;
+          }
+          if (RecipePaths.isBookkeeping(path)) {
+            findCalled(
+                path,
+                service -> {
+                  if (wanted.test(service)) {
+                    report.accept(RecipeKind.SERVICE, service);
+                  }
+                });
             return false;
           }
           boolean isHistory = ConfigZnodes.isHistory(path);
@@ -78,9 +95,32 @@ record RecipeFinder(ReadableTree tree) {
     return gaps;
   }
 
+  /** If a znode is a folder of reports, finds the services that have callers in it. */
+  void findCalled(String folder, Consumer<String> found) {
+    if (!folder.endsWith("/" + RecipePaths.REPORTS)) {
+      return;
+    }
+    for (String name : tree.children(folder)) {
+      String root = ZnodePath.child(ZnodePath.parent(folder), name);
+      Callers.services(tree, root).stream()
+          .map(service -> ZnodePath.child(root, service))
+          .filter(this::mayShow)
+          .forEach(found);
+    }
+  }
+
+  private boolean mayShow(String service) {
+    return service.length() <= ReadableTree.PATH_CHARS_MAX
+        && (tree.at(service) != null || !tree.state().tree().exists(service));
+  }
+
   /** Returns null if the znode is no recipe. */
   @Nullable RecipeKind kindAt(String path) {
-    RecipeKind kind = isEmptyService(path) ? RecipeKind.SERVICE : ofFolder(path);
+    if (RecipePaths.isBookkeeping(path)) {
+      return null;
+    }
+    boolean isCalled = !path.equals(ZnodePath.ROOT) && mayShow(path) && Callers.exist(tree, path);
+    RecipeKind kind = isCalled || isEmptyService(path) ? RecipeKind.SERVICE : ofFolder(path);
     return kind == null && isConfig(path) ? RecipeKind.CONFIG : kind;
   }
 
@@ -104,16 +144,19 @@ record RecipeFinder(ReadableTree tree) {
     if (LockQueue.isAt(tree, path)) {
       return kindOf(LockQueue.inspect(tree, path).kind());
     }
-    // A stray or unreadable znode in front of the instances must not hide the service.
-    int names = isService(path) ? NAMES_TO_RECOGNIZE_A_SERVICE : 1;
-    return ServiceZnodes.inspect(tree, path, names).isEmpty() ? null : RecipeKind.SERVICE;
+    return !path.equals(ZnodePath.ROOT) && ServiceZnodes.isAt(tree, path)
+        ? RecipeKind.SERVICE
+        : null;
   }
 
   /** A service that has lost its last instance must not vanish from the console. */
   private boolean isEmptyService(String path) {
     boolean isCandidate = path.length() <= ReadableTree.PATH_CHARS_MAX && isService(path);
     ZnodeStat stat = isCandidate ? tree.stat(path) : null;
-    return stat != null && stat.numChildren() == 0 && stat.dataLength() == 0;
+    return stat != null
+        && stat.dataLength() == 0
+        && Roster.isListed(ZnodePath.name(path))
+        && tree.page(path, "", INTERNAL_NAMES_MAX + 1).stream().noneMatch(Roster::isListed);
   }
 
   private static boolean isService(String path) {

@@ -8,9 +8,13 @@ import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.config.ConfigZnodes;
+import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.discovery.Instances;
+import io.quorate.recipes.discovery.Roster;
+import io.quorate.recipes.discovery.TrafficOverride;
+import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
@@ -82,14 +86,34 @@ record Recipes(ReadableTree tree, Journal journal) {
       List<LockQueue.Pause> pauses,
       List<String> warnings) {}
 
-  record Member(String path, Instance instance, String session, long sinceMillis) {}
+  record Member(
+      String path,
+      Instance instance,
+      String session,
+      long sinceMillis,
+      boolean missing,
+      boolean preferred,
+      @Nullable TrafficOverride override) {}
+
+  record Caller(String name, String session, long sinceMillis, long drainDelayMillis) {}
 
   /**
    * @param count includes the instances that the user may not read
-   * @param health how many of the first 100 instances are in each state
-   * @param instances the unhealthy ones first
+   * @param health how many registered instances are in each state
+   * @param instances those that need attention first
+   * @param preferred how many instances get calls
+   * @param invalid the first ids of znodes that contain no instance
    */
-  record Service(String path, int count, Map<Health, Integer> health, List<Member> instances) {}
+  record Service(
+      String path,
+      int count,
+      Map<Health, Integer> health,
+      int preferred,
+      int missing,
+      List<Member> instances,
+      List<String> invalid,
+      int callerCount,
+      List<Caller> callers) {}
 
   record Item(String path, long sinceMillis, int attempts, String reason, String preview) {}
 
@@ -207,12 +231,16 @@ record Recipes(ReadableTree tree, Journal journal) {
         gaps);
   }
 
-  /** Whether a znode is a request for a lock or its alias, a part of a queue, or in a history. */
+  /**
+   * Whether a znode is a request for a lock or its alias, a part of a queue, a report, or in a
+   * history.
+   */
   static boolean isTraffic(ReadableTree tree, String path) {
     int slash = path.lastIndexOf('/');
     String name = path.substring(slash + 1);
     return LockQueue.isEntry(name)
         || RequestNames.isAlias(name)
+        || path.contains("/" + RecipePaths.REPORTS + "/")
         || ConfigZnodes.isHistory(path.substring(0, slash + 1))
         || QueueZnodes.isTraffic(tree, path);
   }
@@ -321,23 +349,59 @@ record Recipes(ReadableTree tree, Journal journal) {
   // ---- services
 
   private Service service(String path, int instancesMax) {
-    int refusals = tree.refusals().get();
-    List<ServiceZnodes.Entry> entries =
-        new ArrayList<>(ServiceZnodes.inspect(tree, path, LIST_MAX));
-    int unreadable = tree.refusals().get() - refusals;
-    entries.sort(Comparator.comparing(entry -> entry.instance().health() == Health.UP));
+    ServiceCheck service = ServiceCheck.of(tree, path);
+    Instances all = service.all();
     Map<Health, Integer> health = new EnumMap<>(Health.class);
-    entries.forEach(entry -> health.merge(entry.instance().health(), 1, Integer::sum));
-    List<Member> members = new ArrayList<>();
-    for (ServiceZnodes.Entry entry : entries.subList(0, Math.min(entries.size(), instancesMax))) {
-      ZnodeStat stat = entry.stat();
-      tree.budget().spend((long) entry.path().length() + stat.dataLength());
-      String session = stat.ephemeralOwner() == 0 ? "" : Zxid.format(stat.ephemeralOwner());
-      members.add(new Member(entry.path(), entry.instance(), session, stat.ctimeMillis()));
-    }
-    int children = tree.childCount(path);
+    all.list().forEach(instance -> health.merge(instance.health(), 1, Integer::sum));
+    List<Member> members =
+        all.entries().stream()
+            .sorted(Comparator.comparing(Recipes::isOrdinary))
+            .limit(instancesMax)
+            .map(Instances.Entry::instance)
+            .map(it -> member(path, it.id(), service.preferred().contains(it)))
+            .toList();
+    List<Caller> callers =
+        Callers.read(tree, path, instancesMax).stream()
+            .map(
+                it ->
+                    new Caller(
+                        Value.shortened(it.name()),
+                        Zxid.format(it.sessionId()),
+                        it.sinceMillis(),
+                        it.drainDelay().toMillis()))
+            .sorted(Comparator.comparing(Caller::name))
+            .toList();
+    int reports = tree.childCount(Callers.folderOf(path));
     return new Service(
-        path, children > LIST_MAX ? children : entries.size() + unreadable, health, members);
+        path,
+        service.isComplete() ? all.list().size() + service.unreadable() : tree.childCount(path),
+        health,
+        service.preferred().size(),
+        all.missing().size(),
+        members,
+        all.invalid().stream().limit(INSTANCES_NAMED_MAX).map(Value::shortened).toList(),
+        reports > instancesMax ? reports : callers.size(),
+        callers);
+  }
+
+  private static boolean isOrdinary(Instances.Entry entry) {
+    return entry.instance().health() == Health.UP && !entry.missing() && entry.override() == null;
+  }
+
+  private Member member(String service, String id, boolean preferred) {
+    Instances.Entry entry = Objects.requireNonNull(Roster.find(tree, service, id));
+    String path = ZnodePath.child(service, id);
+    ZnodeStat stat = entry.stat();
+    tree.budget().spend((long) path.length() + stat.dataLength());
+    String session = stat.ephemeralOwner() == 0 ? "" : Zxid.format(stat.ephemeralOwner());
+    return new Member(
+        path,
+        entry.instance(),
+        session,
+        stat.ctimeMillis(),
+        entry.missing(),
+        preferred,
+        entry.override());
   }
 
   // ---- queues

@@ -141,7 +141,7 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
       return new Owned(path, "", null);
     }
     if (request == null || !request.isKnown()) {
-      return ServiceZnodes.inspect(tree, parent, 1).isEmpty()
+      return !ServiceZnodes.isAt(tree, parent)
           ? new Owned(path, "", null)
           : new Owned(path, "is an instance of", RecipeKind.SERVICE);
     }

@@ -2,7 +2,6 @@ package io.quorate.server.console;
 
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.server.web.HttpProblem;
@@ -20,7 +19,6 @@ import java.util.stream.Collectors;
 /** Counts the recipes, and finds those that need attention. Used for one request. */
 final class Summary {
   private static final int FINDINGS_MAX = 100;
-  private static final int INSTANCES_MAX = 1_000;
   private static final int INSTANCES_NAMED_MAX = 3;
   private static final Duration LONG_WAIT_OF_AN_ITEM = Duration.ofMinutes(10);
 
@@ -105,18 +103,23 @@ final class Summary {
   }
 
   private void checkService(String path) {
-    int refusals = tree.refusals().get();
-    List<Instance> all =
-        ServiceZnodes.inspect(tree, path, INSTANCES_MAX).stream()
-            .map(ServiceZnodes.Entry::instance)
-            .toList();
-    boolean isReadable = tree.refusals().get() == refusals;
-    boolean isComplete = tree.childCount(path) <= INSTANCES_MAX;
-    if (!isComplete) {
-      gaps.add("Only the first %d instances of a service were checked.".formatted(INSTANCES_MAX));
+    ServiceCheck service = ServiceCheck.of(tree, path);
+    List<Instance> all = service.all().list();
+    if (!service.isComplete()) {
+      gaps.add("Only the first instances of a very large service were checked.");
+    }
+    if (service.missingInUse() > 0) {
+      add(
+          new Finding(
+              RecipeKind.SERVICE,
+              path,
+              true,
+              "runs on " + count(service.missingInUse(), "missing instance"),
+              "They have crashed or cannot reach the servers, and will soon be forgotten.",
+              0));
     }
     List<Instance> unhealthy = all.stream().filter(each -> each.health() != Health.UP).toList();
-    boolean isDown = isComplete && isReadable && all.stream().noneMatch(Instance::isAvailable);
+    boolean isDown = service.isDown();
     if (!isDown && unhealthy.isEmpty()) {
       return;
     }
@@ -132,10 +135,18 @@ final class Summary {
             .collect(Collectors.joining(" "));
     String text =
         isDown
-            ? "has no available instance"
+            ? (service.hasCallers() ? "has callers, but" : "has") + " no available instance"
             : "has " + count(unhealthy.size(), "unhealthy instance");
-    String next = names.isEmpty() ? "Start an instance, unless the service is retired." : names;
-    add(new Finding(RecipeKind.SERVICE, path, isDown && !all.isEmpty(), text, next, 0));
+    String next =
+        names.isEmpty() ? "Start or resume an instance, unless the service is retired." : names;
+    add(
+        new Finding(
+            RecipeKind.SERVICE,
+            path,
+            isDown && (service.hasCallers() || !all.isEmpty()),
+            text,
+            next,
+            0));
   }
 
   private void checkQueue(String path) {

@@ -47,8 +47,9 @@ public final class DnsServer implements Frontends.Port {
   private DnsServer(QuorateServer server) {
     this.server = server;
     config = server.config().dns();
-    zones = new ZoneReader(server);
-    responder = new Responder(config, zones);
+    DnsCallers callers = new DnsCallers(server);
+    zones = new ZoneReader(server, callers);
+    responder = new Responder(config, zones, callers);
     connections =
         new PendingConnections(config.connectionsMax(), evicted -> zones.meters().evicted());
     loops = EventLoops.start("quorate-" + server.id() + "-dns", 1);

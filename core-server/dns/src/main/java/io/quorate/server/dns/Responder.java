@@ -34,6 +34,7 @@ final class Responder {
   private static final DnsRecordType HINFO = DnsRecordType.valueOf(13);
 
   private final ZoneReader zones;
+  private final DnsCallers callers;
   private final String domain;
   private final long ttlSeconds;
   private final DnsRecord soa;
@@ -44,7 +45,8 @@ final class Responder {
     }
   }
 
-  Responder(DnsConfig config, ZoneReader zones) {
+  Responder(DnsConfig config, ZoneReader zones, DnsCallers callers) {
+    this.callers = callers;
     this.zones = zones;
     domain = config.zone();
     ttlSeconds = config.ttl().toSeconds();
@@ -117,6 +119,7 @@ final class Responder {
         || type.equals(DnsRecordType.IXFR)) {
       return new Answer(Outcome.REFUSED);
     }
+    callers.asked(name);
     Zone zone = zones.zone();
     if (zone == null) {
       return new Answer(Outcome.SERVFAIL);

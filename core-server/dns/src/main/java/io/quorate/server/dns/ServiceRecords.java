@@ -34,6 +34,8 @@ final class ServiceRecords {
   /** HAProxy divides the weight of a record by this number. Other clients use only the ratio. */
   private static final int SRV_WEIGHT_UNIT = 256;
 
+  private static final int PERCENT = 100;
+
   private final String name;
   private final long ttlSeconds;
 
@@ -98,9 +100,14 @@ final class ServiceRecords {
     }
     entries.addAll(addresses.values());
     names.put(name, entries);
-    String rfc2782 = "_" + name.replaceFirst("\\.", "._tcp.");
+    String rfc2782 = rfc2782(name);
     names.put(rfc2782, services(rfc2782, chosen));
     return names;
+  }
+
+  /** Returns the second name of a service. */
+  static String rfc2782(String name) {
+    return "_" + name.replaceFirst("\\.", "._tcp.");
   }
 
   private void addTarget(Instance instance) {
@@ -132,7 +139,7 @@ final class ServiceRecords {
     for (Instance instance : instances) {
       if (instance.port() > 0) {
         weights.merge(
-            new Endpoint(target(instance), instance.port()), instance.weight(), Math::max);
+            new Endpoint(target(instance), instance.port()), instance.effectiveWeight(), Math::max);
       }
     }
     long heaviest = weights.values().stream().reduce(1, Math::max);
@@ -151,8 +158,8 @@ final class ServiceRecords {
   /** Never returns 0, because HAProxy sends nothing to such a server. */
   private static int srvWeight(long weight, long heaviest) {
     long scaled =
-        heaviest * SRV_WEIGHT_UNIT <= SRV_WEIGHT_MAX
-            ? weight * SRV_WEIGHT_UNIT
+        heaviest * SRV_WEIGHT_UNIT / PERCENT <= SRV_WEIGHT_MAX
+            ? weight * SRV_WEIGHT_UNIT / PERCENT
             : weight * SRV_WEIGHT_MAX / heaviest;
     return (int) Math.max(1, scaled);
   }

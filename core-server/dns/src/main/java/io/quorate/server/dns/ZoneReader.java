@@ -32,6 +32,7 @@ final class ZoneReader implements AutoCloseable {
   private final QuorateServer server;
   private final DnsConfig config;
   private final Worker worker;
+  private final DnsCallers callers;
   private final LogLimit warnings = new LogLimit(10, TimeUnit.MINUTES.toNanos(1));
   private volatile @Nullable Copy copy;
   private volatile int problemCount;
@@ -62,7 +63,8 @@ final class ZoneReader implements AutoCloseable {
     }
   }
 
-  ZoneReader(QuorateServer server) {
+  ZoneReader(QuorateServer server, DnsCallers callers) {
+    this.callers = callers;
     this.server = server;
     config = server.config().dns();
     services = config.exposed().stream().map(this::serviceOf).toList();
@@ -115,6 +117,7 @@ final class ZoneReader implements AutoCloseable {
         }
         if (state != null) {
           read(state, reply.status().caughtUpNanos());
+          services.forEach(service -> callers.update(service, state));
         }
       }
     }
@@ -163,7 +166,9 @@ final class ZoneReader implements AutoCloseable {
     }
     Zone zone =
         before == null || changed ? new Zone(config.zone(), records.values()) : before.zone();
-    noteProblems();
+    if (changed) {
+      noteProblems();
+    }
     copy = new Copy(zone, state.zxid(), currentNanos);
   }
 

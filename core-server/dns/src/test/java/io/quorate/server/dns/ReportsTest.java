@@ -21,10 +21,14 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
+import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.server.NodeReader;
 import io.quorate.server.dns.Resolver.Response;
+import io.quorate.server.statemachine.StateView;
 import io.quorate.server.threads.FailureLogger;
 import io.quorate.server.transport.Await;
 import java.io.ByteArrayOutputStream;
@@ -235,7 +239,7 @@ class ReportsTest {
   }
 
   @Test
-  void invalidData_keepsTheLastValidInstance_likeDiscovery() throws InterruptedException {
+  void invalidData_isLeftOut_likeDiscovery() throws InterruptedException {
     register("broken", Instance.at("10.0.0.1", 80));
     client.create(
         "/services/broken/byHand", "{\"address\":\"10.0.0.2\",\"port\":80}".getBytes(UTF_8));
@@ -243,7 +247,7 @@ class ReportsTest {
     client.set("/services/broken/byHand", "{".getBytes(UTF_8));
     client.create("/services/broken/noData", null);
     Await.until("two problems", () -> member.gauge("incomplete") == 2);
-    assertThat(dns.ask("broken.test", A).data()).containsExactly("10.0.0.1", "10.0.0.2");
+    await("broken.test", A, "10.0.0.1");
     client.delete("/services/broken/byHand");
     client.delete("/services/broken/noData");
     Await.until("no problem", () -> member.gauge("incomplete") == 0);
@@ -260,10 +264,10 @@ class ReportsTest {
             Instance.at("10.0.0.3", 80).health(Health.DOWN));
     await("10-0-0-3.health.test", A, "10.0.0.3");
     await("health.test", A, "10.0.0.1");
-    all.get(0).drain();
+    all.get(0).update(it -> it.draining(true));
     await("health.test", SRV, "0 256 80 10-0-0-2.health.test.");
     assertThat(dns.ask("10-0-0-1.health.test", A).data()).containsExactly("10.0.0.1");
-    all.get(1).drain();
+    all.get(1).update(it -> it.draining(true));
     await("health.test", A);
   }
 
@@ -282,6 +286,40 @@ class ReportsTest {
         "0 1 1 10-0-0-2.weights.test.",
         "0 16 1 10-0-0-3.weights.test.",
         "0 65535 1 10-0-0-4.weights.test.");
+  }
+
+  @Test
+  void tooManyChildren_areReported_andLongTextsAreNotKept() throws Exception {
+    String text = "x".repeat(10_000);
+    client.create("/services/crowd", null);
+    client.create(
+        "/services/crowd/0",
+        ServiceZnodes.data("crowd", Instance.at("h", 1).id("0").zone(text).with("a", text), text));
+    for (int i = 0; i < 60; i++) {
+      client.create("/services/crowd/z" + i + text, null);
+    }
+    ExposedService service = new ExposedService("crowd.test", "/services/crowd");
+    try (StateView state =
+        NodeReader.read(member.server(), node -> node.view().state().view(), StateView::close)) {
+      service.update(state);
+    }
+
+    assertThat(service.problems()).anyMatch(it -> it.contains("has too many children"));
+    assertThat(service.instances().entries()).singleElement().asString().hasSizeLessThan(1_000);
+  }
+
+  @Test
+  void anyNumberOfQueries_filesOneReport() throws InterruptedException {
+    String folder = Callers.folderOf("/services/empty");
+    for (int i = 0; i < 100; i++) {
+      dns.ask("empty.test", A);
+      dns.ask("other-" + i + ".test", A);
+    }
+    Await.until("the report", () -> client.existsAsync(folder).join().isPresent());
+
+    assertThat(client.children(folder).names()).hasSize(1);
+    assertThat(client.children("/.reports/services").names())
+        .noneMatch(it -> it.startsWith("other"));
   }
 
   @Test
@@ -509,12 +547,13 @@ class ReportsTest {
 
   @Test
   void idleConnection_isClosed() {
-    try (ZoneReader zones = new ZoneReader(member.server())) {
+    DnsCallers callers = new DnsCallers(member.server());
+    try (ZoneReader zones = new ZoneReader(member.server(), callers)) {
       EmbeddedChannel channel = new EmbeddedChannel();
       channel.freezeTime();
       TcpHandler.install(
           channel,
-          new Responder(member.server().config().dns(), zones),
+          new Responder(member.server().config().dns(), zones, callers),
           new FailureLogger("the test"));
 
       channel.advanceTimeBy(9, TimeUnit.SECONDS);

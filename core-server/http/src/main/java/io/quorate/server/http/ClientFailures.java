@@ -21,6 +21,7 @@ import io.quorate.client.ResultTooLargeException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.InvalidValueException;
+import io.quorate.recipes.discovery.NoInstanceException;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.lock.Holding;
 import io.quorate.server.web.HttpProblem;
@@ -42,6 +43,7 @@ final class ClientFailures {
           Map.entry(AuthFailedException.class, Code.LOGIN_REQUIRED),
           Map.entry(NoAuthException.class, Code.FORBIDDEN),
           Map.entry(NoNodeException.class, Code.NOT_FOUND),
+          Map.entry(NoInstanceException.class, Code.NOT_FOUND),
           Map.entry(GrantLostException.class, Code.GRANT_LOST),
           Map.entry(BadVersionException.class, Code.REVISION_MISMATCH),
           Map.entry(CzxidMismatchException.class, Code.REVISION_MISMATCH),

@@ -7,6 +7,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.protocol.message.ServerMessage.Events;
 import io.quorate.server.QuorateServer;
+import io.quorate.server.config.AuthConfig;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.request.RequestAdmission;
 import io.quorate.server.web.User;
@@ -117,7 +118,8 @@ class LocalIo implements SessionIo {
   private final class ServerSide implements ClientConnection {
     private final long id = connectionIds.getAsLong();
     private final String address = user.address();
-    private final List<Identity> verified = user.verified();
+    private final List<Identity> verified =
+        user.identities().equals(List.of(AuthConfig.SERVER)) ? user.identities() : user.verified();
     private final AtomicLong unreadBytes = new AtomicLong();
     private final Events events;
 

@@ -44,13 +44,21 @@ final class Routes {
     endpoints.put("getConfig", configs::get);
     endpoints.put("setConfig", configs::set);
     endpoints.put("getHistory", configs::history);
-    Services services = new Services(scheduler, clients, leases);
+    Services services =
+        new Services(
+            scheduler,
+            clients,
+            leases,
+            new ServiceReaders(scheduler, clients, server.options().clock()));
     endpoints.put("getServices", services::names);
     endpoints.put("getInstances", services::instances);
     endpoints.put("getTargets", services::targets);
     endpoints.put("register", services::register);
     endpoints.put("drain", services::drain);
     endpoints.put("deregister", services::deregister);
+    endpoints.put("drainTraffic", services::drainTraffic);
+    endpoints.put("resumeTraffic", services::resumeTraffic);
+    endpoints.put("setWeight", services::setWeight);
     Znodes znodes = new Znodes(scheduler, clients, leases);
     endpoints.put("getZnode", znodes::get);
     endpoints.put("getChildren", znodes::children);

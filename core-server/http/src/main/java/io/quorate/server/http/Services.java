@@ -8,17 +8,23 @@ import io.quorate.client.NoAuthException;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
-import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.DrainResult;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.Instances;
+import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.discovery.Roster;
 import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.discovery.Traffic;
+import io.quorate.recipes.discovery.TrafficOverride;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
@@ -31,9 +37,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The endpoints for the registration and the discovery of services. */
 final class Services {
@@ -42,6 +48,8 @@ final class Services {
   private final LocalClients clients;
   private final Leases leases;
   private final View view;
+  private final ServiceReaders readers;
+  private final Drains drains;
 
   record Shown(
       String id,
@@ -52,11 +60,25 @@ final class Services {
       String uri,
       String zone,
       int weight,
+      int warmth,
+      int effectiveWeight,
       Health health,
       boolean draining,
       boolean available,
-      Map<String, String> attributes) {
-    static Shown of(Instance it, ZnodeStat stat) {
+      Map<String, String> attributes,
+      @Nullable Overridden override,
+      @Nullable DrainResult callers) {
+    static Shown of(Instances.Entry entry) {
+      TrafficOverride it = entry.override();
+      return of(
+          entry.instance(),
+          entry.stat(),
+          it == null ? null : new Overridden(it.draining(), it.weight(), it.author(), it.reason()),
+          null);
+    }
+
+    static Shown of(
+        Instance it, ZnodeStat stat, @Nullable Overridden override, @Nullable DrainResult callers) {
       return new Shown(
           it.id(),
           ZnodeRevision.textOf(stat),
@@ -66,22 +88,68 @@ final class Services {
           it.uriText(),
           it.zone(),
           it.weight(),
+          it.warmth(),
+          it.effectiveWeight(),
           it.health(),
           it.draining(),
           it.isAvailable(),
-          it.attributes());
+          it.attributes(),
+          override,
+          callers);
     }
   }
 
-  record State(String service, String revision, List<Shown> instances, List<String> invalid)
-      implements View.State {}
+  record Overridden(boolean draining, @Nullable Integer weight, String author, String reason) {}
+
+  /** An instance as its owner has written it. */
+  private record Stored(Instance instance, ZnodeStat stat) {
+    Shown shown(@Nullable DrainResult callers) {
+      return Shown.of(instance, stat, null, callers);
+    }
+  }
+
+  /** An instance that should get calls. */
+  record Preferred(String id, String host, int port, String uri, int effectiveWeight) {
+    static Preferred of(Instance it) {
+      // A weighted choice fails if all weights are 0.
+      return new Preferred(
+          it.id(), it.host(), it.port(), it.uriText(), Math.max(1, it.effectiveWeight()));
+    }
+  }
+
+  record State(
+      String service,
+      String revision,
+      List<Preferred> preferred,
+      List<Shown> instances,
+      List<Shown> missing,
+      List<String> invalid)
+      implements View.State {
+    static State of(String service, Instances all) {
+      List<Shown> registered =
+          all.entries().stream().filter(it -> !it.missing()).map(Shown::of).toList();
+      List<Shown> missing =
+          all.entries().stream().filter(Instances.Entry::missing).map(Shown::of).toList();
+      return new State(
+          service,
+          View.revisionOf(registered, missing, all.invalid()),
+          all.preferred().stream().map(Preferred::of).toList(),
+          registered,
+          missing,
+          all.invalid());
+    }
+  }
+
+  record Changed(String id, @Nullable DrainResult callers) {}
 
   record Names(List<String> services) {}
 
   /** A group of targets, in the format of Prometheus. */
   record Targets(List<String> targets, Map<String, String> labels) {}
 
-  Services(FairScheduler scheduler, LocalClients clients, Leases leases) {
+  Services(FairScheduler scheduler, LocalClients clients, Leases leases, ServiceReaders readers) {
+    this.readers = readers;
+    drains = new Drains(scheduler, clients);
     this.clients = clients;
     this.leases = leases;
     view =
@@ -90,7 +158,8 @@ final class Services {
             clients,
             WatchScope.RECURSIVE,
             false,
-            (client, path, after) -> read(client, path));
+            (client, path, after) ->
+                Roster.load(client, path).thenApply(all -> State.of(ZnodePath.name(path), all)));
   }
 
   private static String pathIn(Parameters in) {
@@ -103,43 +172,11 @@ final class Services {
   }
 
   private static String listedName(String name, String what) {
-    if (RecipePaths.isInternal(name)) {
+    if (!Roster.isListed(name)) {
       throw HttpProblem.Code.INVALID_REQUEST.because(
           "The %s is reserved for the znodes of recipes: '%s'.", what, name);
     }
     return Parameters.validated(() -> RecipePaths.validName(name, what));
-  }
-
-  private static CompletableFuture<State> read(QuorateClient client, String path) {
-    Map<String, Shown> valid = new TreeMap<>();
-    Set<String> invalid = new TreeSet<>();
-    Function<String, CompletableFuture<Boolean>> readOne =
-        id -> {
-          CompletableFuture<Boolean> added =
-              client
-                  .getAsync(ZnodePath.child(path, id))
-                  .thenApply(
-                      znode -> valid.put(id, Shown.of(parse(id, znode), znode.stat())) == null);
-          return Futures.orIfGone(added, false)
-              .exceptionallyCompose(
-                  failure ->
-                      Futures.unwrap(failure) instanceof CodecException
-                              || Futures.unwrap(failure) instanceof NoAuthException
-                          ? completedFuture(invalid.add(id))
-                          : failedFuture(failure));
-        };
-    return Futures.names(client.childrenAsync(path))
-        .thenCompose(
-            ids ->
-                Futures.all(
-                    ids.stream().filter(id -> !RecipePaths.isInternal(id)).map(readOne).toList()))
-        .thenApply(
-            done ->
-                new State(
-                    ZnodePath.name(path),
-                    View.revisionOf(valid, invalid),
-                    List.copyOf(valid.values()),
-                    List.copyOf(invalid)));
   }
 
   private static Instance parse(String id, Znode znode) {
@@ -147,7 +184,10 @@ final class Services {
   }
 
   CompletableFuture<Response> instances(ApiRequest request, Parameters in) {
-    return view.answer(request, in, pathIn(in));
+    String path = pathIn(in);
+    CompletableFuture<Response> answer = view.answer(request, in, path);
+    Subscription reading = readers.begin(request.user(), path, View.isFollowed(request, in));
+    return answer.whenComplete((response, failure) -> reading.close());
   }
 
   CompletableFuture<Names> names(ApiRequest request, Parameters in) {
@@ -157,7 +197,7 @@ final class Services {
         .thenApply(Names::new);
   }
 
-  /** Includes instances that drain or are down, because their metrics matter most. */
+  /** Includes instances that drain, are down or are missing, because their metrics matter most. */
   CompletableFuture<List<Targets>> targets(ApiRequest request, Parameters in) {
     String root = in.recipePath("root");
     if (in.has("service")) {
@@ -181,24 +221,29 @@ final class Services {
   }
 
   private static CompletableFuture<List<Targets>> targetsAt(QuorateClient client, String path) {
-    return read(client, path).thenApply(Services::targetsOf);
+    return Roster.load(client, path).thenApply(found -> targetsOf(ZnodePath.name(path), found));
   }
 
-  private static List<Targets> targetsOf(State service) {
+  private static List<Targets> targetsOf(String service, Instances found) {
+    Set<Instance> preferred = Set.copyOf(found.preferred());
     List<Targets> all = new ArrayList<>();
-    for (Shown it : service.instances()) {
+    for (Instances.Entry entry : found.entries()) {
+      Instance it = entry.instance();
       Map<String, String> labels = new TreeMap<>();
       // Prometheus refuses the whole list if one name is invalid.
       it.attributes()
           .forEach(
               (name, value) ->
                   labels.put(LABEL + "attribute_" + name.replaceAll("\\W", "_"), value));
-      labels.put(LABEL + "service", service.service());
+      labels.put(LABEL + "service", service);
       labels.put(LABEL + "id", it.id());
       labels.put(LABEL + "scheme", it.scheme());
       labels.put(LABEL + "zone", it.zone());
       labels.put(LABEL + "health", it.health().name());
       labels.put(LABEL + "draining", String.valueOf(it.draining()));
+      labels.put(LABEL + "missing", String.valueOf(entry.missing()));
+      labels.put(LABEL + "preferred", String.valueOf(preferred.contains(it)));
+      labels.put(LABEL + "effective_weight", String.valueOf(it.effectiveWeight()));
       if (!it.host().isBlank() && it.port() > 0) {
         String host = it.host().contains(":") ? "[" + it.host() + "]" : it.host();
         all.add(new Targets(List.of(host + ":" + it.port()), labels));
@@ -211,29 +256,33 @@ final class Services {
     Instance wanted = Parameters.validated(() -> instanceIn(in));
     String path = pathIn(in, wanted.id());
     LeaseId lease = LeaseId.in(in);
-    return leases.once(
-        request,
-        lease,
-        session -> {
-          if (in.has("ifRevision")) {
-            throw notRegistered(path);
-          }
-          return create(session.client(), path, dataOf(in.text("service"), wanted, lease))
-              .thenApply(stat -> Shown.of(wanted, stat));
-        },
-        (session, served) ->
-            readOwn(session, served, path)
-                .thenCompose(
-                    znode -> {
-                      Instance was = registered(wanted.id(), znode).orElse(null);
-                      Instance next = wanted.draining(was != null && was.draining());
-                      return update(session, in, znode, next, was == null);
-                    }));
+    return leases
+        .once(
+            request,
+            lease,
+            session -> {
+              if (in.has("ifRevision")) {
+                throw notRegistered(path);
+              }
+              return create(session.client(), path, dataOf(in, wanted, lease, null))
+                  .thenApply(stat -> new Stored(wanted, stat));
+            },
+            (session, served) ->
+                readOwn(session, served, path)
+                    .thenCompose(
+                        znode -> {
+                          Instance was = registered(wanted.id(), znode).orElse(null);
+                          Instance next = wanted.draining(was != null && was.draining());
+                          return update(session, in, znode, next, was == null);
+                        }))
+        .thenApply(stored -> stored.shown(null));
   }
 
   private static CompletableFuture<ZnodeStat> create(
       QuorateClient client, String path, byte[] data) {
-    Op create = Parents.child(path, data, CreateMode.EPHEMERAL);
+    Op create =
+        Op.create(
+            path, data, ServiceZnodes.createOptions(Registration.KEEP_IF_MISSING).withParents());
     return Futures.recover(
         NodeExistsException.class,
         Parents.write(client, path, () -> client.multiAsync(create))
@@ -259,10 +308,11 @@ final class Services {
             Health.valueOf(in.text("health")),
             false,
             in.texts("attributes"))
-        .path(in.text("basePath"));
+        .path(in.text("basePath"))
+        .warmth(in.number("warmth"));
   }
 
-  /** A damaged instance counts as missing, so that the next registration repairs it. */
+  /** A damaged instance counts as absent, so that the next registration repairs it. */
   private static Optional<Instance> registered(String id, Znode znode) {
     try {
       return Optional.of(parse(id, znode));
@@ -274,22 +324,69 @@ final class Services {
   CompletableFuture<Shown> drain(ApiRequest request, Parameters in) {
     String id = in.text("id");
     String path = pathIn(in, id);
-    return leases.once(
-        request,
-        LeaseId.in(in),
-        session -> failedFuture(notRegistered(path)),
-        (session, served) ->
-            readOwn(session, served, path)
-                .thenCompose(
-                    znode -> {
-                      Instance was = registered(id, znode).orElseThrow(() -> notRegistered(path));
-                      return update(
-                          session,
-                          in,
-                          znode,
-                          was.draining(in.flag("draining")),
-                          znode.stat().version() == 0);
-                    }));
+    CompletableFuture<Stored> written =
+        leases.once(
+            request,
+            LeaseId.in(in),
+            session -> failedFuture(notRegistered(path)),
+            (session, served) ->
+                readOwn(session, served, path)
+                    .thenCompose(
+                        znode -> {
+                          Instance was =
+                              registered(id, znode).orElseThrow(() -> notRegistered(path));
+                          return update(
+                              session,
+                              in,
+                              znode,
+                              was.draining(in.flag("draining")),
+                              znode.stat().version() == 0);
+                        }));
+    return written.thenCompose(
+        stored ->
+            in.flag("draining")
+                ? drains.await(request, in, path, stored.stat().mzxid(), stored::shown)
+                : completedFuture(stored.shown(null)));
+  }
+
+  CompletableFuture<Changed> drainTraffic(ApiRequest request, Parameters in) {
+    String id = in.text("id");
+    return change(request, in, traffic -> traffic.drain(id, in.text("reason")))
+        .thenCompose(
+            zxid ->
+                drains.await(
+                    request, in, pathIn(in, id), zxid, callers -> new Changed(id, callers)));
+  }
+
+  CompletableFuture<Changed> resumeTraffic(ApiRequest request, Parameters in) {
+    String id = in.text("id");
+    return change(request, in, traffic -> traffic.resume(id, in.text("reason")))
+        .thenApply(zxid -> new Changed(id, null));
+  }
+
+  CompletableFuture<Changed> setWeight(ApiRequest request, Parameters in) {
+    String id = in.text("id");
+    return change(
+            request,
+            in,
+            traffic ->
+                traffic.weight(
+                    id,
+                    in.has("weight") ? Integer.valueOf(in.number("weight")) : null,
+                    in.text("reason")))
+        .thenApply(zxid -> new Changed(id, null));
+  }
+
+  private CompletableFuture<Long> change(
+      ApiRequest request, Parameters in, Function<Traffic, CompletableFuture<Long>> change) {
+    String service = ZnodePath.parent(pathIn(in, in.text("id")));
+    String author = Traffic.authorOf(request.user().identities());
+    return clients.read(
+        request.user(),
+        client -> {
+          request.requireCurrent();
+          return change.apply(new Traffic(client, service, author));
+        });
   }
 
   private static HttpProblem notRegistered(String path) {
@@ -317,29 +414,38 @@ final class Services {
    *
    * @param needsNoRevision whether the znode has no change that a late copy could undo
    */
-  private static CompletableFuture<Shown> update(
+  private static CompletableFuture<Stored> update(
       LeaseSession session, Parameters in, Znode znode, Instance next, boolean needsNoRevision) {
     String path = pathIn(in, next.id());
     ZnodeStat stat = znode.stat();
     String revision = ZnodeRevision.textOf(stat);
-    byte[] data = dataOf(in.text("service"), next, session.id());
+    byte[] data = dataOf(in, next, session.id(), znode.data());
     if (in.has("ifRevision") ? in.text("ifRevision").equals(revision) : needsNoRevision) {
       return session
           .client()
           .multiAsync(Op.checkCzxid(path, stat.czxid()), Op.set(path, data, stat.version()))
-          .thenApply(done -> Shown.of(next, done.stat(1)));
+          .thenApply(done -> new Stored(next, done.stat(1)));
     }
     if (registered(next.id(), znode).equals(Optional.of(Instance.parse(next.id(), data)))) {
-      return completedFuture(Shown.of(next, stat));
+      return completedFuture(new Stored(next, stat));
     }
     throw HttpProblem.Code.REVISION_MISMATCH.because(
         "The instance %s has the revision %s. Send that as ifRevision to change it.",
         path, revision);
   }
 
-  private static byte[] dataOf(String service, Instance instance, LeaseId lease) {
+  /** An update keeps the registration, because an override is bound to it. */
+  private static byte[] dataOf(
+      Parameters in, Instance instance, LeaseId lease, byte @Nullable [] before) {
+    String registration =
+        ServiceZnodes.registrationIn(before)
+            .orElseGet(
+                () ->
+                    in.has("registration")
+                        ? in.text("registration")
+                        : Zxid.format(lease.sessionId()));
     try {
-      return ServiceZnodes.data(service, instance, Zxid.format(lease.sessionId()));
+      return ServiceZnodes.data(in.text("service"), instance, registration);
     } catch (IllegalArgumentException e) {
       throw HttpProblem.Code.TOO_LARGE.because(String.valueOf(e.getMessage()));
     }

@@ -112,7 +112,7 @@ class ErrorsTest extends HttpFixture {
                       "port",
                       1));
           String lease = operation.takes("lease") ? http.lease() : "";
-          fields.putAll(Map.of("lease", lease, "fencingToken", "1", "value", value));
+          fields.putAll(Map.of("lease", lease, "fencingToken", "1", "value", value, "reason", "r"));
           fields.put(field.getKey(), value);
           if (operation.method().equals("POST") || value.length() < 1_000) {
             try (RawConnection connection = new RawConnection(http.port)) {

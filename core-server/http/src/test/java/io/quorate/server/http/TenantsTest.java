@@ -70,7 +70,7 @@ class TenantsTest extends HttpFixture {
     }
     usual.putAll(Map.of("path", "/bob/a", "root", "/bob", "service", "a", "id", "i", "owner", "o"));
     usual.putAll(Map.of("host", "h", "port", 1, "value", "data", "fencingToken", "1"));
-    usual.put("ttlMillis", 60_000);
+    usual.putAll(Map.of("ttlMillis", 60_000, "reason", "r"));
     newLease();
     return admin;
   }

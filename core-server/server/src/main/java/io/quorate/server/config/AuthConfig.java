@@ -70,6 +70,8 @@ public record AuthConfig(
                 "Bytes of requests and replies per second and identity at this server. Further"
                     + " requests wait.")
         IdentityLimit bytes) {
+  /** The identity of a server's own writes. It has all permissions, and no client can prove it. */
+  public static final Identity SERVER = new Identity(Identity.SUPER, "server");
 
   /** Returns whether the server requires an identity that is not among these. */
   public boolean lacksIdentity(List<Identity> identities) {
@@ -77,7 +79,7 @@ public record AuthConfig(
       return false;
     }
     for (Identity identity : identities) {
-      if (requiredSchemes.contains(identity.scheme())) {
+      if (requiredSchemes.contains(identity.scheme()) || identity.equals(SERVER)) {
         return false;
       }
     }

@@ -43,7 +43,7 @@ public record DnsConfig(
         Duration ttl,
     @Setting(
             name = "dns.stale.max",
-            value = "30s",
+            value = "24h",
             min = "1s",
             max = "24h",
             doc =

@@ -157,7 +157,7 @@ final class HttpTarget implements FuzzTarget {
         switch (operation.id()) {
           case "renewLock", "releaseLock", "recallLock", "breakLock" -> "acquireLock";
           case "renewLeadership", "releaseLeadership" -> "acquireLeadership";
-          case "drain", "deregister" -> "register";
+          case "drain", "deregister", "drainTraffic", "resumeTraffic", "setWeight" -> "register";
           default -> "";
         };
     Map<String, List<String>> fitting = new HashMap<>(known);

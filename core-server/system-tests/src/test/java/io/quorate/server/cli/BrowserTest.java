@@ -67,6 +67,7 @@ class BrowserTest {
       search(browser);
       edit(browser);
       takeAway(browser, leader);
+      controlTraffic(browser, leader);
       visitChanges(browser);
       try (Quorate crowd =
           Quorate.on(QuorateClient.builder(leader.clients()).clientName(LONG).build())) {
@@ -171,6 +172,27 @@ class BrowserTest {
       check(browser, "This removes stuck");
       browser.click("Apply");
       browser.awaitText("Requests wait for the safe time", "broken by");
+    }
+  }
+
+  private static void controlTraffic(Browser browser, DemoProcess.Server server) throws Exception {
+    try (Quorate app =
+        Quorate.on(QuorateClient.builder(server.clients()).clientName("till").build())) {
+      app.register("tax", Instance.at("10.0.0.7", 80)).start();
+      app.discover("tax").start();
+      browser.open(server.url() + "/#/service?path=/services/tax");
+      browser.awaitText("till\\s+its calls");
+      browser.click("Set weight");
+      browser.type("Weight", "3");
+      browser.type("Reason", "larger host", Keys.ENTER);
+      browser.awaitText("3\\s+yes", "weight set by \\S+ larger host");
+      browser.click("Drain");
+      check(browser, "gets no new calls");
+      browser.type("Reason", "heap dump", Keys.ENTER);
+      browser.awaitText("none available", "drained and weight set by \\S+ heap dump");
+      browser.click("Resume");
+      browser.click("Apply");
+      browser.awaitText("Done: Resume", "3\\s+yes");
     }
   }
 
@@ -299,7 +321,7 @@ class BrowserTest {
     views.put("leaders", "1–5 of 100");
     views.put("leader?path=/big-election", "Next in line\\s+199");
     views.put("services", "1–8 of 100");
-    views.put("service?path=/services/big", "100 not checked[^§]*1–4 of 100");
+    views.put("service?path=/services/big", "200 down[^§]*1–4 of 100");
     views.put("configuration", "1–8 of 100");
     views.put("config?path=/config/big", "1–5 of 20");
     views.put("queues", "1–8 of 100");
@@ -392,11 +414,11 @@ class BrowserTest {
             .findFirst()
             .orElseThrow();
     browser.open(server.url() + "/#/service?path=/services/payments");
-    browser.awaitText("Available");
+    browser.awaitText("Get calls");
     assertThat(browser.showsGreen()).isTrue();
     Signal.STOP.send(server.pid());
     try {
-      browser.awaitText("Server \\d does not answer", "is \\d+ s old", "Available", "Open server");
+      browser.awaitText("Server \\d does not answer", "is \\d+ s old", "Get calls", "Open server");
       assertThat(browser.showsGreen()).isFalse();
     } finally {
       Signal.CONT.send(server.pid());

@@ -15,9 +15,11 @@ import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.cache.LocalCopy;
+import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
+import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.cli.CommandRun;
@@ -255,6 +257,25 @@ class AccessMatrixTest {
     assertRefusesOthers(
         Allowed.OWNER,
         use("/services/billing/one", (q, path, time) -> q.client().set(path, new byte[1])));
+  }
+
+  @Test
+  void reader_reportsAsACaller_andStrangersCannot() throws Exception {
+    try (var caller = clients.get(Actor.READER).discover("billing").start()) {
+      ask(Actor.READER, Operation.of("getInstances").with(Map.of("service", "billing")));
+      Await.until(
+          "both reports",
+          () ->
+              RemoteTree.read(owner.client(), tree -> Callers.read(tree, caller.path(), 100))
+                  .join()
+                  .stream()
+                  .map(Callers.Caller::name)
+                  .toList()
+                  .containsAll(List.of("client-READER", "HTTP client x509:CN=reports")));
+    }
+    assertRefusesOthers(
+        Allowed.READERS,
+        use("/.reports/services/billing/x", (q, path, time) -> q.client().create(path, null)));
   }
 
   // ---- recipes
@@ -810,7 +831,10 @@ class AccessMatrixTest {
             "setConfig",
             "requeue",
             "recallLock",
-            "breakLock");
+            "breakLock",
+            "drainTraffic",
+            "resumeTraffic",
+            "setWeight");
     Grant stuck = owner.lock("/billing/stuck").acquire(TIMEOUT);
     for (HttpAccessMatrix.Row row :
         HttpAccessMatrix.rows(deadLetter("/billing/edited"), stuck.path())) {

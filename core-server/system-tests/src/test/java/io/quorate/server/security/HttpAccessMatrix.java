@@ -42,6 +42,9 @@ final class HttpAccessMatrix {
       getTargets        -            ok         forbidden -
       drain             set          not-found  not-found /services/billing/http
       deregister        closeSession no-op      no-op     /services/billing/http
+      setWeight         create       forbidden  forbidden /services/billing/.quorate-overrides/one
+      drainTraffic      create       forbidden  forbidden /services/billing/.quorate-overrides/one
+      resumeTraffic     delete       forbidden  forbidden /services/billing/.quorate-overrides/one
       createZnode       create       forbidden  forbidden /billing/znode
       setZnode          set          forbidden  forbidden /billing/znode
       getZnode          -            ok         forbidden /billing/znode
@@ -56,6 +59,9 @@ final class HttpAccessMatrix {
     List<Call> calls(Map<String, Object> ofClient) {
       Map<String, Object> fields = new HashMap<>(ofClient);
       fields.putAll(Map.of("path", path, "service", "billing", "id", "http", "port", 80));
+      if (operation.takes("reason")) {
+        fields.putAll(Map.of("id", "one", "reason", "test", "weight", 1));
+      }
       Call plain = operation.with(fields);
       List<Call> calls = new ArrayList<>(List.of(plain));
       if (operation.headers().containsKey(Operation.KEY)) {

@@ -2,9 +2,13 @@ package io.quorate.recipes.discovery;
 
 import io.quorate.client.QuorateException;
 
-/** No instance of a service can be picked. The message says why. */
+/** No instance of a service can be picked, or none has the wanted id. The message says why. */
 public final class NoInstanceException extends QuorateException {
   private static final long serialVersionUID = 1L;
+
+  NoInstanceException(String message) {
+    super(message);
+  }
 
   NoInstanceException(String service, String why) {
     super("no instance of service " + service + " to pick: " + why);

@@ -8,11 +8,13 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.ZnodeReader;
 import java.time.Duration;
-import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the znodes of a service, for tools such as the console. Applications use {@link Discovery}.
+ * Recognizes and encodes the znodes of a service, for tools such as the console. Applications use
+ * {@link Discovery}.
  */
 public final class ServiceZnodes {
   /** The default znode above the services. */
@@ -21,14 +23,8 @@ public final class ServiceZnodes {
   /** A page has room for so many znodes that the recipes use for themselves. */
   private static final int INTERNAL_NAMES_MAX = 12;
 
-  /**
-   * An instance in its znode.
-   *
-   * @param path of the znode
-   * @param stat of the znode
-   * @param instance its data
-   */
-  public record Entry(String path, ZnodeStat stat, Instance instance) {}
+  /** A stray or unreadable znode in front of the instances must not hide a service. */
+  private static final int NAMES_BELOW_ROOT = 12;
 
   private ServiceZnodes() {}
 
@@ -42,39 +38,47 @@ public final class ServiceZnodes {
   }
 
   /**
-   * Returns the instances among the first {@code max} children of a znode. Other JSON can look like
+   * {@return whether a znode has instances, judging by its first children} Other JSON can look like
    * an instance, so a persistent znode counts only below {@code /services}.
    *
    * @param tree the znodes to read
-   * @param path the path of the service
-   * @param max the largest number of children to read
-   * @return the instances in name order
+   * @param path the path of any znode
    */
-  public static List<Entry> inspect(ZnodeReader tree, String path, int max) {
-    tree.prefetch(path, max + INTERNAL_NAMES_MAX);
-    return tree.page(path, "", max + INTERNAL_NAMES_MAX).stream()
-        .filter(Roster::isListed)
-        .limit(max)
-        .flatMap(name -> entry(tree, ZnodePath.child(path, name)))
-        .toList();
+  public static boolean isAt(ZnodeReader tree, String path) {
+    int max = path.startsWith(ROOT + "/") ? NAMES_BELOW_ROOT : 1;
+    return Stream.of(path, ZnodePath.child(path, ZnodePath.MISSING))
+        .anyMatch(
+            folder ->
+                tree.page(folder, "", max + INTERNAL_NAMES_MAX).stream()
+                    .filter(Roster::isListed)
+                    .limit(max)
+                    .anyMatch(name -> isInstance(tree, ZnodePath.child(folder, name))));
   }
 
-  private static Stream<Entry> entry(ZnodeReader tree, String path) {
+  private static boolean isInstance(ZnodeReader tree, String path) {
     ZnodeStat stat = tree.stat(path);
     boolean isCandidate =
         stat != null
             && stat.dataLength() <= InstancePayload.BYTES_MAX
-            && (stat.ephemeralOwner() != 0 || path.startsWith(Discovery.ROOT + "/"));
+            && (stat.ephemeralOwner() != 0
+                || ZnodePath.isHidden(path)
+                || path.startsWith(Discovery.ROOT + "/"));
     Znode znode = isCandidate ? tree.get(path) : null;
     byte[] data = znode == null ? null : znode.data();
     // A search meets many znodes with other data, and an exception for each would be slow.
-    if (znode == null || data == null || data.length == 0 || data[0] != '{') {
-      return Stream.empty();
-    }
+    return data != null && data.length > 0 && data[0] == '{' && registrationIn(data).isPresent();
+  }
+
+  /**
+   * {@return the text that tells a registration from others; empty if the data is no instance}
+   *
+   * @param data the data of an instance's znode
+   */
+  public static Optional<String> registrationIn(byte @Nullable [] data) {
     try {
-      return Stream.of(new Entry(path, znode.stat(), Instance.parse(ZnodePath.name(path), data)));
+      return Optional.of(InstancePayload.read("any", data).registration());
     } catch (CodecException e) {
-      return Stream.empty();
+      return Optional.empty();
     }
   }
 

@@ -152,7 +152,8 @@ public final class Traffic {
       String id, Found found, UnaryOperator<TrafficOverride> change) {
     Instances.Entry entry = found.entry();
     if (entry == null) {
-      throw new NoInstanceException(ZnodePath.name(path), "none has the id '" + id + "'");
+      throw new NoInstanceException(
+          "The service %s has no instance with the id '%s'.".formatted(path, id));
     }
     TrafficOverride was = entry.override();
     TrafficOverride next =

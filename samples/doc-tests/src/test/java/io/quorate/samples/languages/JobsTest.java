@@ -11,6 +11,9 @@ import io.quorate.Quorate;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.Instances;
+import io.quorate.recipes.discovery.Roster;
+import io.quorate.recipes.discovery.Traffic;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.samples.clients.Program;
 import io.quorate.server.process.ServerProcesses;
@@ -29,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -260,10 +264,15 @@ class JobsTest {
 
     assertThat(java.services()).containsExactly("pay");
 
+    Traffic traffic = new Traffic(java.client(), "/services/pay", "ann");
+    Supplier<Instances> pay = () -> Roster.load(java.client(), "/services/pay").join();
+    pay.get().list().forEach(it -> traffic.weight(it.id(), 5, "test").join());
     send(Signal.STOP, instances);
-    awaitAll(followers, "pay is at no address");
+    ServerProcesses.await("three missing instances", () -> pay.get().missing().size() == 3);
+    awaitAll(startEach("discover"), all);
     send(Signal.CONT, instances);
-    awaitAll(followers, all);
+    ServerProcesses.await("their return", () -> pay.get().list().size() == 3);
+    assertThat(pay.get().list()).allMatch(it -> it.weight() == 5);
 
     try (Discovery discovery = java.discover("pay").start()) {
       Set<String> drained = ConcurrentHashMap.newKeySet();

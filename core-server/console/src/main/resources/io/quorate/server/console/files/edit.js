@@ -1,6 +1,6 @@
 // The switch that enables editing, and the dialog that shows the difference before each change.
 import { call, fromBase64, reload, shared, toBase64, update, useShared } from './api.js';
-import { Difference, clock, html, parentOf, to } from './parts.js';
+import { Difference, clock, html, nameOf, parentOf, to } from './parts.js';
 
 const { useEffect, useRef, useState } = preactHooks;
 
@@ -45,8 +45,61 @@ async function send({ action, path, data, inheritedAcl, revision, hasHistory }) 
     : { problem: 'The access control list of the parent has changed since the preview. Look at the difference again.' };
 }
 
-export const EditDialog = ({ edit }) =>
-  html`<${['RECALL', 'BREAK'].includes(edit.action) ? LockDialog : DataDialog} edit=${edit} />`;
+const TRAFFIC = {
+  DRAIN: 'The instance gets no new calls until you resume it or its process restarts. Running calls continue.',
+  RESUME: 'The instance gets calls again, unless it is down or has drained itself.',
+  WEIGHT: 'The weight applies until the process restarts. Leave it empty to restore the instance’s own weight.',
+};
+
+export function EditDialog({ edit }) {
+  if (edit.action in TRAFFIC) return html`<${TrafficDialog} edit=${edit} />`;
+  return html`<${['RECALL', 'BREAK'].includes(edit.action) ? LockDialog : DataDialog} edit=${edit} />`;
+}
+
+/** An edit is { title, action, path, weight }, with the path of an instance. */
+function TrafficDialog({ edit: { title, action, path, weight } }) {
+  const dialog = useRef();
+  const [draft, setDraft] = useState({ weight: weight ?? '', reason: '' });
+  const [problem, setProblem] = useState();
+  const [busy, setBusy] = useState(false);
+  useEffect(() => dialog.current.showModal(), []);
+
+  async function apply(event) {
+    event.preventDefault();
+    setBusy(true);
+    const { problem } = await call(`v1/services/traffic/${action.toLowerCase()}`, {
+      root: parentOf(parentOf(path)),
+      service: nameOf(parentOf(path)),
+      id: nameOf(path),
+      reason: draft.reason,
+      ...(draft.weight !== '' && { weight: Number(draft.weight) }),
+    });
+    setBusy(false);
+    setProblem(problem);
+    if (problem) return;
+    dialog.current.close();
+    announce(`Done: ${title}, ${path}`);
+    reload();
+  }
+
+  const typed = (field) => (event) => setDraft({ ...draft, [field]: event.target.value });
+  return html`<dialog ref=${dialog} aria-labelledby="edit-title" onClose=${() => update({ edit: null })}>
+    <h2 id="edit-title">${title} <span class="path">${path}</span></h2>
+    ${problem && html`<p class="problem" role="alert">${problem}</p>`}
+    <p>${TRAFFIC[action]}</p>
+    <form class="stacked" onSubmit=${apply}>
+      ${
+        action === 'WEIGHT' &&
+        html`<label>Weight <input type="number" min="0" value=${draft.weight} onInput=${typed('weight')} /></label>`
+      }
+      <label>Reason <input required=${action !== 'RESUME'} value=${draft.reason} onInput=${typed('reason')} /></label>
+      <p class="buttons">
+        <button type="button" onClick=${() => dialog.current.close()}>Cancel</button>
+        <button class="primary" disabled=${busy}>Apply</button>
+      </p>
+    </form>
+  </dialog>`;
+}
 
 /** An edit is { title, action, path, owner }. Only this owner is affected, even if the lock has moved on since. */
 function LockDialog({ edit: { title, action, path, owner } }) {

@@ -1,18 +1,47 @@
+import { useShared } from './api.js';
 import { RecentChanges } from './changes.js';
-import { Ago, Badge, ClientLink, Empty, Note, Section, Table, Tiles, html, number } from './parts.js';
+import {
+  Ago,
+  Badge,
+  ClientLink,
+  EditButton,
+  EditHint,
+  Empty,
+  Note,
+  Notice,
+  Section,
+  Table,
+  Tiles,
+  duration,
+  html,
+  number,
+} from './parts.js';
 import { Missing, RecipeDetail, RecipeList, pathColumn, pathOf } from './recipes.js';
 import { Watchers } from './tree.js';
 
 const TONES = { UP: 'good', DEGRADED: 'weak', DOWN: 'bad' };
 
-const isUnhealthy = ({ count, health }) => count === 0 || Object.keys(health).some((state) => state !== 'UP');
+const isUnhealthy = ({ preferred, missing, health }) =>
+  preferred === 0 || missing > 0 || Object.keys(health).some((state) => state !== 'UP');
 
-function HealthCounts({ service: { count, health } }) {
-  if (count === 0) return html`<${Badge} tone="weak">no instance<//>`;
+const some = (names, total) =>
+  names.join(', ') + (total > names.length ? ` and ${number(total - names.length)} more` : '');
+
+function instanceNames({ instances, count, missing }) {
+  const ids = instances.map(({ instance }) => instance.id);
+  return some(ids, count + missing);
+}
+
+const callerNames = ({ callers, callerCount }) => some([...new Set(callers.map(({ name }) => name))], callerCount);
+
+function HealthCounts({ service: { count, health, preferred, missing, callerCount } }) {
+  if (count + missing === 0) return html`<${Badge} tone=${callerCount > 0 ? 'bad' : 'weak'}>no instance<//>`;
   const unchecked = Object.values(health).reduce((rest, instances) => rest - instances, count);
   return html`${Object.entries(health).map(
     ([state, instances]) => html`<${Badge} tone=${TONES[state]}>${instances} ${state.toLowerCase()}<//> `,
   )}
+    ${missing > 0 && html`<${Badge} tone="weak">${number(missing)} missing<//> `}
+    ${preferred + unchecked === 0 && html`<${Badge} tone="bad">none available<//>`}
     ${unchecked > 0 && html`<${Badge}>${number(unchecked)} not checked<//>`}`;
 }
 
@@ -30,13 +59,8 @@ export const Services = ({ parameters }) => html`<${RecipeList} kind="SERVICE" p
       columns=${[
         pathColumn('Service', 'SERVICE'),
         ['Health', (service) => html`<${HealthCounts} service=${service} />`, 'wide'],
-        [
-          'Instances',
-          ({ count, instances }) =>
-            instances.map(({ instance }) => instance.id).join(', ') +
-            (count > instances.length ? ` and ${number(count - instances.length)} more` : ''),
-          'wide',
-        ],
+        ['Instances', instanceNames, 'wide'],
+        ['Callers', callerNames, 'extra'],
       ]} />
   <//>`}
 <//>`;
@@ -45,40 +69,73 @@ export const Service = ({ parameters }) => html`<${RecipeDetail} kind="SERVICE" 
   badge=${({ services: [service] }) => service && html`<${HealthCounts} service=${service} />`}>
   ${({ services: [service] }) => html`
     ${service ? html`<${Instances} service=${service} />` : html`<${Missing} kind="SERVICE" noun="service" />`}
+    ${service && html`<${Callers} service=${service} />`}
     <${RecentChanges} filter=${{ path: parameters.path }} />`}
 <//>`;
 
-const Instances = ({ service: { path, count, instances } }) => html`
-  <${Tiles} tiles=${[
-    { label: 'Instances', value: number(count) },
-    { label: 'Available', value: number(instances.filter(({ instance }) => instance.available).length) },
-    { label: 'Draining', value: number(instances.filter(({ instance }) => instance.draining).length) },
-    { label: 'Zones', value: number(new Set(instances.map(({ instance }) => instance.zone).filter(Boolean)).size) },
-  ]} />
-  <${Section} title="Instances">
-    <${Table} rows=${instances} id=${pathOf} pageSizes=${[20, 4]} empty="No instance is registered now." columns=${[
-      ['Instance', ({ instance, session }) => html`<${ClientLink} id=${session} name=${instance.id} />`],
-      [
-        'Health',
-        ({ instance: { health, draining } }) =>
-          html`<${Badge} tone=${TONES[health]}>${health.toLowerCase()}<//> ${draining && html`<${Badge}>draining<//>`}`,
-      ],
-      ['Zone', ({ instance }) => instance.zone],
-      ['Weight', ({ instance }) => instance.weight, 'number'],
-      ['Address', ({ instance }) => `${instance.scheme}://${instance.host}:${instance.port}`, 'data wide'],
-      [
-        'Attributes',
-        ({ instance }) =>
-          Object.entries(instance.attributes)
-            .map((pair) => pair.join('='))
-            .join(', '),
-        'wide',
-      ],
-      ['Registered', (member) => html`<${Ago} millis=${member.sinceMillis} />`, 'extra'],
+const State = ({ member: { instance, missing } }) => html`
+  <${Badge} tone=${missing ? 'weak' : TONES[instance.health]}>${missing ? 'missing' : instance.health.toLowerCase()}<//>
+  ${instance.draining && html` <${Badge}>draining<//>`}`;
+
+function overrideOf({ override }) {
+  if (!override) return '';
+  const changes = [override.draining && 'drained', override.weight !== null && 'weight set'].filter(Boolean);
+  return `${changes.join(' and ')} by ${override.author}${override.reason && `: ${override.reason}`}`;
+}
+
+const attributesOf = ({ instance }) =>
+  Object.entries(instance.attributes)
+    .map((pair) => pair.join('='))
+    .join(', ');
+
+function Actions({ member: { path, override } }) {
+  const title = override?.draining ? 'Resume' : 'Drain';
+  return html`<span class="together">
+    <${EditButton} edit=${{ title, action: title.toUpperCase(), path }}>${title}<//>${' '}
+    <${EditButton} edit=${{ title: 'Set weight', action: 'WEIGHT', path, weight: override?.weight }}>Set weight<//>
+  </span>`;
+}
+
+function Instances({ service: { count, preferred, missing, instances, invalid, callerCount } }) {
+  const { editing } = useShared();
+  const columns = [
+    ['Instance', ({ instance, session }) => html`<${ClientLink} id=${session} name=${instance.id} />`],
+    ['Health', (member) => html`<${State} member=${member} />`],
+    ['Zone', ({ instance }) => instance.zone],
+    ['Weight', ({ instance: { weight, warmth } }) => (warmth < 100 ? `${warmth}% of ${weight}` : weight), 'number'],
+    ['Gets calls', (member) => (member.preferred ? 'yes' : 'no')],
+    ['Address', ({ instance }) => `${instance.scheme}://${instance.host}:${instance.port}`, 'data wide'],
+    instances.some(attributesOf) && ['Attributes', attributesOf, 'wide'],
+    instances.some(overrideOf) && ['Override', overrideOf, 'wide'],
+    ['Since', (member) => html`<${Ago} millis=${member.sinceMillis} />`, 'extra'],
+    editing && ['Traffic', (member) => html`<${Actions} member=${member} />`, 'wide'],
+  ];
+  return html`
+    ${invalid.length > 0 && html`<${Notice} tone="weak">Callers ignore invalid znodes: ${invalid.join(', ')}.<//>`}
+    <${Tiles} tiles=${[
+      { label: 'Registered', value: number(count) },
+      { label: 'Missing', value: number(missing), note: missing > 0 && 'crashed or cut off', tone: 'weak' },
+      { label: 'Get calls', value: number(preferred) },
+      { label: 'Callers', value: number(callerCount) },
     ]} />
-    ${
-      count > instances.length &&
-      html`<${Note}>The table and the numbers above cover only ${instances.length} of ${number(count)} instances.<//>`
-    }
-    <${Note}>Watched by <${Watchers} path=${path} />.<//>
-  <//>`;
+    <${Section} title="Instances">
+      <${Table} rows=${instances} id=${pathOf} pageSizes=${[20, 4]} empty="No instance is registered now."
+        columns=${columns.filter(Boolean)} />
+      <${Shown} rows=${instances} total=${count + missing} />
+      <${EditHint}>drain an instance or set its weight<//>
+    <//>`;
+}
+
+const Shown = ({ rows, total }) =>
+  total > rows.length && html`<${Note}>The table has only ${rows.length} of ${number(total)} entries.<//>`;
+
+const Callers = ({ service: { path, callers, callerCount } }) => html`<${Section} title="Callers">
+  <${Table} rows=${callers} id=${(caller) => callers.indexOf(caller)} pageSizes=${[10, 3]}
+    empty="No caller has reported." columns=${[
+      ['Caller', ({ name, session }) => html`<${ClientLink} id=${session} name=${name} />`],
+      ['A drain waits for', ({ drainDelayMillis }) => (drainDelayMillis ? duration(drainDelayMillis) : 'its calls')],
+      ['Since', (caller) => html`<${Ago} millis=${caller.sinceMillis} />`, 'extra'],
+    ]} />
+  <${Shown} rows=${callers} total=${callerCount} />
+  <${Note}>Watched by <${Watchers} path=${path} />.<//>
+<//>`;

@@ -1,0 +1,108 @@
+package io.quorate.server.console;
+
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.server.QuorateServer;
+import io.quorate.server.config.UserRole;
+import io.quorate.server.metrics.ServerMeters;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.User;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Counts the services whose calls are at risk. The meters name no service, because their readers
+ * need no permission for it. One thread calls {@link #update}.
+ */
+final class ServiceMeters {
+  static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /** Keeps the search of a large tree below one percent of a processor. */
+  private static final int PAUSE_FACTOR = 100;
+
+  private final QuorateServer server;
+  private final LocalNode node;
+  private volatile int unavailable;
+  private volatile int onMissing;
+  private long nodeStartedNanos;
+  private long zxid = -1;
+  private long nextNanos = System.nanoTime() + INTERVAL.toNanos();
+
+  ServiceMeters(QuorateServer server, LocalNode node) {
+    this.server = server;
+    this.node = node;
+    register();
+  }
+
+  private void register() {
+    nodeStartedNanos = server.status().more().startedNanos();
+    ServerMeters meters = new ServerMeters(server.options().meters(), server.id());
+    meters.gauge(
+        "quorate.server.services.unavailable",
+        "Services that have callers, but no available instance.",
+        () -> unavailable);
+    meters.gauge(
+        "quorate.server.services.on.missing",
+        "Services whose calls go to missing instances.",
+        () -> onMissing);
+  }
+
+  void update() {
+    if (server.status().more().startedNanos() != nodeStartedNanos) {
+      register(); // a rebuild has removed the meters
+    }
+    if (System.nanoTime() - nextNanos < 0) {
+      return;
+    }
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long startNanos = threads.getCurrentThreadCpuTime();
+    try (ReadableTree tree =
+        node.tree(new User(List.of(), UserRole.ADMIN, "console"), new Budget())) {
+      if (tree.state().zxid() != zxid) {
+        count(tree);
+        zxid = tree.state().zxid();
+      }
+    } catch (HttpProblem e) {
+      // The server is busy, or the tree is too large. The next search tries again.
+    }
+    nextNanos = System.nanoTime() + PAUSE_FACTOR * (threads.getCurrentThreadCpuTime() - startNanos);
+  }
+
+  /** A search that ends early still publishes the services that it has found. */
+  private void count(ReadableTree tree) {
+    Set<String> down = new HashSet<>();
+    Set<String> atRisk = new HashSet<>();
+    Consumer<String> check =
+        path -> {
+          tree.budget().spend(path.length());
+          ServiceCheck service = ServiceCheck.of(tree, path);
+          if (service.isDown() && service.hasCallers()) {
+            down.add(path);
+          } else if (service.missingInUse() > 0) {
+            atRisk.add(path);
+          }
+        };
+    try {
+      tree.walk(
+          ZnodePath.ROOT,
+          (path, znode) -> {
+            if (znode.childCount() == 0 || path.length() > ReadableTree.PATH_CHARS_MAX) {
+              return false;
+            }
+            if (path.endsWith("/" + ZnodePath.MISSING) && path.lastIndexOf('/') > 0) {
+              check.accept(ZnodePath.parent(path));
+            }
+            new RecipeFinder(tree).findCalled(path, check);
+            return znode.descendants() > znode.childCount() && !RecipePaths.isBookkeeping(path);
+          });
+    } finally {
+      unavailable = down.size();
+      onMissing = atRisk.size();
+    }
+  }
+}
