@@ -176,6 +176,11 @@ class AccessMatrixTest {
                     && !line.matches(".*CN=(billing|ops)\"],\"operation.*"))
         .filteredOn(line -> !line.contains("super:"))
         .isNotEmpty()
+        // The page lets the reader write its reports, and nothing else.
+        .filteredOn(
+            line ->
+                !(line.contains("\"identities\":[\"x509:CN=reports\"]")
+                    && line.contains("\"path\":\"/.reports/services/billing/")))
         .noneMatch(line -> line.contains("\"result\":\"ok\""));
   }
 
