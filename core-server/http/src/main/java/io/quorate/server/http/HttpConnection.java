@@ -286,7 +286,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     if (size > body.length) {
-      body = Arrays.copyOf(body, Math.min(BODY_BYTES_MAX, Math.max(size, 2 * body.length)));
+      int longest =
+          HttpUtil.getContentLength(
+              Invariant.present(head, "a body without a request"), BODY_BYTES_MAX);
+      body = Arrays.copyOf(body, Math.max(size, Math.min(longest, 2 * body.length)));
     }
     content.readBytes(body, bodyBytes, content.readableBytes());
     bodyBytes = size;

@@ -20,6 +20,9 @@ public final class RawConnection implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 60_000;
   private static final String DATA = "data: ";
 
+  /** Small, because tests measure the heap of a server beside hundreds of these connections. */
+  private static final int BUFFER_BYTES = 512;
+
   private final Socket socket;
   private final InputStream in;
 
@@ -57,7 +60,7 @@ public final class RawConnection implements AutoCloseable {
     this.socket = socket;
     socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.setTcpNoDelay(true);
-    in = new BufferedInputStream(socket.getInputStream());
+    in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
   }
 
   /** Returns the response or its first event, after a check against the description. */

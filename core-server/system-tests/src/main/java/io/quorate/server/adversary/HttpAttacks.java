@@ -57,6 +57,7 @@ final class HttpAttacks {
         attack("a lease with long paths", it -> it.hoard(i -> LONG + i, "")),
         attack("a lease with large znodes", it -> it.hoard(i -> "n" + i, "a".repeat(1_000_000))),
         attack("slow and huge bodies", HttpAttacks::bodies),
+        attack("many small bodies and tiny chunks", HttpAttacks::smallBodies),
         attack("slow and huge headers", HttpAttacks::headers),
         attack("pipelines behind a wait", HttpAttacks::pipelines),
         attack("a flood of leases", HttpAttacks::leases),
@@ -194,6 +195,10 @@ final class HttpAttacks {
     hold("with incomplete bodies");
     crowd.send(size(200, 4), i -> whole);
     hold("with complete bodies");
+  }
+
+  /** A separate attack, because a varying number of the large writes stays in the log's cache. */
+  private void smallBodies() {
     byte[] small = bytesOf(call("setZnode", "value", "a".repeat(16_000)));
     crowd.send(size(9_000, 100), i -> Arrays.copyOf(small, small.length - 1));
     hold("with small bodies");
