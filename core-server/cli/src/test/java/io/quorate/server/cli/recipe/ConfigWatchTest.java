@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -166,11 +167,14 @@ class ConfigWatchTest extends ProgramFixture {
     }
     quorate.client().delete(path);
     awaitMessage(run, "does not exist"); // it has received all changes
+    set("last");
 
     touch("go");
 
-    assertThat(awaitLines("reloads", 4))
-        .containsExactly("first", "first", "change 50", "change 50");
+    // The deletion can overtake any of the changes, and the reload can overtake the last value.
+    Await.until("the last reload", () -> Collections.frequency(lines("reloads"), "last") == 2);
+    assertThat(String.join(",", lines("reloads")))
+        .matches("first,first,((change \\d+),\\2,)?last,last");
   }
 
   /** hashicorp/consul-template#1713 and hashicorp/consul#16539: missing data blanks the file. */
