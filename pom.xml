@@ -127,6 +127,7 @@
     <!-- Looks at one buffer of 128; paranoid, which looks at all, costs time in every test with sockets. -->
     <quorate.test.leakDetection>advanced</quorate.test.leakDetection>
     <quorate.test.heap>1g</quorate.test.heap>
+    <quorate.test.collector />
     <quorate.test.timeout>3 m</quorate.test.timeout>
     <quorate.test.moduleTimeoutSeconds>1200</quorate.test.moduleTimeoutSeconds>
     <!-- For a single run: mvn test -Dquorate.test.jvmArgs="-Xlog:gc -Dquorate.seed=7" -->
@@ -726,7 +727,7 @@
             <groups>${quorate.tags}</groups>
             <excludedGroups>${quorate.excludedTags}</excludedGroups>
             <!-- The quicker compiler: tests run for seconds, and the other one would take a third of their processor time. -->
-            <argLine>-Xmx${quorate.test.heap} -XX:TieredStopAtLevel=1 -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath=${project.build.directory} ${quorate.test.jvmArgs}</argLine>
+            <argLine>-Xms512m -Xmx${quorate.test.heap} ${quorate.test.collector} -XX:TieredStopAtLevel=1 -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath=${project.build.directory} ${quorate.test.jvmArgs}</argLine>
             <systemPropertyVariables>
               <io.netty.leakDetection.level>${quorate.test.leakDetection}</io.netty.leakDetection.level>
               <quorate.long>${quorate.long}</quorate.long>

@@ -21,6 +21,8 @@
     <maven.install.skip>true</maven.install.skip>
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.11.1</axe.version>
+    <!-- As in the start script. With smaller regions, each value of 1 MiB would take 2 MiB of heap. -->
+    <quorate.test.collector>-XX:G1HeapRegionSize=4m</quorate.test.collector>
   </properties>
 
   <dependencies>

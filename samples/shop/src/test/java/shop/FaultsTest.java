@@ -190,7 +190,7 @@ class FaultsTest {
   private List<Map<String, Object>> waiting(int backend) {
     return db.sql(
             """
-            SELECT pid, application_name, query FROM pg_stat_activity
+            SELECT pid, application_name FROM pg_stat_activity
             WHERE ? = ANY (pg_blocking_pids(pid))
             """)
         .param(backend)
@@ -198,14 +198,13 @@ class FaultsTest {
         .listOfRows();
   }
 
-  /** Wakes a frozen instance when the next one has written, or waits at the fence. */
+  /**
+   * Wakes a frozen instance when the next one has written, or waits for it. Behind an open fence, a
+   * repeated order can wait for its row, and would do so until the idle timeout.
+   */
   private void goOn(Hit hit, BooleanSupplier written) throws Exception {
     if (hit.signal().equals("STOP")) {
-      await(
-          "the next instance",
-          () ->
-              written.getAsBoolean()
-                  || waiting(hit.backend()).toString().contains("quorate_fence"));
+      await("the next instance", () -> written.getAsBoolean() || !waiting(hit.backend()).isEmpty());
       shop.signal("CONT", hit.port());
     }
     shop.awaitInstances();

@@ -137,7 +137,7 @@ class LaptopTest {
         new ProcessBuilder(command).directory(home.toFile()).redirectErrorStream(true);
     Map<String, String> environment = builder.environment();
     // A killed demo cannot delete its data.
-    environment.put("QUORATE_OPTS", "-Djava.io.tmpdir=.");
+    environment.put("QUORATE_OPTS", "-Djava.io.tmpdir=. -XX:TieredStopAtLevel=1");
     if (WINDOWS_JDK != null) {
       environment.put("JAVA_HOME", "Z:" + WINDOWS_JDK.replace('/', '\\'));
       environment.put("WINEPREFIX", WINDOWS_JDK + "/wine");
