@@ -16,6 +16,7 @@ import org.springframework.cloud.openfeign.FeignClient;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 import org.springframework.grpc.client.GrpcChannelFactory;
+import org.springframework.http.client.ReactorClientHttpRequestFactory;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.server.HandlerFunction;
@@ -53,7 +54,8 @@ public class Caller {
   @Bean
   @LoadBalanced
   RestClient.Builder balanced() {
-    return RestClient.builder();
+    // Eureka's starter would select Apache's client, which has only five connections per instance.
+    return RestClient.builder().requestFactory(new ReactorClientHttpRequestFactory());
   }
 
   /** Eureka's client needs a builder that is not load balanced. */
