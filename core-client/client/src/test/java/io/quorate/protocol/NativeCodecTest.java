@@ -152,7 +152,7 @@ final class NativeCodecTest {
         arguments(multi, check, "read { get_lifetime { path: '/a' } }"),
         arguments(multi, check, "multi { " + ops + " }"),
         arguments(multi, ops, ops.repeat(DataLimits.MULTI_OPS_MAX + 1)),
-        arguments(create, "mode: 0", "mode: 7"),
+        arguments(create, "mode: 0", "mode: 8"),
         arguments(read, "watch_id: 1", "watch_id: -1"),
         arguments(read, "get { path: '/' }", ""),
         arguments(children, "limit: 1", ""),

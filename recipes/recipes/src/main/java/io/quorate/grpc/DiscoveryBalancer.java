@@ -225,6 +225,13 @@ final class DiscoveryBalancer extends LoadBalancer {
       Optional<Pick> pick = discovery.track(id);
       return new ClientStreamTracer() {
         @Override
+        public void inboundMessage(int number) {
+          if (number == 0) {
+            pick.ifPresent(open -> open.answered(HttpURLConnection.HTTP_OK));
+          }
+        }
+
+        @Override
         public void streamClosed(Status status) {
           pick.ifPresent(open -> close(open, status.getCode()));
         }

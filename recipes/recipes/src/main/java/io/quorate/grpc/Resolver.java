@@ -10,16 +10,20 @@ import io.quorate.client.QuorateException;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +60,9 @@ final class Resolver extends NameResolver {
   private final Target target;
   private final Args args;
   private final AtomicBoolean isQueued = new AtomicBoolean();
+
+  /** The last address of each host name. Guarded by this. */
+  private final Map<String, InetAddress> hosts = new HashMap<>();
 
   // ---- confined to the synchronization context
   private @Nullable Listener2 listener;
@@ -113,22 +120,34 @@ final class Resolver extends NameResolver {
 
   private ResolutionResult read(Discovery discovery) {
     Set<Backend> backends = new HashSet<>();
-    for (Instances.Entry entry : discovery.eligible()) {
+    var eligible = discovery.eligible();
+    hosts
+        .keySet()
+        .retainAll(eligible.stream().map(it -> it.instance().host()).collect(Collectors.toSet()));
+    for (Instances.Entry entry : eligible) {
       backends.add(
           new Backend(entry.instance().id(), entry.registration(), addressOf(entry.instance())));
     }
     Resolution resolution = new Resolution(discovery, backends, () -> knowsPolicy = true);
     return ResolutionResult.newBuilder()
         .setAddressesOrError(
-            StatusOr.fromValue(discovery.usable().stream().map(Resolver::addressOf).toList()))
+            StatusOr.fromValue(discovery.usable().stream().map(this::addressOf).toList()))
         .setAttributes(Attributes.newBuilder().set(RESOLUTION, resolution).build())
         .build();
   }
 
-  /** An unknown host stays unresolved. Its connection then fails, and gRPC asks again. */
-  private static EquivalentAddressGroup addressOf(Instance instance) {
+  /**
+   * An unknown host stays unresolved. Its connection then fails, and gRPC asks again. A host that
+   * was known keeps its address, so that a fault of DNS closes no connection.
+   */
+  private EquivalentAddressGroup addressOf(Instance instance) {
+    InetSocketAddress found = new InetSocketAddress(instance.host(), Target.portOf(instance));
+    if (!found.isUnresolved()) {
+      hosts.put(instance.host(), found.getAddress());
+    }
+    InetAddress last = hosts.get(instance.host());
     return new EquivalentAddressGroup(
-        new InetSocketAddress(instance.host(), Target.portOf(instance)));
+        last == null ? found : new InetSocketAddress(last, found.getPort()));
   }
 
   private void deliver(Listener2 channel, ResolutionResult result) {

@@ -1,6 +1,5 @@
 package io.quorate.server.http;
 
-import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.discovery.DrainResult;
@@ -15,11 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets requests wait for the callers of a drained instance. Each wait keeps their reports in this
- * server's heap, so both are limited.
+ * server's heap, so their number is limited.
  */
 final class Drains {
   private static final int WAITS_PER_USER_MAX = 16;
-  private static final long BYTES_PER_WAIT_MAX = 2 << 20;
 
   private final FairScheduler scheduler;
   private final LocalClients clients;
@@ -54,7 +52,7 @@ final class Drains {
               + " request later.",
           WAITS_PER_USER_MAX);
     }
-    QuorateClient client = ClientSpi.withReadLimit(clients.of(user), BYTES_PER_WAIT_MAX);
+    QuorateClient client = clients.of(user);
     Traffic traffic =
         new Traffic(client, ZnodePath.parent(path), Traffic.authorOf(user.identities()));
     waits.merge(user, 1, Integer::sum);

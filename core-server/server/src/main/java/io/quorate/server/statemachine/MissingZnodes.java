@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>When its session expires, {@code /a/b} moves to {@code /a/.quorate-missing/b}. It is forgotten
  * after its time to live, or when {@code /a/b} is created again.
  *
- * <p>Crashes must not add up, so other znodes can take its place. Each arrival or departure forgets
- * one missing znode if enough present ones remain. An expiring znode replaces one that was already
- * missing at its creation.
+ * <p>Crashes must not add up, so each new znode replaces a missing one. A departure also forgets
+ * one if at least as many present ones remain.
  */
 final class MissingZnodes {
   /** Limits the search for a predecessor. */
@@ -36,7 +35,6 @@ final class MissingZnodes {
       return;
     }
     byte[] data = found.data().data();
-    long czxid = found.stat().czxid();
     ZnodeTerms terms = found.terms();
     context.delete(null, path, found);
     String moved = movedPath(path);
@@ -51,26 +49,25 @@ final class MissingZnodes {
       context.createUnasked(folder, null, new ZnodeTerms(acl, 0, 0, 0, true));
     }
     if (context.existing(folder).owner() == 0) { // a client can have taken the name
-      forgetPredecessor(context, folder, czxid);
       context.createUnasked(moved, data, terms);
     }
   }
 
-  /** Takes the newest one, so that a crash loop replaces only its own earlier runs. */
-  private static void forgetPredecessor(ApplyContext context, String folder, long beforeZxid) {
+  /** Prefers the newest one, because in a crash loop that is the previous run. */
+  private static @Nullable String predecessor(
+      ApplyContext context, String parent, FoundZnode folder) {
     String newest = null;
     long newestZxid = 0;
-    for (String name : context.existing(folder).children("", SEARCHED_MAX).names()) {
-      FoundZnode missing = find(context, ZnodePath.child(ZnodePath.parent(folder), name));
-      long since = missing == null ? 0 : missing.stat().czxid();
-      if (since > newestZxid && since < beforeZxid) {
-        newest = name;
-        newestZxid = since;
+    for (String name : folder.children("", SEARCHED_MAX).names()) {
+      String path = ZnodePath.child(parent, name);
+      context.addWork(WriteCost.ofParent(path));
+      FoundZnode missing = find(context, path);
+      if (missing != null && missing.stat().czxid() > newestZxid) {
+        newest = movedPath(path);
+        newestZxid = missing.stat().czxid();
       }
     }
-    if (newest != null) {
-      context.deleteExpired(ZnodePath.child(folder, newest));
-    }
+    return newest;
   }
 
   /**
@@ -115,11 +112,10 @@ final class MissingZnodes {
     }
     FoundZnode parent = context.existing(ZnodePath.parent(path));
     int present = parent.childCount() - HiddenFolders.of(parent).size();
-    String first = ZnodePath.child(ZnodePath.parent(path), folder.children("", 1).names().get(0));
-    context.addWork(WriteCost.ofParent(first));
-    // A single newcomer may not take requests yet.
-    boolean areEnough = present > 1 && present - (leaves ? 1 : 0) >= folder.childCount();
-    return areEnough && find(context, first) != null ? movedPath(first) : null;
+    int missing = folder.childCount();
+    // A newcomer may not take requests yet, so it never remains alone.
+    boolean isSpare = leaves ? present > missing : present + missing > 2;
+    return isSpare ? predecessor(context, ZnodePath.parent(path), folder) : null;
   }
 
   private static void forget(ApplyContext context, String path) {

@@ -83,9 +83,10 @@ class MissingZnodesTest {
   }
 
   @Test
-  void missingMajority_survivesTheRestartOfAnother_andAFailedTransaction() {
-    lose("a", "b", "c");
+  void missingMajority_survivesADeparture_aFlappingLink_andAFailedTransaction() {
     subject.write(instance("d"));
+    lose("a", "b", "c");
+    lose("b");
     subject.write(new WriteOp.Delete("/s/d", -1));
     subject.multi(instance("a"), new WriteOp.CheckVersion("/absent", 0));
 
@@ -153,7 +154,8 @@ class MissingZnodesTest {
     lose("a");
     subject.write(instance("b"));
     subject.write(new WriteOp.Delete("/s/b", -1));
-    assertThat(subject.children(FOLDER)).containsExactly("a");
+    lose("c");
+    assertThat(subject.children(FOLDER)).containsExactly("a", "c");
   }
 
   @Test

@@ -322,29 +322,27 @@ final class ReferenceModel {
           0,
           new Terms(tree.get(ZnodePath.parent(path)).terms().acl(), 0, 0, 0, true));
     }
-    tree.keySet().stream()
-        .filter(each -> each.startsWith(folder + "/") && tree.get(each).czxid() < was.czxid())
-        .max(Comparator.comparingLong(each -> tree.get(each).czxid()))
-        .ifPresent(this::remove);
     add(folder + "/" + ZnodePath.name(path), was.data(), 0, was.terms());
   }
 
   private void leave(String path) {
     Znode was = tree.get(path);
     List<String> spare =
-        was.owner() != 0 && was.terms().ttl() != 0 ? spareBeside(path, 1) : List.of();
+        was.owner() != 0 && was.terms().ttl() != 0 ? spareBeside(path, true) : List.of();
     remove(path);
     spare.forEach(this::remove);
   }
 
-  /** Returns the first missing znode beside a path, unless most znodes there are missing. */
-  private List<String> spareBeside(String path, int leaving) {
+  /** Returns the newest missing znode beside a path, if others can replace it. */
+  private List<String> spareBeside(String path, boolean leaves) {
     List<String> missing =
         tree.keySet().stream().filter(each -> each.startsWith(missingFolder(path) + "/")).toList();
     int present = tree.get(ZnodePath.parent(path)).children() - 1;
-    return missing.isEmpty() || present < 2 || present - leaving < missing.size()
+    boolean isNeeded = leaves ? present - 1 < missing.size() : present == 1 && missing.size() == 1;
+    return isNeeded
         ? List.of()
-        : missing.subList(0, 1);
+        : missing.stream().max(Comparator.comparingLong(each -> tree.get(each).czxid())).stream()
+            .toList();
   }
 
   private interface Body {
@@ -591,7 +589,8 @@ final class ReferenceModel {
     Znode znode = add(path, create.data(), mode.isEphemeral() ? session.session() : 0, terms);
     if (mode == CreateMode.EPHEMERAL_TTL) {
       String earlier = missingFolder(path) + "/" + ZnodePath.name(path);
-      (tree.containsKey(earlier) ? List.of(earlier) : spareBeside(path, 0)).forEach(this::remove);
+      (tree.containsKey(earlier) ? List.of(earlier) : spareBeside(path, false))
+          .forEach(this::remove);
     }
     return new OpResult.Created(path, znode.stat());
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,11 +102,10 @@ final class Drain {
     timer.close();
     List<Callers.Confirmation> all = reports == null ? List.of() : reports;
     String id = ZnodePath.name(path);
-    List<String> late =
-        all.stream().filter(it -> !it.confirms(id, zxid)).map(Callers.Confirmation::name).toList();
+
     Duration elapsed = Duration.ofNanos(client.spi().nanoTime() - beganNanos);
     confirmedAfter =
-        reports != null && late.isEmpty()
+        reports != null && all.stream().allMatch(it -> it.confirms(id, zxid))
             ? Objects.requireNonNullElse(confirmedAfter, elapsed)
             : null;
     Duration needed =
@@ -119,8 +119,18 @@ final class Drain {
     } else if (reports == null && client.state() != ConnectionState.CONNECTED) {
       result.completeExceptionally(
           client.spi().unavailable("Cannot read the callers of " + path + "; "));
-    } else if (result.complete(new DrainResult(all.size() - late.size(), late))
-        && !late.isEmpty()) {
+    } else if (reports == null) {
+      result.complete(new DrainResult(0, List.of("callers whose reports were not read")));
+    } else {
+      long waitedMillis =
+          (confirmedAfter == null ? elapsed : elapsed.minus(confirmedAfter)).toMillis();
+      finish(all, it -> !it.confirms(id, zxid) || it.delayMillis() > waitedMillis);
+    }
+  }
+
+  private void finish(List<Callers.Confirmation> all, Predicate<Callers.Confirmation> isLate) {
+    List<String> late = all.stream().filter(isLate).map(Callers.Confirmation::name).toList();
+    if (result.complete(new DrainResult(all.size() - late.size(), late)) && !late.isEmpty()) {
       LOG.warn(
           "{} callers have not confirmed the drain of {} within {} ms, for example '{}'.",
           late.size(),

@@ -263,19 +263,27 @@ final class Endpoints {
     }
   }
 
+  /** The first answer ends a try, because a stream can stay open for hours. */
+  synchronized void succeeded(Pick pick) {
+    if (!pick.failed && !pick.closed && (pick.isTry || pick.endpoint.failures == 0)) {
+      if (pick.isTry) {
+        usable = null;
+      }
+      recovered(pick.endpoint);
+    }
+  }
+
   synchronized void closed(Pick pick) {
     if (pick.closed) {
       return;
     }
+    succeeded(pick);
     pick.closed = true;
     Endpoint endpoint = pick.endpoint;
     endpoint.outstanding--;
     if (pick.isTry) {
       endpoint.tries--;
       usable = null;
-    }
-    if (!pick.failed && (pick.isTry || endpoint.failures == 0)) {
-      recovered(endpoint);
     }
     if (endpoint.outstanding == 0) {
       removed.remove(endpoint.instance().id());

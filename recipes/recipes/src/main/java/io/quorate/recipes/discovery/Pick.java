@@ -57,6 +57,8 @@ public final class Pick implements AutoCloseable {
     boolean isRefusal = status >= 502 && status <= 504;
     if (isRefusal) {
       endpoints.failed(this, true);
+    } else {
+      endpoints.succeeded(this);
     }
     return isRefusal;
   }

@@ -13,6 +13,7 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
+import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.ZnodeChange;
 import java.time.Duration;
@@ -123,6 +124,7 @@ public final class SubtreeFollower {
   private final Backoff pause;
 
   private int depth;
+  private long bytesLeft = Long.MAX_VALUE;
   private volatile boolean closed;
   private @Nullable Watch watch;
   private Subscription timer = () -> {};
@@ -194,6 +196,12 @@ public final class SubtreeFollower {
     depth = levels;
     staleness.start();
     executor.execute(this::nextRound);
+  }
+
+  /** As {@link #start(int)}, but closes itself if the subtree needs more memory than this. */
+  public void start(int levels, long bytesMax) {
+    bytesLeft = bytesMax;
+    start(levels);
   }
 
   public void close() {
@@ -524,6 +532,10 @@ public final class SubtreeFollower {
       unread.remove(path);
     }
     Znode before = known.put(path, znode);
+    bytesLeft += bytesOf(path, before) - bytesOf(path, znode);
+    if (bytesLeft < 0 && !closed) {
+      close();
+    }
     if (ZnodeChange.isOne(before, znode)) {
       told.putIfAbsent(path, Optional.ofNullable(before));
     }
@@ -533,10 +545,15 @@ public final class SubtreeFollower {
     }
   }
 
+  private static long bytesOf(String path, @Nullable Znode znode) {
+    return znode == null ? 0 : OpResult.FIXED_BYTES + path.length() + znode.stat().dataLength();
+  }
+
   private void absent(String path, long zxid) {
     heardZxid = Math.max(heardZxid, zxid);
     Unread change = unread.remove(path);
     Znode before = known.remove(path);
+    bytesLeft += bytesOf(path, before);
     if (before != null) {
       told.putIfAbsent(path, Optional.of(before));
     }

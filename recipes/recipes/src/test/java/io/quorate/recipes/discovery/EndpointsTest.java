@@ -387,4 +387,13 @@ class EndpointsTest {
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("x");
   }
+
+  @Test
+  void tryThatIsAnswered_endsTheRest_whileItsStreamStaysOpen() {
+    Endpoints endpoints = endpoints(Strategy.random(), instance("a"));
+    fail(endpoints);
+    pass(REST);
+    endpoints.pick("s").answered(200);
+    assertThat(endpoints.resting()).isEmpty();
+  }
 }

@@ -262,4 +262,29 @@ class TrafficTest extends EnsembleFixture {
     }
     assertThat(get(registration.drainAsync())).isEqualTo(new DrainResult(1, List.of()));
   }
+
+  @Test
+  void callerWhoseDelayExceedsTheTimeout_hasNotConfirmed() throws Exception {
+    QuorateClient client = client("host");
+    Registration hurried = started(instance(client, "a").drainTimeout(Duration.ofMillis(100)));
+    try (Subscription dns = Callers.announce(client, service(), "DNS", Duration.ofHours(1))) {
+      ensemble.await(
+          "a late caller", () -> get(hurried.drainAsync()).unconfirmed().contains("DNS"));
+    }
+  }
+
+  @Test
+  void floodOfReports_isNotKeptInMemory_andConfirmsNothing() throws Exception {
+    QuorateClient client = client("both");
+    Registration registration = started(instance(client, "a").drainTimeout(Duration.ofSeconds(1)));
+    caller(client);
+    for (int i = 0; i < 5; i++) {
+      client.create(
+          Callers.reports(service()).folder() + "/" + i, new byte[1_000_000], CreateMode.EPHEMERAL);
+    }
+    assertThat(get(registration.drainAsync()).unconfirmed())
+        .singleElement()
+        .asString()
+        .contains("not read");
+  }
 }

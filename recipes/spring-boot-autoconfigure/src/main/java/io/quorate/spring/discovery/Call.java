@@ -128,17 +128,22 @@ final class Call implements AutoCloseable {
   /** Counts a failure, and returns whether the call has moved to another instance. Can block. */
   boolean retriesAfter(Throwable failure) {
     Failure kind = Failure.of(failure);
-    // The instance may have run the request, and redirected the client to a dead address.
-    if (kind == Failure.OTHER
-        || (kind == Failure.NOT_CONNECTED && !repeatable && acceptsConnections())) {
+    if (kind == Failure.OTHER) {
       return false;
+    }
+    if (kind == Failure.NOT_CONNECTED && acceptsConnections()) {
+      // The instance may have run the request, and redirected the client to a dead address.
+      return maySendAgain() && moveOn();
     }
     target.failed();
     LOG.info(
         "A call to the instance {} of {} has failed: {}", instance().id(), service, "" + failure);
-    return (kind == Failure.NOT_CONNECTED
-            || (kind == Failure.BROKEN && repeatable && sends.incrementAndGet() < SENDS_MAX))
+    return (kind == Failure.NOT_CONNECTED || (kind == Failure.BROKEN && maySendAgain()))
         && moveOn();
+  }
+
+  private boolean maySendAgain() {
+    return repeatable && sends.incrementAndGet() < SENDS_MAX;
   }
 
   /** Changes to an instance that this call has not tried, if there is one. Can block. */

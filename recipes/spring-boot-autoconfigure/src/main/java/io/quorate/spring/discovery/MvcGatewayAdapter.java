@@ -56,6 +56,9 @@ record MvcGatewayAdapter(ProxyExchange http) implements ProxyExchange {
     try {
       response = http.exchange(attempt.build());
     } catch (RuntimeException e) {
+      if (Failure.of(e) == Failure.OTHER) {
+        throw e;
+      }
       throw new IOException(e); // The gateway reports network errors as unchecked exceptions.
     }
     return new Call.Answer<>(

@@ -7,6 +7,7 @@ import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Strategy;
 import io.quorate.spring.QuorateProperties;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +32,9 @@ final class Services implements AutoCloseable {
   /** Health indicators list the services. The local copy answers within this time. */
   private static final Duration FIRST_LIST = Duration.ofSeconds(3);
 
+  /** Names can come from user input, and each costs a watch. */
+  private static final int UNKNOWN_MAX = 256;
+
   private final Quorate quorate;
   private final QuorateClient client;
   private final Strategy strategy;
@@ -45,6 +49,7 @@ final class Services implements AutoCloseable {
 
   // ---- guarded by this object
   private @Nullable Catalog catalog;
+  private final ArrayDeque<String> unknown = new ArrayDeque<>();
   private boolean closed;
 
   Services(Quorate quorate, QuorateProperties.Discovery settings, Strategy strategy) {
@@ -140,6 +145,14 @@ final class Services implements AutoCloseable {
   }
 
   private synchronized Service follow(String name) {
+    if (!names.contains(name) && !services.containsKey(name)) {
+      unknown.add(name);
+      Service oldest = unknown.size() > UNKNOWN_MAX ? services.get(unknown.remove()) : null;
+      if (oldest != null && !oldest.hasExisted()) {
+        services.remove(oldest.name());
+        oldest.close();
+      }
+    }
     return services.computeIfAbsent(
         name,
         key -> {

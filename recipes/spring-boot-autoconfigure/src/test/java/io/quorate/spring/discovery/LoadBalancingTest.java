@@ -189,7 +189,7 @@ class LoadBalancingTest {
   }
 
   @Test
-  void postThatIsRedirectedToADeadAddress_isNotRepeated() throws Exception {
+  void redirectToADeadAddress_repeatsNoPost_andBlamesNoInstance() throws Exception {
     answering("a", "");
     answering("b", "");
     HttpClient following =
@@ -203,6 +203,13 @@ class LoadBalancingTest {
     assertThatThrownBy(() -> client.post().uri("http://pay/redirect").retrieve().toBodilessEntity())
         .hasCauseInstanceOf(ConnectException.class);
     assertThat(requests).containsExactly("a /redirect");
+
+    answering("c", "");
+    answering("d", "");
+    requests.clear();
+    assertThatThrownBy(() -> client.get().uri("http://pay/redirect").retrieve().toBodilessEntity())
+        .hasCauseInstanceOf(ConnectException.class);
+    assertThat(requests).hasSizeLessThan(4);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.quorate.client.Subscription;
 import io.quorate.recipes.Grant;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -163,9 +164,15 @@ public final class Hold {
       if (time.compareTo(root.minimum) <= 0) {
         return CompletableFuture.completedFuture(true);
       }
-      root.minimum = time;
     }
-    return keepFromNow(time);
+    // Only a stored minimum counts, because the servers can refuse it.
+    return keepFromNow(time)
+        .thenRun(
+            () -> {
+              synchronized (root) {
+                root.minimum = Collections.max(List.of(root.minimum, time));
+              }
+            });
   }
 
   /** As {@link #keepAtLeast}, but the part of the minimum that has passed does not count. */

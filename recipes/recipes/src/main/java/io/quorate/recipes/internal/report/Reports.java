@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public record Reports<T>(String folder, Codec<T> codec) {
   private static final int BYTES_MAX = 64 << 10;
 
+  /** Enough for 10,000 reports. Other clients must not be able to fill the heap of a reader. */
+  private static final int FOLLOWED_BYTES_MAX = 4 << 20;
+
   /** Returns the folder for a root: {@code /shop/.reports/services} for {@code /shop/services}. */
   public static String folderBeside(String root) {
     return root.equals(ZnodePath.ROOT)
@@ -74,7 +77,7 @@ public record Reports<T>(String folder, Codec<T> codec) {
           }
         };
     SubtreeFollower follower = new SubtreeFollower(client, folder, executor, owner);
-    follower.start(1);
+    follower.start(1, FOLLOWED_BYTES_MAX);
     return follower::close;
   }
 
