@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -151,7 +150,11 @@ class JournalRecorderTest {
                     second,
                     new WriteOp.Create("/l/~broken.unsafe", null, CreateMode.PERSISTENT)));
 
-        assertThat(recordedOf(multi, "audit.file", directory.resolve(UUID.randomUUID() + ".log")))
+        assertThat(
+                recordedOf(
+                    multi,
+                    "audit.file",
+                    directory.resolve(checked.length() + second.title() + ".log")))
             .extracting(JournalEntry::operation)
             .contains("create")
             .doesNotContain("break");
