@@ -1,8 +1,10 @@
 package io.quorate.recipes.torture;
 
 import io.quorate.Quorate;
+import io.quorate.client.GrantLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.lock.DistributedLock;
@@ -15,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Acquires locks, read-write locks and permits, works for a moment, and releases them. */
@@ -171,7 +175,24 @@ final class LockJob implements Job {
     Held held = new Held(context, CATALOG, GrantWeight.WRITER, writer, wished);
     held.store();
     held.releasing();
-    work(CATALOG, GrantWeight.READER, writer.downgrade(), wished);
+    Grant reader;
+    try {
+      reader = writer.downgrade();
+    } catch (GrantLostException e) {
+      // The safe time can end while the servers are slow. The holder must then hear of it.
+      CountDownLatch announced = new CountDownLatch(1);
+      writer.onLost(
+          loss -> {
+            if (loss.cause() == GrantLoss.Cause.SESSION_LOST) {
+              announced.countDown();
+            }
+          });
+      if (announced.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        return;
+      }
+      throw e;
+    }
+    work(CATALOG, GrantWeight.READER, reader, wished);
   }
 
   @Override
