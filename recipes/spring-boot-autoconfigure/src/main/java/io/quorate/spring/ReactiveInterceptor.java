@@ -4,6 +4,7 @@ import io.micrometer.observation.Observation;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.internal.lock.Hold;
 import io.quorate.recipes.internal.lock.LockObservation;
+import io.quorate.recipes.leader.Term;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.ReactiveAdapter;
+import reactor.core.Scannable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -89,7 +91,7 @@ final class ReactiveInterceptor implements MethodInterceptor {
                       hold.grant(), context.getOrDefault(OBSERVATION, null));
               return parent == null ? context : context.put(OBSERVATION, parent);
             })
-        .takeUntilOther(Mono.fromFuture(revoked, true).publishOn(Schedulers.boundedElastic()))
+        .takeUntilOther(revocation(hold))
         .concatWith(
             Mono.defer(
                 () ->
@@ -101,9 +103,39 @@ final class ReactiveInterceptor implements MethodInterceptor {
   private Publisher<Object> proceed(ProxyMethodInvocation call, Hold hold, List<Hold> holds) {
     try (Subscription interruptible = hold.interruptible(current.holds())) {
       hold.requireHeld();
-      return adapter.toPublisher(current.proceed(call.invocableClone(), holds));
+      Publisher<Object> work = adapter.toPublisher(current.proceed(call.invocableClone(), holds));
+      return work instanceof Mono<Object> mono && runsOutsideReactor(mono) && hold.join()
+          ? untilItsEnd(mono, hold)
+          : work;
     } catch (Throwable e) {
       return Mono.error(e);
     }
+  }
+
+  /**
+   * Finds a future or a coroutine at the start of a pipeline. Neither reports its end after a
+   * cancellation.
+   */
+  private static boolean runsOutsideReactor(Mono<?> mono) {
+    return Scannable.from(mono)
+        .steps()
+        .anyMatch(step -> step.matches("(?i).*(MonoCreate|CompletionStage).*"));
+  }
+
+  /** Hides the caller's cancellation from the work, and leaves the hold after it. */
+  private static Mono<Object> untilItsEnd(Mono<Object> work, Hold hold) {
+    // Work under a lock may also finish during a shutdown. A leader's work can be endless.
+    Mono<Boolean> stop =
+        hold.grant() instanceof Term
+            ? revocation(hold)
+            : Mono.<Boolean>create(sink -> hold.grant().onLost(loss -> sink.success(true)))
+                .publishOn(Schedulers.boundedElastic());
+    return work.takeUntilOther(stop)
+        .doOnTerminate(hold::leave)
+        .transformDeferredContextual((mono, context) -> mono.contextWrite(context).cache());
+  }
+
+  private static Mono<Boolean> revocation(Hold hold) {
+    return Mono.fromFuture(hold.revoked(), true).publishOn(Schedulers.boundedElastic());
   }
 }

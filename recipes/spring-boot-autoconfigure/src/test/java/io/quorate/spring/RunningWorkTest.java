@@ -341,6 +341,24 @@ class RunningWorkTest {
         List.of(
             it -> methods.mono("a", it.mono()),
             it -> methods.mono("a", Mono.fromRunnable(it)),
+            it -> {
+              CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
+              return methods.mono(
+                  "a",
+                  Mono.fromFuture(subscribed.thenRunAsync(it, threads))
+                      .doOnSubscribe(any -> subscribed.complete(true)));
+            },
+            // Kotlin's mono { } has this form.
+            it ->
+                methods.mono(
+                    "a",
+                    Mono.create(
+                        sink ->
+                            threads.execute(
+                                () -> {
+                                  it.run();
+                                  sink.success();
+                                }))),
             it -> methods.mono("a", methods.mono("b", it.mono())),
             it ->
                 methods.mono(
