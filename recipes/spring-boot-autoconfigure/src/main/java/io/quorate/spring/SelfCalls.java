@@ -435,7 +435,9 @@ final class SelfCalls {
       boolean returnsBean = follow(instruction, target, arguments);
       if (!returnsBean && CONTAINER.matcher(call.owner).matches()) {
         // An executor runs the bean, but does not hand it back.
-        isInContainer |= values.contains(THIS) && call.desc.matches(".*Ljava/lang/Object;.*\\).*");
+        isInContainer |=
+            values.contains(THIS)
+                && call.desc.substring(0, call.desc.indexOf(')')).contains("Ljava/lang/Object;");
         if (isInContainer) {
           values.forEach(this::passElements);
           if (call.desc.endsWith(")Ljava/lang/Object;")) {

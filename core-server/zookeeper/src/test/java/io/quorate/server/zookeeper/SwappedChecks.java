@@ -19,7 +19,10 @@ enum SwappedChecks {
           requireVersion(op.expectedVersion(), found.stat().version());
       """,
       """
-          unless(found.childCount() == 0, ErrorCode.NOT_EMPTY);
+          if (found.childCount() > 0) {
+            HiddenFolders.deleteBelow(context, path, found);
+            found = context.existing(path);
+          }
       """),
   LIST_AFTER_PARENT(
       """

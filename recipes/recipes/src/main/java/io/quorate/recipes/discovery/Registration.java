@@ -30,8 +30,8 @@ public final class Registration extends PersistentNode<Instance> {
   /** The default of {@link #keepIfMissing}. */
   public static final Duration KEEP_IF_MISSING = Duration.ofMinutes(10);
 
-  /** The default of {@link #drainTimeout}. */
-  public static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+  /** The default of {@link #drainTimeout}, in seconds. */
+  public static final int DRAIN_TIMEOUT_SECONDS = 10;
 
   /** Each step of a warm-up adds so many percent. */
   private static final int WARMTH_STEP = 10;
@@ -62,7 +62,7 @@ public final class Registration extends PersistentNode<Instance> {
         RecipePaths.validName(service, "name of a service"),
         instance,
         "%016x%016x".formatted(client.spi().nextLong(), client.spi().nextLong()),
-        new Times(KEEP_IF_MISSING, Duration.ZERO, DRAIN_TIMEOUT, null));
+        new Times(KEEP_IF_MISSING, Duration.ZERO, Duration.ofSeconds(DRAIN_TIMEOUT_SECONDS), null));
   }
 
   /**

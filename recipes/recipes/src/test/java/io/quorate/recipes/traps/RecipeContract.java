@@ -724,7 +724,8 @@ abstract class RecipeContract extends EnsembleFixture {
     for (int i = 0; i < CYCLES; i++) {
       prepare(admin, path);
       Use use = use(client, path, () -> {});
-      if (i % 3 == 0) {
+      // The last use is not cancelled, because a cached lock may keep the znode of such a use.
+      if (i % 3 == 0 || i == CYCLES - 1) {
         get(use.begun());
       }
       if (i % 9 == 0) {

@@ -7,6 +7,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.quorate.recipes.LockHolder;
+import io.quorate.recipes.internal.disk.CopyDirectory;
+import io.quorate.recipes.internal.disk.CopyFile;
 import io.quorate.server.embedded.FakeClock;
 import java.net.URL;
 import java.time.Clock;
@@ -47,7 +49,8 @@ class WallClockTest {
     noClasses()
         .that()
         // The first class shows the time only to tests, and the second one records a leader's time.
-        .doNotBelongToAnyOf(FakeClock.class, LockHolder.class)
+        // The last two need the age of a file from an earlier process, which no grant depends on.
+        .doNotBelongToAnyOf(FakeClock.class, LockHolder.class, CopyFile.class, CopyDirectory.class)
         .should()
         .callMethod(System.class, "currentTimeMillis")
         .orShould()

@@ -115,7 +115,7 @@ public final class RegisterCommand extends SupervisingCommand {
       names = "--drain-timeout",
       paramLabel = "DURATION",
       description = "Maximum time to wait until the callers confirm a drain; default 10s.")
-  private Duration drainTimeout = Registration.DRAIN_TIMEOUT;
+  private Duration drainTimeout = Duration.ofSeconds(Registration.DRAIN_TIMEOUT_SECONDS);
 
   @Option(
       names = "--warm-up",

@@ -73,7 +73,7 @@ public final class CopyFile {
   private final Path file;
   private final AtomicReference<@Nullable Supplier<Optional<Content>>> unsaved =
       new AtomicReference<>();
-  private volatile long nextWriteNanos = System.nanoTime();
+  private volatile long nextWriteNanos;
   private volatile boolean isUseLogged;
 
   // ---- confined to the disk thread
@@ -83,6 +83,7 @@ public final class CopyFile {
 
   CopyFile(CopyDirectory directory, String subject) {
     this.directory = directory;
+    this.nextWriteNanos = directory.client.spi().nanoTime();
     this.source = subject + " in the namespace " + directory.client.namespace();
     this.servers = directory.client.spi().servers().stream().sorted().toList();
     String readable = subject.replaceAll("[^A-Za-z0-9]+", "-");
@@ -105,12 +106,14 @@ public final class CopyFile {
     if (unsaved.getAndSet(content) == null) {
       var unused =
           directory.disk.schedule(
-              this::flush, nextWriteNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+              this::flush,
+              nextWriteNanos - directory.client.spi().nanoTime(),
+              TimeUnit.NANOSECONDS);
     }
   }
 
   void flush() {
-    long nowNanos = System.nanoTime();
+    long nowNanos = directory.client.spi().nanoTime();
     nextWriteNanos = nowNanos + WRITE_INTERVAL.toNanos();
     Supplier<Optional<Content>> due = unsaved.getAndSet(null);
     try {
