@@ -2,11 +2,13 @@ package io.quorate.spring;
 
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.MethodNode;
+import org.springframework.core.ReactiveAdapter;
 
 /**
  * Finds calls that let the result of an asynchronous method end before its work. The grant would
@@ -14,9 +16,14 @@ import org.objectweb.asm.tree.MethodNode;
  * class.
  */
 final class EarlyResults {
+  private static final Set<String> FOREIGN_WORK =
+      Set.of("fromFuture", "fromCompletionStage", "mono");
+
   private final AdvisedMethod advised;
   private final ClassNode type;
   private final Set<MethodNode> seen = new HashSet<>();
+  private @Nullable String foreignWork;
+  private boolean hasTimeout;
 
   private EarlyResults(AdvisedMethod advised, ClassNode type) {
     this.advised = advised;
@@ -60,15 +67,30 @@ final class EarlyResults {
               + ", which ends a future while its work still runs."
               + " Apply the timeout in the caller of this method.",
           null);
-    } else if (owner.equals("reactor/core/publisher/Mono")
-        && name.matches("fromFuture|fromCompletionStage")
-        && ResultShape.adapter(advised) != null) {
+    } else if (owner.startsWith("reactor/core/publisher/")
+        || owner.startsWith("kotlinx/coroutines/reactor/")) {
+      checkOperator(name.replace("$default", ""));
+    }
+  }
+
+  private void checkOperator(String name) {
+    if (FOREIGN_WORK.contains(name)) {
+      foreignWork = name;
+    }
+    hasTimeout |= name.equals("timeout");
+    ReactiveAdapter adapter = ResultShape.adapter(advised);
+    if (foreignWork == null || adapter == null) {
+      return;
+    }
+    String problem = "It calls " + foreignWork + ", whose work continues after a cancellation. ";
+    if (advised.has(LeaderOnly.class)) {
       throw advised.refusal(
-          "It calls "
-              + name
-              + ", whose work continues after a cancellation."
-              + " Return a CompletableFuture, and convert it in the caller.",
+          problem + "A leader that steps down cancels its pipelines. Return a CompletableFuture.",
           null);
+    } else if (hasTimeout) {
+      throw advised.refusal(problem + "Apply the timeout in the caller of this method.", null);
+    } else if (adapter.isMultiValue()) {
+      throw advised.refusal(problem + "Return a Mono, which runs to its end.", null);
     }
   }
 }

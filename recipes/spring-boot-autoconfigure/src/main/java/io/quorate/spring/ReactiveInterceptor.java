@@ -7,6 +7,7 @@ import io.quorate.recipes.internal.lock.LockObservation;
 import io.quorate.recipes.leader.Term;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -27,6 +28,18 @@ import reactor.util.context.ContextView;
 final class ReactiveInterceptor implements MethodInterceptor {
   /** The key of the current observation in Reactor's context. */
   private static final String OBSERVATION = "micrometer.observation";
+
+  /** Reactor's names for steps that only wait or observe. An unknown name errs on the safe side. */
+  private static final Set<String> IDLE_STEPS =
+      Set.of(
+          "source(MonoNever)",
+          "source(FluxNever)",
+          "source(MonoDelay)",
+          "source(FluxInterval)",
+          "map",
+          "peek",
+          "peekTerminal",
+          "doFinally");
 
   private final GrantSource source;
   private final CurrentGrant current;
@@ -104,35 +117,28 @@ final class ReactiveInterceptor implements MethodInterceptor {
     try (Subscription interruptible = hold.interruptible(current.holds())) {
       hold.requireHeld();
       Publisher<Object> work = adapter.toPublisher(current.proceed(call.invocableClone(), holds));
-      return work instanceof Mono<Object> mono && runsOutsideReactor(mono) && hold.join()
-          ? untilItsEnd(mono, hold)
-          : work;
+      return onlyWaits(work) ? work : untilItsEnd(work, hold);
     } catch (Throwable e) {
       return Mono.error(e);
     }
   }
 
-  /**
-   * Finds a future or a coroutine at the start of a pipeline. Neither reports its end after a
-   * cancellation.
-   */
-  private static boolean runsOutsideReactor(Mono<?> mono) {
-    return Scannable.from(mono)
-        .steps()
-        .anyMatch(step -> step.matches("(?i).*(MonoCreate|CompletionStage).*"));
+  /** Returns whether a pipeline has no step that can start work outside Reactor. */
+  private static boolean onlyWaits(Publisher<?> work) {
+    Scannable pipeline = Scannable.from(work);
+    return pipeline.isScanAvailable() && pipeline.steps().allMatch(IDLE_STEPS::contains);
   }
 
-  /** Hides the caller's cancellation from the work, and leaves the hold after it. */
-  private static Mono<Object> untilItsEnd(Mono<Object> work, Hold hold) {
+  /** Keeps the hold while the work runs, also after the caller has cancelled. */
+  private Flux<Object> untilItsEnd(Publisher<Object> work, Hold hold) {
     // Work under a lock may also finish during a shutdown. A leader's work can be endless.
     Mono<Boolean> stop =
         hold.grant() instanceof Term
             ? revocation(hold)
             : Mono.<Boolean>create(sink -> hold.grant().onLost(loss -> sink.success(true)))
                 .publishOn(Schedulers.boundedElastic());
-    return work.takeUntilOther(stop)
-        .doOnTerminate(hold::leave)
-        .transformDeferredContextual((mono, context) -> mono.contextWrite(context).cache());
+    return LateCancellation.of(
+        tasks.track(Flux.from(work).takeUntilOther(stop), hold), adapter.isMultiValue());
   }
 
   private static Mono<Boolean> revocation(Hold hold) {

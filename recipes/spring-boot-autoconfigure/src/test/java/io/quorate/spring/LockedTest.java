@@ -58,6 +58,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionStatus;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The rules of {@link Locked} beyond {@link MatrixTest}, against a real server. */
@@ -286,11 +287,34 @@ class LockedTest {
     }
   }
 
-  static class FutureInAMono {
+  static class FutureInATimedMono {
     @Locked("/locks/a")
     public Mono<?> run(Runnable work) {
-      return Mono.defer(() -> Mono.fromFuture(CompletableFuture.runAsync(work)));
+      return Mono.defer(() -> Mono.fromFuture(CompletableFuture.runAsync(work))).timeout(TIMEOUT);
     }
+  }
+
+  static class FutureOfALeader {
+    @LeaderOnly
+    public Mono<?> run(Runnable work) {
+      return Mono.fromFuture(() -> CompletableFuture.runAsync(work));
+    }
+  }
+
+  static class FutureInAFlux {
+    @Locked("/locks/a")
+    public Flux<?> run(Flux<Runnable> works) {
+      return works.flatMap(work -> Mono.fromFuture(CompletableFuture.runAsync(work)));
+    }
+  }
+
+  @Test
+  void futureInThePipelineOfALeader_preventsTheStart() {
+    assertThatThrownBy(
+            () ->
+                applications.start(
+                    ensemble, FutureOfALeader.class, "quorate.leader.path=/leaders/a"))
+        .hasStackTraceContaining("A leader that steps down cancels its pipelines");
   }
 
   static Stream<Arguments> mistakes() {
@@ -309,7 +333,8 @@ class LockedTest {
         Arguments.of(NegativeHold.class, "from zero"),
         Arguments.of(SelfCallThroughAList.class, "calls it directly"),
         Arguments.of(FutureWithATimeout.class, "calls orTimeout"),
-        Arguments.of(FutureInAMono.class, "calls fromFuture"),
+        Arguments.of(FutureInATimedMono.class, "calls fromFuture"),
+        Arguments.of(FutureInAFlux.class, "Return a Mono"),
         Arguments.of(InitCallback.class, "without the proxy"),
         Arguments.of(SelfCallWithAnotherLock.class, "calls it directly"));
   }

@@ -341,13 +341,13 @@ class RunningWorkTest {
         List.of(
             it -> methods.mono("a", it.mono()),
             it -> methods.mono("a", Mono.fromRunnable(it)),
-            it -> {
-              CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
-              return methods.mono(
-                  "a",
-                  Mono.fromFuture(subscribed.thenRunAsync(it, threads))
-                      .doOnSubscribe(any -> subscribed.complete(true)));
-            },
+            it -> methods.mono("a", foreign(it)),
+            it -> methods.mono("a", Mono.defer(() -> foreign(it))),
+            it -> methods.mono("a", Mono.delay(Duration.ZERO).flatMap(tick -> foreign(it))),
+            it -> methods.mono("a", methods.mono("b", foreign(it))),
+            it -> methods.mono("a", foreign(() -> {}).then(it.mono())),
+            it -> methods.flux(foreign(it).flux()),
+            it -> methods.flux(foreign(it).thenReturn(1).repeat()),
             // Kotlin's mono { } has this form.
             it ->
                 methods.mono(
@@ -379,6 +379,33 @@ class RunningWorkTest {
       subscription.dispose();
       assertHeldUntilItEnds(running, other);
     }
+  }
+
+  private Mono<?> foreign(Runnable task) {
+    return Mono.fromFuture(() -> CompletableFuture.runAsync(task, threads));
+  }
+
+  @Test
+  void cancelledMono_stillRunsItsLaterSteps(QuorateClient other) throws Exception {
+    Methods methods = applications.start(ensemble, Methods.class).getBean(Methods.class);
+    Stubborn first = new Stubborn();
+    Disposable subscription = methods.mono("a", foreign(first).then(foreign(work))).subscribe();
+    assertThat(first.begun).succeedsWithin(TIMEOUT);
+
+    subscription.dispose();
+    first.mayEnd.complete(true);
+
+    assertThat(work.begun).succeedsWithin(TIMEOUT);
+    assertHeldUntilItEnds(work, other);
+  }
+
+  @Test
+  void endlessFlux_releasesItsLockAfterTheLastWantedElement(QuorateClient other) throws Exception {
+    Methods methods = applications.start(ensemble, Methods.class).getBean(Methods.class);
+
+    methods.flux(Flux.just(1, 2).concatWith(Flux.never())).take(2).blockLast(TIMEOUT);
+
+    Quorate.on(other).lock("/work/a").acquire(TIMEOUT).close();
   }
 
   @Test
