@@ -43,9 +43,6 @@ final class Resolver extends NameResolver {
   /** How long calls wait for the first list of instances. */
   private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(15);
 
-  /** How long a drain waits for the calls of another policy, which nobody counts. */
-  private static final Duration UNCOUNTED_CALLS = Duration.ofSeconds(2);
-
   /** A restarted instance has a new registration, so it does not inherit a reconnect backoff. */
   record Backend(String id, String registration, EquivalentAddressGroup address) {}
 
@@ -154,7 +151,7 @@ final class Resolver extends NameResolver {
     var unused = channel.onResult2(result);
     if (!knowsPolicy) {
       knowsPolicy = true;
-      target.discovery().delayDrains(UNCOUNTED_CALLS);
+      target.discovery().delayDrains(Discovery.UNCOUNTED_CALLS);
       LOG.warn(
           "A gRPC channel to {} ignores weights, and drains cannot wait for its calls. Set its load"
               + " balancing policy to 'quorate'.",

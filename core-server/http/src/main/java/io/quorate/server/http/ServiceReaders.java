@@ -3,6 +3,7 @@ package io.quorate.server.http;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.discovery.Callers;
+import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.threads.Threads;
@@ -26,7 +27,6 @@ final class ServiceReaders {
   private static final int PATH_CHARS_MAX = 512;
   private static final int DEPTH_MAX = 8;
 
-  private static final Duration DRAIN_DELAY = Duration.ofSeconds(2);
   private static final Duration IDLE_MAX = Duration.ofMinutes(1);
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
@@ -84,7 +84,7 @@ final class ServiceReaders {
                               client,
                               path,
                               "HTTP client " + Traffic.authorOf(user.identities()),
-                              DRAIN_DELAY);
+                              Discovery.UNCOUNTED_CALLS);
                     }
                   });
     }

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class Discovery extends LocalCopy<Long> {
+  /** The time that a drain allows for requests that nobody counts, see {@link #delayDrains}. */
+  public static final Duration UNCOUNTED_CALLS = Duration.ofSeconds(2);
+
   static final String ROOT = "/services";
 
   private final String service;
@@ -50,6 +53,7 @@ public final class Discovery extends LocalCopy<Long> {
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private volatile Duration drainDelay = Duration.ZERO;
   private volatile boolean reporting = true;
+  private volatile boolean isSaved;
 
   // ---- guarded by endpoints
   private final Roster roster;
@@ -189,6 +193,7 @@ public final class Discovery extends LocalCopy<Long> {
    * @return this
    */
   public Discovery start() {
+    isSaved = CopyDirectory.of(client).isPresent();
     keepOnDisk(() -> Optional.of(saved.entries()), entries -> apply(0, saved.restore(entries)));
     begin(Roster.LEVELS);
     return this;
@@ -349,7 +354,7 @@ public final class Discovery extends LocalCopy<Long> {
 
   @Override
   protected @Nullable Long update(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
-    return apply(zxid, saved.update(changes));
+    return apply(zxid, isSaved ? saved.update(changes) : changes);
   }
 
   /**
@@ -357,23 +362,25 @@ public final class Discovery extends LocalCopy<Long> {
    */
   private @Nullable Long apply(long zxid, List<ZnodeChange> changes) {
     synchronized (endpoints) {
-      Map<String, Optional<Instances.Entry>> before = new LinkedHashMap<>();
+      Map<String, Roster.Change> byId = new LinkedHashMap<>(2 * changes.size());
       for (ZnodeChange change : changes) {
-        if (roster.includes(change.path())) {
-          String id = ZnodePath.name(change.path());
-          before.putIfAbsent(id, Optional.ofNullable(roster.entry(id)));
-          put(change.path(), change.now());
+        Roster.Change effect = put(change.path(), change.now());
+        if (effect != null) {
+          byId.merge(
+              effect.id(),
+              effect,
+              (first, last) -> new Roster.Change(last.id(), first.was(), last.now(), null));
         }
       }
       roster.setZxid(zxid);
       snapshot = null;
       boolean isNew = changeCount == 0;
       boolean needsReport = drainZxid == 0;
-      for (Map.Entry<String, Optional<Instances.Entry>> each : before.entrySet()) {
-        Optional<Instances.Entry> now = Optional.ofNullable(roster.entry(each.getKey()));
-        endpoints.put(each.getKey(), now.orElse(null));
-        isNew = isNew || !now.map(Discovery::heard).equals(each.getValue().map(Discovery::heard));
-        needsReport |= now.isPresent() && now.get().instance().draining();
+      for (Roster.Change each : byId.values()) {
+        Instances.Entry now = each.now();
+        endpoints.put(each.id(), now);
+        isNew = isNew || !heard(now).equals(heard(each.was()));
+        needsReport |= now != null && now.instance().draining();
       }
       changeCount += isNew ? 1 : 0;
       if (needsReport) {
@@ -385,19 +392,23 @@ public final class Discovery extends LocalCopy<Long> {
     }
   }
 
-  private void put(String at, @Nullable Znode znode) {
-    CodecException problem = roster.put(at, znode);
+  private Roster.@Nullable Change put(String at, @Nullable Znode znode) {
+    Roster.Change effect = roster.put(at, znode);
+    CodecException problem = effect == null ? null : effect.problem();
     checked(
         at,
         znode == null || problem == null
             ? null
             : new InvalidValueException(
                 at, znode.stat().mzxid(), String.valueOf(problem.getMessage()), problem));
+    return effect;
   }
 
   /** Returns the parts of an entry whose changes the listeners hear. */
-  private static List<Object> heard(Instances.Entry entry) {
-    return List.of(entry.instance(), entry.missing(), Optional.ofNullable(entry.override()));
+  private static List<Object> heard(Instances.@Nullable Entry entry) {
+    return entry == null
+        ? List.of()
+        : List.of(entry.instance(), entry.missing(), Optional.ofNullable(entry.override()));
   }
 
   private Callers.Confirmation confirmation() {

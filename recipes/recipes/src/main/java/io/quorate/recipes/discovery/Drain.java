@@ -21,9 +21,6 @@ import org.slf4j.LoggerFactory;
 final class Drain {
   private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
-  /** A service without any report probably has callers that cannot report. */
-  private static final Duration WITHOUT_REPORTS = Duration.ofSeconds(2);
-
   private final QuorateClient client;
   private final String path;
   private final Duration timeout;
@@ -142,7 +139,8 @@ final class Drain {
 
   /** Returns the time for the calls that nobody counts. */
   private Duration delay(List<Callers.Confirmation> all) {
-    long guessed = hadReports || minimum != null ? 0 : WITHOUT_REPORTS.toMillis();
+    // A service without any report probably has callers that cannot report.
+    long guessed = hadReports || minimum != null ? 0 : Discovery.UNCOUNTED_CALLS.toMillis();
     long millis =
         all.stream().mapToLong(Callers.Confirmation::delayMillis).reduce(guessed, Math::max);
     return Duration.ofMillis(millis);

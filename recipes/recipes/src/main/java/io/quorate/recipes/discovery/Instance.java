@@ -76,7 +76,10 @@ public record Instance(
     Numbers.inRange("a weight", weight, 0, WEIGHT_MAX);
     Numbers.inRange("a warmth", warmth, 1, WARM);
     Objects.requireNonNull(health, "health");
-    attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
+    attributes =
+        attributes.isEmpty()
+            ? Collections.emptyMap()
+            : Collections.unmodifiableMap(new TreeMap<>(attributes));
   }
 
   /**

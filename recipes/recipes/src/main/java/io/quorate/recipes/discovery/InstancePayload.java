@@ -1,16 +1,8 @@
 package io.quorate.recipes.discovery;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.recipes.discovery.InstanceFields.JSON;
+import static java.util.Objects.requireNonNullElse;
+
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.internal.Numbers;
@@ -19,8 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +30,7 @@ final class InstancePayload {
 
   private static final String HTTPS = "https";
 
-  private static final ObjectMapper JSON =
-      JsonMapper.builder()
-          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-          .disable(JsonNodeFeature.READ_NULL_PROPERTIES)
-          .build();
+  private static final String HTTP = "http";
 
   private InstancePayload() {}
 
@@ -99,9 +87,10 @@ final class InstancePayload {
             "an instance",
             registered -> new byte[0],
             data -> {
-              JsonNode fields = fields(data);
-              String time = fields.path("registrationTimeUTC").asText("");
-              return new Registered(instance(id, fields), fields.path("registration").asText(time));
+              InstanceFields fields = InstanceFields.parse(data);
+              String time = requireNonNullElse(fields.registrationTime, "");
+              return new Registered(
+                  instance(id, fields), requireNonNullElse(fields.registration, time));
             })
         .decode(bytes == null ? new byte[0] : bytes);
   }
@@ -109,112 +98,59 @@ final class InstancePayload {
   /** Returns whether {@code registration} wrote these bytes. */
   static boolean isOf(String registration, byte @Nullable [] bytes) {
     try {
-      return bytes != null && registration.equals(fields(bytes).path("registration").textValue());
+      return bytes != null && registration.equals(InstanceFields.parse(bytes).registration);
     } catch (IOException | CodecException e) {
       return false;
     }
   }
 
-  /** Returns the JSON object without the fields that are null. */
-  private static JsonNode fields(byte[] bytes) throws IOException {
-    String text = Codec.TEXT.decode(bytes);
-    // Some editors begin a file with a byte order mark.
-    try (JsonParser parser = JSON.createParser(text.substring(text.startsWith("\uFEFF") ? 1 : 0))) {
-      if (parser.nextToken() != JsonToken.START_OBJECT) {
-        throw new IOException("expected a JSON object");
-      }
-      JsonNode fields = object(parser);
-      if (parser.nextToken() != null) {
-        throw new IOException("more data follows the JSON object");
-      }
-      return fields;
-    } catch (JsonProcessingException e) {
-      throw new IOException(e.getOriginalMessage(), e); // getMessage has two lines
-    } catch (NumberFormatException e) {
-      throw new IOException("the exponent of a number is too large", e);
+  private static Instance instance(String id, InstanceFields fields) {
+    if (fields.problem != null) {
+      throw new IllegalArgumentException(fields.problem);
     }
-  }
-
-  private static JsonNode object(JsonParser parser) throws IOException {
-    boolean isRoot = parser.getParsingContext().getParent().inRoot();
-    Map<String, JsonNode> fields = new LinkedHashMap<>(isRoot ? 32 : 4);
-    for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-      // Curator can write a name twice in a payload.
-      boolean isPayload = parser.nextToken().isStructStart() && isRoot && name.equals("payload");
-      JsonNode value = isPayload ? JSON.readTree(parser) : value(parser);
-      if (fields.put(name, value) != null) {
-        throw new IOException("the field " + name + " appears twice");
-      }
-    }
-    fields.values().removeIf(JsonNode::isNull);
-    return new ObjectNode(JSON.getNodeFactory(), fields);
-  }
-
-  /** Avoids {@code readTree}, which creates a context for each value. */
-  private static JsonNode value(JsonParser parser) throws IOException {
-    JsonNodeFactory nodes = JSON.getNodeFactory();
-    return switch (parser.currentToken()) {
-      case START_OBJECT -> object(parser);
-      case START_ARRAY -> {
-        ArrayNode array = nodes.arrayNode();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-          array.add(value(parser));
-        }
-        yield array;
-      }
-      case VALUE_STRING -> nodes.textNode(parser.getText());
-      case VALUE_TRUE, VALUE_FALSE -> nodes.booleanNode(parser.getBooleanValue());
-      case VALUE_NULL -> nodes.nullNode();
-      default ->
-          parser.currentToken() == JsonToken.VALUE_NUMBER_INT
-                  && parser.getNumberType() == JsonParser.NumberType.INT
-              ? nodes.numberNode(parser.getIntValue())
-              : JSON.<JsonNode>readTree(parser);
-    };
-  }
-
-  private static Instance instance(String id, JsonNode fields) {
     String built = buildUriSpec(id, fields);
-    String address = text(fields, "address", "");
+    String address = requireNonNullElse(fields.address, "");
     // Curator requires no address and does not check ports. It always writes the time.
-    boolean isChecked = built == null && !fields.has("registrationTimeUTC");
+    boolean isChecked = built == null && fields.registrationTime == null;
     if (isChecked && address.isBlank()) {
       throw new IllegalArgumentException("expected an address, found '" + address + "'");
     }
-    int plainPort = number(fields, "port", -1);
-    int sslPort = number(fields, "sslPort", -1);
+    int plainPort = requireNonNullElse(fields.port, -1);
+    int sslPort = requireNonNullElse(fields.sslPort, -1);
     if (isChecked) {
-      Numbers.inRange("a port", number(fields, "port", 0), 0, Instance.PORT_MAX);
-      Numbers.inRange("an SSL port", number(fields, "sslPort", 0), 0, Instance.PORT_MAX);
+      Numbers.inRange("a port", requireNonNullElse(fields.port, 0), 0, Instance.PORT_MAX);
+      Numbers.inRange("an SSL port", requireNonNullElse(fields.sslPort, 0), 0, Instance.PORT_MAX);
     }
-    boolean needsUri = address.isBlank() || !isPort(plainPort) || !fields.has("scheme");
+    boolean needsUri = address.isBlank() || !isPort(plainPort) || fields.scheme == null;
     InstanceUri uri = built != null && needsUri ? InstanceUri.parse(built) : null;
-    String usualScheme = sslPort > 0 ? HTTPS : "http";
+    String usualScheme = sslPort > 0 ? HTTPS : HTTP;
     String scheme =
-        text(fields, "scheme", uri == null || uri.scheme().isBlank() ? usualScheme : uri.scheme());
+        requireNonNullElse(
+            fields.scheme, uri == null || uri.scheme().isBlank() ? usualScheme : uri.scheme());
     String host =
         InstanceUri.withoutBrackets(address.isBlank() && uri != null ? uri.host() : address);
     int port = port(scheme, plainPort, sslPort, uri);
     if (built == null) {
       built = host.isBlank() ? "" : InstanceUri.of(scheme, host, port).text();
     }
-    Map<String, String> attributes = attributes(fields);
+    Map<String, String> attributes = fields.attributes();
     String status = attributes.getOrDefault("instance_status", ""); // of Spring Cloud
     boolean disabled =
-        !flag(fields, "enabled", true) || !(status.isBlank() || status.equalsIgnoreCase("UP"));
-    String health = text(fields, "health", Health.UP.name());
+        !requireNonNullElse(fields.enabled, true)
+            || !(status.isBlank() || status.equalsIgnoreCase("UP"));
+    String health = requireNonNullElse(fields.health, Health.UP.name());
     return new Instance(
         id,
         host,
         Math.max(0, port),
-        scheme,
-        text(fields, "zone", ""),
-        number(fields, "weight", 1),
+        scheme.equals(usualScheme) ? usualScheme : scheme, // All instances share the constant.
+        requireNonNullElse(fields.zone, ""),
+        requireNonNullElse(fields.weight, 1),
         health(health),
-        flag(fields, "draining", disabled),
+        requireNonNullElse(fields.draining, disabled),
         attributes,
         built,
-        number(fields, "warmth", Instance.WARM));
+        requireNonNullElse(fields.warmth, Instance.WARM));
   }
 
   private static int port(String scheme, int plainPort, int sslPort, @Nullable InstanceUri uri) {
@@ -244,79 +180,32 @@ final class InstancePayload {
   }
 
   /** Returns the same text as Curator's {@code buildUriSpec()}, or null if there is no spec. */
-  private static @Nullable String buildUriSpec(String id, JsonNode fields) {
-    JsonNode spec = field(fields, "uriSpec", JsonNode::isObject, "an object");
-    JsonNode parts = field(spec, "parts", JsonNode::isArray, "a list");
-    if (parts.isEmpty()) {
+  private static @Nullable String buildUriSpec(String id, InstanceFields fields) {
+    if (fields.uriParts.isEmpty()) {
       return null;
     }
-    StringBuilder uri = new StringBuilder();
-    for (JsonNode part : parts) {
-      if (!part.isObject()) {
-        throw new IllegalArgumentException("expected an object in parts, found " + part);
-      }
-      String value = text(part, "value", "");
-      uri.append(flag(part, "variable", false) ? variable(value, id, fields) : value);
+    StringJoiner uri = new StringJoiner("");
+    for (InstanceFields.UriPart part : fields.uriParts) {
+      uri.add(part.isVariable() ? variable(part.value(), id, fields) : part.value());
     }
     return uri.toString();
   }
 
-  private static String variable(String name, String id, JsonNode fields) {
+  private static String variable(String name, String id, InstanceFields fields) {
     return switch (name) {
       case "[" -> "{";
       case "]" -> "}";
-      case "scheme" -> fields.has("sslPort") ? HTTPS : "http";
+      case "scheme" -> fields.sslPort != null ? HTTPS : HTTP;
       // The znode of a sequential instance has a number after its id.
-      case "id" -> text(fields, "id", id);
-      case "name", "address" -> text(fields, name, "");
-      case "port" -> fields.path("port").asText("");
-      case "ssl-port" -> fields.path("sslPort").asText("");
-      case "registration-time-utc" -> fields.path("registrationTimeUTC").asText("0");
-      case "service-type" -> text(fields, "serviceType", "DYNAMIC").toLowerCase(Locale.ROOT);
+      case "id" -> requireNonNullElse(fields.id, id);
+      case "name" -> requireNonNullElse(fields.name, "");
+      case "address" -> requireNonNullElse(fields.address, "");
+      case "port" -> Objects.toString(fields.port, "");
+      case "ssl-port" -> Objects.toString(fields.sslPort, "");
+      case "registration-time-utc" -> requireNonNullElse(fields.registrationTime, "0");
+      case "service-type" ->
+          requireNonNullElse(fields.serviceType, "DYNAMIC").toLowerCase(Locale.ROOT);
       default -> "";
     };
-  }
-
-  /** Returns a missing node if there is no such field. */
-  private static JsonNode field(
-      JsonNode fields, String name, Predicate<JsonNode> hasType, String what) {
-    JsonNode value = fields.path(name);
-    if (!value.isMissingNode() && !hasType.test(value)) {
-      Object found = value.isTextual() ? "'" + value.textValue() + "'" : value;
-      throw new IllegalArgumentException(
-          "expected %s in %s, found %s".formatted(what, name, found));
-    }
-    return value;
-  }
-
-  private static String text(JsonNode fields, String name, String otherwise) {
-    return field(fields, name, JsonNode::isTextual, "a text").asText(otherwise);
-  }
-
-  private static boolean flag(JsonNode fields, String name, boolean otherwise) {
-    return field(fields, name, JsonNode::isBoolean, "a boolean").asBoolean(otherwise);
-  }
-
-  private static int number(JsonNode fields, String name, int otherwise) {
-    JsonNode number = field(fields, name, JsonNode::isNumber, "a number");
-    try {
-      return number.isMissingNode() ? otherwise : number.decimalValue().intValueExact();
-    } catch (ArithmeticException e) {
-      throw new IllegalArgumentException(
-          "expected an int in %s, found %s".formatted(name, number), e);
-    }
-  }
-
-  /** Those of Spring Cloud are the metadata in its payload. Other payloads can have any shape. */
-  private static Map<String, String> attributes(JsonNode fields) {
-    JsonNode own = field(fields, "attributes", JsonNode::isObject, "an object");
-    Map<String, String> attributes = new TreeMap<>();
-    for (Map.Entry<String, JsonNode> each :
-        (own.isObject() ? own : fields.at("/payload/metadata")).properties()) {
-      JsonNode value = each.getValue();
-      Object plain = value.isValueNode() ? value.asText() : JSON.convertValue(value, Object.class);
-      attributes.put(each.getKey(), plain.toString());
-    }
-    return attributes;
   }
 }

@@ -10,7 +10,9 @@ import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,22 +43,61 @@ public final class Roster {
   private static final int BRIEF_CHILDREN_MAX = 10_000;
   private static final int LOAD_RETRIES = 3;
 
-  private final String path;
+  private static final int REGISTERED = 0;
+  private static final int MISSING = 1;
+  private static final int OVERRIDE = 2;
+
   private final boolean isBrief;
-  private final String missingFolder;
-  private final String overridesFolder;
 
-  /** By path. */
-  private final Map<String, Decoded> znodes = new HashMap<>();
+  /**
+   * The folders of the {@link #REGISTERED} and {@link #MISSING} instances, and of the overrides.
+   */
+  private final List<String> folders;
 
-  private final TreeMap<String, Instances.Entry> entries = new TreeMap<>();
+  /** By id. */
+  private final TreeMap<String, Slot> slots = new TreeMap<>();
 
-  /** The same entries, for fast lookups. */
-  private final Map<String, Instances.Entry> byId = new HashMap<>();
+  /** The ids of the registered znodes that the reader may not read. */
+  private final Set<String> unreadable = new HashSet<>();
 
-  private final TreeSet<String> invalid = new TreeSet<>();
   private long zxid;
   private boolean isComplete = true;
+
+  /** The znodes with one id, and the instance that they describe together. */
+  private static final class Slot {
+    /** By folder. */
+    final @Nullable Decoded[] znodes = new @Nullable Decoded[OVERRIDE + 1];
+
+    Instances.@Nullable Entry entry;
+
+    Instances.@Nullable Entry combine() {
+      Decoded registered = znodes[REGISTERED];
+      Decoded found = registered != null ? registered : znodes[MISSING];
+      InstancePayload.Registered own = found == null ? null : found.own();
+      if (found == null || own == null) {
+        return null;
+      }
+      Decoded stored = znodes[OVERRIDE];
+      TrafficOverride override = stored == null ? null : stored.override();
+      if (override != null && !override.registration().equals(own.registration())) {
+        override = null;
+      }
+      Instance used = override == null ? own.instance() : override.applyTo(own.instance());
+      return new Instances.Entry(
+          used, found.stat(), own.registration(), registered == null, override);
+    }
+  }
+
+  /**
+   * The effect of one znode on its instance.
+   *
+   * @param problem why the data is invalid; null if it is valid
+   */
+  record Change(
+      String id,
+      Instances.@Nullable Entry was,
+      Instances.@Nullable Entry now,
+      @Nullable CodecException problem) {}
 
   /** Has neither value if the data is invalid. */
   private record Decoded(
@@ -108,9 +149,11 @@ public final class Roster {
 
   private Roster(String path, boolean isBrief) {
     this.isBrief = isBrief;
-    this.path = path;
-    this.missingFolder = ZnodePath.child(path, ZnodePath.MISSING);
-    this.overridesFolder = ZnodePath.child(path, TrafficOverride.FOLDER);
+    this.folders =
+        List.of(
+            path,
+            ZnodePath.child(path, ZnodePath.MISSING),
+            ZnodePath.child(path, TrafficOverride.FOLDER));
   }
 
   /**
@@ -183,8 +226,8 @@ public final class Roster {
         .thenApply(
             roster -> {
               refused.stream()
-                  .filter(at -> ZnodePath.parent(at).equals(path) && roster.includes(at))
-                  .forEach(at -> roster.invalid.add(ZnodePath.name(at)));
+                  .filter(at -> ZnodePath.parent(at).equals(path) && isListed(ZnodePath.name(at)))
+                  .forEach(at -> roster.unreadable.add(ZnodePath.name(at)));
               return roster.instances();
             });
   }
@@ -198,8 +241,11 @@ public final class Roster {
    */
   public static Instances.@Nullable Entry find(ZnodeReader tree, String path, String id) {
     Roster roster = new Roster(path);
-    roster.folders().forEach(folder -> roster.refresh(tree, ZnodePath.child(folder, id)));
-    return roster.entry(id);
+    for (int folder = 0; folder < roster.folders.size(); folder++) {
+      roster.refresh(tree, folder, id);
+    }
+    Slot slot = roster.slots.get(id);
+    return slot == null ? null : slot.entry;
   }
 
   /**
@@ -218,34 +264,45 @@ public final class Roster {
    * @return whether any has changed
    */
   public boolean refresh(ZnodeReader tree) {
-    Set<String> paths = new LinkedHashSet<>();
     boolean wasComplete = isComplete;
     isComplete = true;
-    for (String folder : folders()) {
-      tree.prefetch(folder, isBrief ? BRIEF_CHILDREN_MAX : Integer.MAX_VALUE);
-      List<String> names =
-          isBrief ? tree.page(folder, "", BRIEF_CHILDREN_MAX) : tree.children(folder);
-      isComplete &= !isBrief || names.size() >= tree.childCount(folder);
-      names.forEach(name -> paths.add(ZnodePath.child(folder, name)));
+    boolean changed = false;
+    for (int folder = 0; folder < folders.size(); folder++) {
+      changed |= refresh(tree, folder);
     }
-    boolean changed = isComplete != wasComplete;
-    for (String gone : znodes.keySet().stream().filter(at -> !paths.contains(at)).toList()) {
-      var unused = put(gone, null);
-      changed = true;
-    }
-    for (String at : paths) {
-      changed |= refresh(tree, at);
+    return changed || isComplete != wasComplete;
+  }
+
+  private boolean refresh(ZnodeReader tree, int folder) {
+    String at = folders.get(folder);
+    tree.prefetch(at, isBrief ? BRIEF_CHILDREN_MAX : Integer.MAX_VALUE);
+    Set<String> ids =
+        new LinkedHashSet<>(isBrief ? tree.page(at, "", BRIEF_CHILDREN_MAX) : tree.children(at));
+    isComplete &= !isBrief || ids.size() >= tree.childCount(at);
+    List<String> gone =
+        slots.entrySet().stream()
+            .filter(each -> each.getValue().znodes[folder] != null && !ids.contains(each.getKey()))
+            .map(Map.Entry::getKey)
+            .toList();
+    gone.forEach(id -> put(folder, id, null));
+    boolean changed = !gone.isEmpty();
+    for (String id : ids) {
+      changed |= refresh(tree, folder, id);
     }
     return changed;
   }
 
-  private boolean refresh(ZnodeReader tree, String at) {
-    Decoded before = znodes.get(at);
-    if (!includes(at) || (before != null && before.stat().equals(tree.stat(at)))) {
+  private boolean refresh(ZnodeReader tree, int folder, String id) {
+    String at = ZnodePath.child(folders.get(folder), id);
+    Slot slot = slots.get(id);
+    Decoded before = slot == null ? null : slot.znodes[folder];
+    if (!isListed(id)
+        || id.contains("/")
+        || (before != null && before.stat().equals(tree.stat(at)))) {
       return false;
     }
     Znode now = tree.get(at);
-    var unused = put(at, now);
+    put(folder, id, now);
     return before != null || now != null;
   }
 
@@ -256,20 +313,17 @@ public final class Roster {
 
   /** {@return a snapshot of the instances} */
   public Instances instances() {
-    return new Instances(List.copyOf(entries.values()), List.copyOf(invalid), zxid);
-  }
-
-  private List<String> folders() {
-    return List.of(path, missingFolder, overridesFolder);
-  }
-
-  /** Returns whether a znode describes an instance. Its name is then the id. */
-  boolean includes(String at) {
-    return folders().contains(ZnodePath.parent(at)) && isListed(ZnodePath.name(at));
-  }
-
-  Instances.@Nullable Entry entry(String id) {
-    return byId.get(id);
+    List<Instances.Entry> entries = new ArrayList<>(slots.size());
+    Set<String> invalid = new TreeSet<>(unreadable);
+    slots.forEach(
+        (id, slot) -> {
+          if (slot.entry != null) {
+            entries.add(slot.entry);
+          } else if (slot.znodes[REGISTERED] != null) {
+            invalid.add(id);
+          }
+        });
+    return new Instances(List.copyOf(entries), List.copyOf(invalid), zxid);
   }
 
   void setZxid(long newZxid) {
@@ -277,58 +331,40 @@ public final class Roster {
   }
 
   /**
-   * Takes over one znode that the roster {@link #includes}, in logarithmic time.
+   * Takes over one znode, in logarithmic time.
    *
    * @param znode null if it does not exist
-   * @return why its data is invalid; null if it is valid
+   * @return null if the znode does not describe an instance
    */
-  @Nullable CodecException put(String at, @Nullable Znode znode) {
+  @Nullable Change put(String at, @Nullable Znode znode) {
+    int folder = folders.indexOf(ZnodePath.parent(at));
     String id = ZnodePath.name(at);
+    return folder >= 0 && isListed(id) ? put(folder, id, znode) : null;
+  }
+
+  private Change put(int folder, String id, @Nullable Znode znode) {
+    Decoded decoded = null;
     CodecException problem = null;
-    if (znode == null) {
-      znodes.remove(at);
-    } else {
+    if (znode != null) {
       zxid = Math.max(zxid, znode.zxid());
       byte[] data = Objects.requireNonNullElse(znode.data(), new byte[0]);
       try {
-        Decoded decoded =
-            at.startsWith(overridesFolder)
+        decoded =
+            folder == OVERRIDE
                 ? new Decoded(znode.stat(), null, TrafficOverride.CODEC.decode(data))
                 : new Decoded(znode.stat(), InstancePayload.read(id, data), null);
-        znodes.put(at, isBrief ? decoded.brief() : decoded);
       } catch (CodecException e) {
-        znodes.put(at, new Decoded(znode.stat(), null, null));
+        decoded = new Decoded(znode.stat(), null, null);
         problem = e;
       }
     }
-    combine(id);
-    return problem;
-  }
-
-  private void combine(String id) {
-    Decoded registered = znodes.get(ZnodePath.child(path, id));
-    Decoded found =
-        registered != null ? registered : znodes.get(ZnodePath.child(missingFolder, id));
-    InstancePayload.Registered own = found == null ? null : found.own();
-    if (registered != null && own == null) {
-      invalid.add(id);
-    } else {
-      invalid.remove(id);
+    Slot slot = slots.computeIfAbsent(id, absent -> new Slot());
+    Instances.Entry was = slot.entry;
+    slot.znodes[folder] = isBrief && decoded != null ? decoded.brief() : decoded;
+    slot.entry = slot.combine();
+    if (znode == null && Arrays.stream(slot.znodes).allMatch(Objects::isNull)) {
+      slots.remove(id);
     }
-    if (found == null || own == null) {
-      entries.remove(id);
-      byId.remove(id);
-      return;
-    }
-    Decoded stored = znodes.get(ZnodePath.child(overridesFolder, id));
-    TrafficOverride override = stored == null ? null : stored.override();
-    if (override != null && !override.registration().equals(own.registration())) {
-      override = null;
-    }
-    Instance used = override == null ? own.instance() : override.applyTo(own.instance());
-    Instances.Entry entry =
-        new Instances.Entry(used, found.stat(), own.registration(), registered == null, override);
-    entries.put(id, entry);
-    byId.put(id, entry);
+    return new Change(id, was, slot.entry, problem);
   }
 }

@@ -28,6 +28,7 @@ import io.quorate.recipes.internal.lock.Ephemeral;
 import io.quorate.recipes.internal.lock.Removal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -515,12 +516,17 @@ public class PersistentNode<T> implements AutoCloseable {
       verify(czxid);
     } else {
       Znode now = event.znode();
-      if (event.type() == ZnodeEvent.Type.DATA_CHANGED && (now == null || isDamaged(now))) {
+      if (event.type() == ZnodeEvent.Type.DATA_CHANGED && (now == null || isSuspect(now))) {
         verify(czxid);
       }
       return;
     }
     readAgainIfTaken();
+  }
+
+  /** Most events are about this process's own writes, which need no check. */
+  private boolean isSuspect(Znode found) {
+    return !Arrays.equals(found.data(), now().data()) && isDamaged(found);
   }
 
   private void onSessionLost(long sessionId) {

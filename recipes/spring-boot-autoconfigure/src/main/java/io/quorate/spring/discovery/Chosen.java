@@ -1,5 +1,6 @@
 package io.quorate.spring.discovery;
 
+import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import java.net.URI;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +12,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
  * that client turns it into a {@link Call}.
  *
  * <p>Other code can use the address without telling us. The choice then counts as an open call for
- * {@link Service#UNCOUNTED}.
+ * {@link Discovery#UNCOUNTED_CALLS}.
  */
 final class Chosen extends CloudInstance {
   /** The attribute of a request that carries the choice. */
@@ -29,7 +30,7 @@ final class Chosen extends CloudInstance {
     this.alternatives = alternatives;
     var unused =
         called
-            .completeOnTimeout(false, Service.UNCOUNTED.toMillis(), TimeUnit.MILLISECONDS)
+            .completeOnTimeout(false, Discovery.UNCOUNTED_CALLS.toMillis(), TimeUnit.MILLISECONDS)
             .thenAccept(
                 inTime -> {
                   if (!inTime) {

@@ -19,8 +19,6 @@ import java.util.function.Predicate;
  * left.
  */
 final class Service implements AutoCloseable {
-  /** The time that a drain allows for a call that we cannot count. */
-  static final Duration UNCOUNTED = Duration.ofSeconds(2);
 
   private final String name;
   private final Discovery discovery;
@@ -106,7 +104,7 @@ final class Service implements AutoCloseable {
 
   private synchronized void report() {
     discovery
-        .delayDrains(called ? Duration.ZERO : UNCOUNTED)
+        .delayDrains(called ? Duration.ZERO : Discovery.UNCOUNTED_CALLS)
         .reporting(called || (listed && !isEmpty()));
   }
 
