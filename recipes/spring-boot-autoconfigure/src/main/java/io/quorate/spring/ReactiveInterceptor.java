@@ -125,8 +125,9 @@ final class ReactiveInterceptor implements MethodInterceptor {
 
   /** Returns whether a pipeline has no step that can start work outside Reactor. */
   private static boolean onlyWaits(Publisher<?> work) {
-    Scannable pipeline = Scannable.from(work);
-    return pipeline.isScanAvailable() && pipeline.steps().allMatch(IDLE_STEPS::contains);
+    List<String> steps = Scannable.from(work).steps().toList();
+    // Reactor leaves out a source that it cannot inspect.
+    return IDLE_STEPS.containsAll(steps) && steps.stream().anyMatch(it -> it.startsWith("source("));
   }
 
   /** Keeps the hold while the work runs, also after the caller has cancelled. */

@@ -39,6 +39,7 @@ import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -379,6 +380,25 @@ class RunningWorkTest {
       subscription.dispose();
       assertHeldUntilItEnds(running, other);
     }
+  }
+
+  /** Libraries have such sources, for example Kotlin's {@code asFlux}. */
+  @Test
+  void cancelledSourceThatReactorCannotInspect_keepsItsLock(QuorateClient other) throws Exception {
+    Methods methods = applications.start(ensemble, Methods.class).getBean(Methods.class);
+    Mono<Object> source =
+        new Mono<>() {
+          @Override
+          public void subscribe(CoreSubscriber<? super Object> subscriber) {
+            foreign(work).subscribe(subscriber);
+          }
+        };
+    Disposable subscription = methods.mono("a", source.map(String::valueOf)).subscribe();
+    assertThat(work.begun).succeedsWithin(TIMEOUT);
+
+    subscription.dispose();
+
+    assertHeldUntilItEnds(work, other);
   }
 
   private Mono<?> foreign(Runnable task) {
