@@ -7,6 +7,7 @@ import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancerProvider;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.SynchronizationContext;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Pick;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,9 @@ final class DiscoveryBalancer extends LoadBalancer {
       return new DiscoveryBalancer(helper);
     }
   }
+
+  /** How long calls wait for a connection although a reserve is ready. */
+  private static final long PATIENCE_MILLIS = 2_000;
 
   private final Helper helper;
   private final Map<Resolver.Backend, Connection> connections = new HashMap<>();
@@ -79,6 +84,7 @@ final class DiscoveryBalancer extends LoadBalancer {
     connections.forEach(
         (backend, connection) -> {
           if (!backends.contains(backend)) {
+            connection.stopTimer();
             connection.subchannel.shutdown();
           }
         });
@@ -106,6 +112,8 @@ final class DiscoveryBalancer extends LoadBalancer {
     private final Resolver.Backend backend;
     private final Subchannel subchannel;
     private boolean isReady;
+    private boolean isOverdue;
+    private SynchronizationContext.@Nullable ScheduledHandle timer;
 
     /** Stays during further attempts, so that calls do not wait for a dead instance. */
     private @Nullable Status failure;
@@ -120,12 +128,37 @@ final class DiscoveryBalancer extends LoadBalancer {
       subchannel.requestConnection();
     }
 
+    /** A frozen process accepts the connection, and gRPC has no timeout for its first answer. */
+    private void startTimer() {
+      timer =
+          helper
+              .getSynchronizationContext()
+              .schedule(
+                  () -> {
+                    isOverdue = true;
+                    publish(discovery);
+                  },
+                  PATIENCE_MILLIS,
+                  TimeUnit.MILLISECONDS,
+                  helper.getScheduledExecutorService());
+    }
+
+    private void stopTimer() {
+      if (timer != null) {
+        timer.cancel();
+      }
+    }
+
     private void onState(ConnectivityStateInfo info) {
       if (!equals(connections.get(backend))) {
         return;
       }
       isReady = info.getState() == ConnectivityState.READY;
-      if (info.getState() == ConnectivityState.IDLE) {
+      stopTimer();
+      isOverdue = false;
+      if (info.getState() == ConnectivityState.CONNECTING) {
+        startTimer();
+      } else if (info.getState() == ConnectivityState.IDLE) {
         subchannel.requestConnection();
       } else if (info.getState() == ConnectivityState.TRANSIENT_FAILURE) {
         failure = info.getStatus();
@@ -151,6 +184,7 @@ final class DiscoveryBalancer extends LoadBalancer {
     private final Map<String, Subchannel> ready = new HashMap<>();
     private final Set<String> notReady = new HashSet<>();
     private final Set<String> connecting = new HashSet<>();
+    private final Set<String> awaited = new HashSet<>();
     private final Status failure;
 
     Picker(Discovery discovery) {
@@ -165,6 +199,9 @@ final class DiscoveryBalancer extends LoadBalancer {
         notReady.add(id);
         if (connection.failure == null) {
           connecting.add(id);
+          if (!connection.isOverdue) {
+            awaited.add(id);
+          }
         } else {
           last = connection.failure;
         }
@@ -201,11 +238,11 @@ final class DiscoveryBalancer extends LoadBalancer {
 
     /** A reserve, such as an instance with weight 0, must not get calls by connecting first. */
     private boolean isBetterOneConnecting(String id) {
-      if (connecting.isEmpty()) {
+      if (awaited.isEmpty()) {
         return false;
       }
       List<String> usable = discovery.usable().stream().map(Instance::id).toList();
-      return !usable.contains(id) && usable.stream().anyMatch(connecting::contains);
+      return !usable.contains(id) && usable.stream().anyMatch(awaited::contains);
     }
   }
 

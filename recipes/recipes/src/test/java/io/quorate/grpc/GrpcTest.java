@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -153,6 +154,15 @@ class GrpcTest {
     register(Instance.at("127.0.0.1", 1));
     register(serve("reserve").weight(0));
     assertThat(answers(channel(""))).containsExactly("reserve");
+  }
+
+  @Test
+  void reserve_getsTheCallsOfAnInstanceThatNeverAnswersItsConnection() throws Exception {
+    register(Instance.at("127.0.0.1", keep(new ServerSocket(0)).getLocalPort()));
+    register(serve("reserve").health(Health.DEGRADED));
+    assertThat(send(channel(""), CallOptions.DEFAULT, ""))
+        .succeedsWithin(LONG)
+        .isEqualTo("reserve");
   }
 
   @Test
