@@ -19,6 +19,9 @@ final class EarlyResults {
   private static final Set<String> FOREIGN_WORK =
       Set.of("fromFuture", "fromCompletionStage", "mono");
 
+  private static final Set<String> TIMEOUTS =
+      Set.of("timeout", "or", "takeUntilOther", "firstWithSignal", "firstWithValue", "take");
+
   private final AdvisedMethod advised;
   private final ClassNode type;
   private final Set<MethodNode> seen = new HashSet<>();
@@ -77,7 +80,7 @@ final class EarlyResults {
     if (FOREIGN_WORK.contains(name)) {
       foreignWork = name;
     }
-    hasTimeout |= name.equals("timeout");
+    hasTimeout |= TIMEOUTS.contains(name);
     ReactiveAdapter adapter = ResultShape.adapter(advised);
     if (foreignWork == null || adapter == null) {
       return;

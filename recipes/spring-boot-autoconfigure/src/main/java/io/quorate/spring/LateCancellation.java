@@ -1,6 +1,5 @@
 package io.quorate.spring;
 
-import java.util.concurrent.atomic.AtomicLong;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
@@ -12,14 +11,14 @@ import reactor.util.context.Context;
  * remote call can continue after a cancellation, and would then not report its end.
  *
  * <p>A single value runs to its end. A stream can be endless, so it is cancelled after its next
- * element, or at once if none is requested. Thread-safe.
+ * element. Thread-safe.
  */
 final class LateCancellation implements CoreSubscriber<Object>, Subscription {
   private final CoreSubscriber<? super Object> subscriber;
   private final boolean isStream;
-  private final AtomicLong requested = new AtomicLong();
   private volatile Subscription work = Operators.emptySubscription();
   private volatile boolean cancelled;
+  private volatile boolean emitting;
 
   private LateCancellation(CoreSubscriber<? super Object> subscriber, boolean isStream) {
     this.subscriber = subscriber;
@@ -48,28 +47,26 @@ final class LateCancellation implements CoreSubscriber<Object>, Subscription {
 
   @Override
   public void request(long count) {
-    requested.accumulateAndGet(count, Operators::addCap);
     work.request(count);
   }
 
   @Override
   public void cancel() {
     cancelled = true;
-    if (!isStream) {
-      work.request(1);
-    } else if (requested.get() == 0) {
-      work.cancel();
+    if (!emitting) {
+      work.request(1); // Operators such as concatMap begin their work before it is requested.
     }
   }
 
   @Override
   public void onNext(Object value) {
-    requested.decrementAndGet();
+    emitting = true;
     if (cancelled) {
       Operators.onDiscard(value, currentContext());
     } else {
       subscriber.onNext(value);
     }
+    emitting = false;
     if (cancelled && isStream) {
       work.cancel();
     }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.reactivestreams.Publisher;
+import org.reactivestreams.Subscription;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -41,6 +42,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -416,6 +418,26 @@ class RunningWorkTest {
     first.mayEnd.complete(true);
 
     assertThat(work.begun).succeedsWithin(TIMEOUT);
+    assertHeldUntilItEnds(work, other);
+  }
+
+  @Test
+  void fluxThatWorksAheadOfItsSubscriber_keepsItsLock(QuorateClient other) throws Exception {
+    Methods methods = applications.start(ensemble, Methods.class).getBean(Methods.class);
+    BaseSubscriber<Object> slow =
+        new BaseSubscriber<>() {
+          @Override
+          protected void hookOnSubscribe(Subscription subscription) {
+            request(1);
+          }
+        };
+    methods
+        .flux(Flux.<Runnable>just(() -> {}, work).concatMap(task -> foreign(task).thenReturn(1)))
+        .subscribe(slow);
+    assertThat(work.begun).succeedsWithin(TIMEOUT);
+
+    slow.cancel();
+
     assertHeldUntilItEnds(work, other);
   }
 
