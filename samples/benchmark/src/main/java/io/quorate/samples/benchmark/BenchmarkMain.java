@@ -43,9 +43,6 @@ final class BenchmarkMain {
   /** The warm-up of their next workloads, which share most of their code with the first one. */
   private static final int NEXT_WARM_UP = 15;
 
-  /** The warm-up that the workloads of a fleet share, in rounds. */
-  private static final int FLEET_WARM_UP = 4;
-
   private static final long MILLIS = 2000;
   private static final long SHORT_MILLIS = 1000;
   private static final Set<String> SWITCHES =
@@ -272,8 +269,9 @@ final class BenchmarkMain {
       }
     } else if (workload.group == Workload.Group.FLEET) {
       for (Side side : sides) {
-        int length = processes.hasRun(side) ? 0 : FLEET_WARM_UP;
-        for (int done = 0; done < length; done++) {
+        int length = processes.hasRun(side) ? 0 : FIRST_WARM_UP;
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis * length);
+        for (int done = 0; System.nanoTime() - endNanos < 0; done++) {
           processes.run(FleetWorkloads.warmUp(done), side, -done, millis);
         }
       }

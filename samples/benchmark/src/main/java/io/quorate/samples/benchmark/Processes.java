@@ -123,7 +123,7 @@ final class Processes implements AutoCloseable {
           side.start(
               setup,
               List.of(
-                  "-Xmx512m",
+                  "-Xmx2g", // The 50 callers of a fleet share it.
                   "-XX:+UseG1GC",
                   "-Dbenchmark.znodes=" + (side == Side.QUORATE_EMPTY ? 0 : setup.znodes()),
                   "-D" + TlsChannel.TRUST + "=" + trust),
