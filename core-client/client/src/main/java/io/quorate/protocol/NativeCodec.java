@@ -1,6 +1,7 @@
 package io.quorate.protocol;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
@@ -48,8 +49,13 @@ public final class NativeCodec {
   /** Decodes a message from a server. Does not change the position of {@code body}. */
   public static ServerMessage decodeServer(ByteBuffer body) throws ProtocolException {
     requireBounded(body);
+    // The data in the frame then refers to this one copy, until fromWire takes it out.
+    CodedInputStream input = ByteString.copyFrom(body.duplicate()).newCodedInput();
+    input.enableAliasing(true);
     try {
-      return fromWire(Wire.ServerFrame.parseFrom(body));
+      Wire.ServerFrame frame = Wire.ServerFrame.parser().parseFrom(input);
+      input.checkLastTagWas(0);
+      return fromWire(frame);
     } catch (InvalidProtocolBufferException e) {
       throw malformed(e);
     }

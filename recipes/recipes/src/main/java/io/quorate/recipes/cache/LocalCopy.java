@@ -183,6 +183,11 @@ public abstract class LocalCopy<C> implements AutoCloseable {
     return true;
   }
 
+  /** {@return false if {@link #update} reads data only from the new znodes of its changes} */
+  protected boolean needsOldData() {
+    return true;
+  }
+
   /** {@return what a new listener hears first; null for nothing} */
   protected abstract @Nullable C present();
 
@@ -390,6 +395,11 @@ public abstract class LocalCopy<C> implements AutoCloseable {
   }
 
   private final class Owner implements SubtreeFollower.Owner {
+    @Override
+    public boolean needsOldData() {
+      return LocalCopy.this.needsOldData();
+    }
+
     @Override
     public void changed(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
       C change = update(zxid, znodes, changes);

@@ -103,7 +103,12 @@ public final class Discovery extends LocalCopy<Long> {
     this.report = new Report<>(client, Callers.reports(path()), this::confirmation);
     this.endpoints =
         new Endpoints(
-            strategy, wanted, client.spi()::nanoTime, client.spi()::nextLong, report::changed);
+            () -> snapshot().entries(),
+            strategy,
+            wanted,
+            client.spi()::nanoTime,
+            client.spi()::nextLong,
+            report::changed);
   }
 
   /**
@@ -279,11 +284,15 @@ public final class Discovery extends LocalCopy<Long> {
       if (changeCount == 0) {
         throw notReady();
       }
-      if (snapshot == null) {
-        snapshot = roster.instances();
-      }
-      return snapshot;
+      return snapshot();
     }
+  }
+
+  private Instances snapshot() {
+    if (snapshot == null) {
+      snapshot = roster.instances();
+    }
+    return snapshot;
   }
 
   /** {@return the ids of the instances that are not picked because they have failed lately} */
@@ -346,6 +355,11 @@ public final class Discovery extends LocalCopy<Long> {
   }
 
   @Override
+  protected boolean needsOldData() {
+    return false;
+  }
+
+  @Override
   protected @Nullable Long present() {
     synchronized (endpoints) {
       return changeCount;
@@ -378,7 +392,7 @@ public final class Discovery extends LocalCopy<Long> {
       boolean needsReport = drainZxid == 0;
       for (Roster.Change each : byId.values()) {
         Instances.Entry now = each.now();
-        endpoints.put(each.id(), now);
+        endpoints.changed(each.id(), now);
         isNew = isNew || !heard(now).equals(heard(each.was()));
         needsReport |= now != null && now.instance().draining();
       }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +78,10 @@ final class Endpoints {
   private final LongSupplier clock;
   private final LongSupplier dice;
   private final Runnable onDrained;
-  private final TreeMap<String, Endpoint> all = new TreeMap<>();
+  private final Supplier<List<Instances.Entry>> entries;
+
+  /** By id. An instance enters when a request first considers it. */
+  private final Map<String, Endpoint> known = new HashMap<>();
 
   /** Removed instances with open picks. These count again if the instance returns. */
   private final Map<String, Endpoint> removed = new HashMap<>();
@@ -91,37 +95,46 @@ final class Endpoints {
   private long usableUntilNanos;
 
   /**
+   * @param entries returns all instances in the order of their ids; runs under the lock
    * @param wanted other instances are never picked
    * @param clock monotonic nanoseconds
    * @param dice random bits
    * @param onDrained runs under the lock when the last pick of a draining instance is closed
    */
   Endpoints(
+      Supplier<List<Instances.Entry>> entries,
       Strategy strategy,
       Predicate<? super Instance> wanted,
       LongSupplier clock,
       LongSupplier dice,
       Runnable onDrained) {
     this.chooser = strategy.chooser(dice);
+    this.entries = entries;
     this.wanted = wanted;
     this.clock = clock;
     this.dice = dice;
     this.onDrained = onDrained;
   }
 
-  /** Adds or changes an instance, or removes it if the entry is null. */
-  synchronized void put(String id, Instances.@Nullable Entry entry) {
+  private Stream<Endpoint> all() {
+    return entries.get().stream()
+        .map(entry -> known.computeIfAbsent(entry.instance().id(), id -> new Endpoint(entry)));
+  }
+
+  /** Follows the change of an instance. The entry is null if it was removed. */
+  synchronized void changed(String id, Instances.@Nullable Entry entry) {
     usable = null;
     if (entry == null) {
-      Endpoint gone = all.remove(id);
+      Endpoint gone = known.remove(id);
       if (gone != null && gone.outstanding > 0) {
         removed.put(id, gone);
       }
       return;
     }
-    Endpoint endpoint =
-        all.computeIfAbsent(
-            id, key -> Objects.requireNonNullElse(removed.remove(id), new Endpoint(entry)));
+    Endpoint endpoint = known.computeIfAbsent(id, removed::remove);
+    if (endpoint == null) {
+      return;
+    }
     boolean isBack =
         entry.stat().czxid() != endpoint.entry.stat().czxid() || !endpoint.instance().isAvailable();
     if (isBack && !entry.missing()) {
@@ -136,7 +149,7 @@ final class Endpoints {
 
   private NoInstanceException none(String service) {
     Map<String, Integer> counts = new TreeMap<>(Comparator.reverseOrder());
-    for (Endpoint each : all.values()) {
+    for (Endpoint each : all().toList()) {
       String why =
           each.instance().draining()
               ? "draining"
@@ -148,7 +161,7 @@ final class Endpoints {
     List<String> parts = new ArrayList<>();
     counts.forEach((why, count) -> parts.add(count + " " + why));
     return new NoInstanceException(
-        service, all.isEmpty() ? "it has none" : String.join(", ", parts));
+        service, counts.isEmpty() ? "it has none" : String.join(", ", parts));
   }
 
   synchronized Optional<Pick> pickExcept(Set<String> ids) {
@@ -160,7 +173,7 @@ final class Endpoints {
   }
 
   synchronized List<Instances.Entry> eligible() {
-    return all.values().stream().filter(this::takesRequests).map(each -> each.entry).toList();
+    return all().filter(this::takesRequests).map(each -> each.entry).toList();
   }
 
   private Optional<Endpoint> chooseExcept(Set<String> ids) {
@@ -178,7 +191,10 @@ final class Endpoints {
   }
 
   synchronized Optional<Pick> track(String id) {
-    return Optional.ofNullable(all.get(id)).filter(this::takesRequests).map(this::open);
+    return Optional.ofNullable(known.get(id))
+        .or(() -> all().filter(each -> each.instance().id().equals(id)).findFirst())
+        .filter(this::takesRequests)
+        .map(this::open);
   }
 
   synchronized List<Instance> usable() {
@@ -201,7 +217,7 @@ final class Endpoints {
       usable = candidatesExcept(Set.of(), now);
       usableUntilNanos =
           now
-              + all.values().stream()
+              + known.values().stream()
                   .filter(each -> each.failures > 0)
                   .mapToLong(each -> each.restsUntilNanos - now)
                   .filter(left -> left > 0)
@@ -212,9 +228,7 @@ final class Endpoints {
 
   private List<Candidate> candidatesExcept(Set<String> ids, long now) {
     List<Endpoint> possible =
-        all.values().stream()
-            .filter(each -> takesRequests(each) && !ids.contains(each.instance().id()))
-            .toList();
+        all().filter(each -> takesRequests(each) && !ids.contains(each.instance().id())).toList();
     List<Endpoint> trusted =
         apply(Instances::trusted, possible.stream().filter(each -> !each.isDead));
     if (trusted.isEmpty()) {
@@ -230,7 +244,7 @@ final class Endpoints {
 
   private List<Endpoint> apply(UnaryOperator<List<Instances.Entry>> rule, Stream<Endpoint> to) {
     return rule.apply(to.map(each -> each.entry).toList()).stream()
-        .map(entry -> Objects.requireNonNull(all.get(entry.instance().id())))
+        .map(entry -> Objects.requireNonNull(known.get(entry.instance().id())))
         .toList();
   }
 
@@ -310,11 +324,15 @@ final class Endpoints {
   }
 
   private List<String> ids(Predicate<Endpoint> condition) {
-    return all.values().stream().filter(condition).map(each -> each.instance().id()).toList();
+    return known.values().stream()
+        .filter(condition)
+        .map(each -> each.instance().id())
+        .sorted()
+        .toList();
   }
 
   synchronized int outstanding(String id) {
-    Endpoint endpoint = all.get(id);
+    Endpoint endpoint = known.get(id);
     return endpoint == null ? 0 : endpoint.outstanding;
   }
 }

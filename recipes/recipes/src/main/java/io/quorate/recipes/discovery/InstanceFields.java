@@ -3,6 +3,7 @@ package io.quorate.recipes.discovery;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +30,42 @@ final class InstanceFields {
           .disable(JsonNodeFeature.READ_NULL_PROPERTIES)
           .build();
 
-  /** The names in one object are compared in pairs, so only so many are checked. */
-  private static final int COMPARED_NAMES_MAX = 32;
+  /** The known names at all levels, in the order in which Quorate writes them. */
+  @SuppressWarnings("ImmutableEnumChecker") // A SerializedString only caches its bytes.
+  private enum Field {
+    NAME("name"),
+    ID("id"),
+    ADDRESS("address"),
+    PORT("port"),
+    SSL_PORT("sslPort"),
+    URI_SPEC("uriSpec"),
+    PARTS("parts"),
+    VALUE("value"),
+    VARIABLE("variable"),
+    ENABLED("enabled"),
+    PAYLOAD("payload"),
+    SCHEME("scheme"),
+    ZONE("zone"),
+    WEIGHT("weight"),
+    HEALTH("health"),
+    DRAINING("draining"),
+    ATTRIBUTES("attributes"),
+    REGISTRATION("registration"),
+    WARMTH("warmth"),
+    REGISTRATION_TIME_UTC("registrationTimeUTC"),
+    SERVICE_TYPE("serviceType");
+
+    static final List<Field> ALL = List.of(values());
+    static final Map<String, Field> BY_NAME =
+        ALL.stream()
+            .collect(Collectors.toUnmodifiableMap(each -> each.json.getValue(), each -> each));
+
+    final SerializedString json;
+
+    Field(String json) {
+      this.json = new SerializedString(json);
+    }
+  }
 
   /** A part of Curator's {@code uriSpec}. */
   record UriPart(String value, boolean isVariable) {}
@@ -57,6 +93,9 @@ final class InstanceFields {
   private @Nullable Map<String, String> ownAttributes;
   private @Nullable JsonNode payload;
   private final JsonParser parser;
+
+  /** The position of the field that probably comes next. */
+  private int likely;
 
   private InstanceFields(JsonParser parser) {
     this.parser = parser;
@@ -112,26 +151,26 @@ final class InstanceFields {
 
   private void readAll() throws IOException {
     Names names = new Names();
-    for (String field = names.next(); field != null; field = names.next()) {
+    for (Field field = names.next(); field != null; field = names.next()) {
       switch (field) {
-        case "name" -> name = anyText();
-        case "id" -> id = anyText();
-        case "address" -> address = text();
-        case "port" -> port = number();
-        case "sslPort" -> sslPort = number();
-        case "enabled" -> enabled = flag();
-        case "registrationTimeUTC" -> registrationTime = anyText();
-        case "serviceType" -> serviceType = anyText();
-        case "uriSpec" -> readUriSpec();
-        case "payload" -> payload = JSON.readTree(parser); // Curator can write a name twice there.
-        case "scheme" -> scheme = text();
-        case "zone" -> zone = text();
-        case "weight" -> weight = number();
-        case "warmth" -> warmth = number();
-        case "health" -> health = text();
-        case "draining" -> draining = flag();
-        case "attributes" -> ownAttributes = isObject(field) ? readAttributes() : null;
-        case "registration" -> registration = anyText();
+        case NAME -> name = anyText();
+        case ID -> id = anyText();
+        case ADDRESS -> address = text();
+        case PORT -> port = number();
+        case SSL_PORT -> sslPort = number();
+        case ENABLED -> enabled = flag();
+        case REGISTRATION_TIME_UTC -> registrationTime = anyText();
+        case SERVICE_TYPE -> serviceType = anyText();
+        case URI_SPEC -> readUriSpec();
+        case PAYLOAD -> payload = JSON.readTree(parser); // Curator can write a name twice there.
+        case SCHEME -> scheme = text();
+        case ZONE -> zone = text();
+        case WEIGHT -> weight = number();
+        case WARMTH -> warmth = number();
+        case HEALTH -> health = text();
+        case DRAINING -> draining = flag();
+        case ATTRIBUTES -> ownAttributes = isObject("attributes") ? readAttributes() : null;
+        case REGISTRATION -> registration = anyText();
         default -> parser.skipChildren();
       }
     }
@@ -139,9 +178,10 @@ final class InstanceFields {
 
   private Map<String, String> readAttributes() throws IOException {
     Map<String, String> found = new HashMap<>();
-    Names names = new Names();
-    for (String field = names.next(); field != null; field = names.next()) {
-      found.put(field, anyText());
+    for (String key = parser.nextFieldName(); key != null; key = parser.nextFieldName()) {
+      if (parser.nextToken() != JsonToken.VALUE_NULL && found.put(key, anyText()) != null) {
+        throw twice(key);
+      }
     }
     return found;
   }
@@ -151,12 +191,12 @@ final class InstanceFields {
       return;
     }
     Names names = new Names();
-    for (String field = names.next(); field != null; field = names.next()) {
-      if (!field.equals("parts")) {
+    for (Field field = names.next(); field != null; field = names.next()) {
+      if (field != Field.PARTS) {
         parser.skipChildren();
-      } else if (expect(parser.isExpectedStartArrayToken(), "a list", field)) {
+      } else if (expect(parser.isExpectedStartArrayToken(), "a list", "parts")) {
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          if (isObject(field)) {
+          if (isObject("parts")) {
             uriParts.add(readUriPart());
           }
         }
@@ -168,10 +208,10 @@ final class InstanceFields {
     String value = "";
     boolean isVariable = false;
     Names names = new Names();
-    for (String field = names.next(); field != null; field = names.next()) {
+    for (Field field = names.next(); field != null; field = names.next()) {
       switch (field) {
-        case "value" -> value = text();
-        case "variable" -> isVariable = flag();
+        case VALUE -> value = text();
+        case VARIABLE -> isVariable = flag();
         default -> parser.skipChildren();
       }
     }
@@ -180,28 +220,45 @@ final class InstanceFields {
 
   /** The field names of one object. */
   private final class Names {
-    private final List<String> seen = new ArrayList<>();
+    /** One bit for each field. */
+    private int seen;
 
-    /** One bit for the hash of each name, which saves most comparisons. */
-    private long hashes;
-
-    /** Moves to the next value that is not null, and returns its name. Returns null at the end. */
-    @Nullable String next() throws IOException {
-      for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
-        long bit = 1L << field.hashCode();
-        if ((hashes & bit) != 0 && seen.contains(field)) {
-          throw new IOException("the field " + field + " appears twice");
+    /** Moves to the next known field that is not null. Returns null at the end of the object. */
+    @Nullable Field next() throws IOException {
+      while (true) {
+        // Comparing with the likely name is faster than looking the name up.
+        Field field = Field.ALL.get(likely);
+        if (!parser.nextFieldName(field.json)) {
+          if (!parser.hasToken(JsonToken.FIELD_NAME)) {
+            return null;
+          }
+          field = Field.BY_NAME.get(parser.currentName());
         }
-        hashes |= bit;
-        if (seen.size() < COMPARED_NAMES_MAX) {
-          seen.add(field);
-        }
-        if (parser.nextToken() != JsonToken.VALUE_NULL) {
-          return field;
+        boolean isNull = parser.nextToken() == JsonToken.VALUE_NULL;
+        if (field == null) {
+          parser.skipChildren();
+        } else {
+          note(field);
+          if (!isNull) {
+            return field;
+          }
         }
       }
-      return null;
     }
+
+    @SuppressWarnings("EnumOrdinal") // The numbers are not stored.
+    private void note(Field field) throws IOException {
+      int bit = 1 << field.ordinal();
+      if ((seen & bit) != 0) {
+        throw twice(field.json.getValue());
+      }
+      seen |= bit;
+      likely = (field.ordinal() + 1) % Field.ALL.size();
+    }
+  }
+
+  private static IOException twice(String field) {
+    return new IOException("the field " + field + " appears twice");
   }
 
   private String anyText() throws IOException {

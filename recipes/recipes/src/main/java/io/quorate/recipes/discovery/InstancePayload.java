@@ -184,6 +184,9 @@ final class InstancePayload {
     if (fields.uriParts.isEmpty()) {
       return null;
     }
+    if (fields.uriParts.size() == 1 && !fields.uriParts.get(0).isVariable()) {
+      return fields.uriParts.get(0).value();
+    }
     StringJoiner uri = new StringJoiner("");
     for (InstanceFields.UriPart part : fields.uriParts) {
       uri.add(part.isVariable() ? variable(part.value(), id, fields) : part.value());

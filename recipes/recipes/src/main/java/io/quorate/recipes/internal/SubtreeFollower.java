@@ -24,11 +24,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -99,6 +98,11 @@ public final class SubtreeFollower {
      * @param refusal null if it can be read again. {@link ClientClosedException} is the last call
      */
     void refused(String path, @Nullable QuorateException refusal);
+
+    /** If false, only the new znode of a change has its data, which saves memory. Any thread. */
+    default boolean needsOldData() {
+      return true;
+    }
   }
 
   /**
@@ -135,13 +139,13 @@ public final class SubtreeFollower {
   /** When the refused znodes are read again. Other changes do not cause that. */
   private long retryNanos;
 
-  /** What the owner knows of each znode that may have changed since; empty for an absent one. */
-  private Map<String, Optional<Znode>> told = new LinkedHashMap<>();
+  /** The changes that the owner has not heard, by path. */
+  private Map<String, ZnodeChange> untold = new LinkedHashMap<>();
 
-  private final TreeMap<String, Unread> unread = new TreeMap<>();
+  private final Map<String, Unread> unread = new LinkedHashMap<>();
 
   /** Read in each round until one succeeds, because they changed during these rounds. */
-  private final TreeSet<String> changing = new TreeSet<>();
+  private Set<String> changing = new LinkedHashSet<>();
 
   private int vainRounds;
   private boolean isRoundQueued;
@@ -169,7 +173,9 @@ public final class SubtreeFollower {
   private boolean reloading;
   private boolean reloadDue = true;
   private long reloadNanos;
-  private final Set<String> listed = new HashSet<>();
+
+  /** The known znodes that the present reload has not met. */
+  private Set<String> unlisted = new HashSet<>();
 
   /**
    * @param ownersExecutor runs tasks one after another
@@ -306,7 +312,9 @@ public final class SubtreeFollower {
 
   private void nextRoundIn(Duration delay) {
     timer.close();
-    timer = client.spi().schedule(delay, this::nextRound);
+    if (!closed) { // The timer would keep all znodes in memory.
+      timer = client.spi().schedule(delay, this::nextRound);
+    }
   }
 
   private void nextRound() {
@@ -326,7 +334,7 @@ public final class SubtreeFollower {
       reloadNanos = roundSentNanos + Backoff.jittered(client.spi(), RELOAD_AFTER).toNanos();
       reloading = true;
       unread.replaceAll((path, change) -> new Unread(change.first(), change.last(), null));
-      listed.clear();
+      unlisted = new HashSet<>(known.keySet());
       changing.clear();
       vainRounds = 0;
       visit(root, 0, null);
@@ -369,7 +377,7 @@ public final class SubtreeFollower {
    * @param znode from the page of its parent; null if it has to be read
    */
   private void visit(String path, int level, @Nullable Znode znode) {
-    listed.add(path);
+    unlisted.remove(path);
     if (znode == null) {
       queue.add(() -> get(path));
     } else {
@@ -394,9 +402,7 @@ public final class SubtreeFollower {
     if (reloading && !roundFailed) {
       reloading = false;
       // Each of these was deleted, or its parent cannot be read.
-      known.keySet().stream()
-          .filter(path -> !listed.contains(path))
-          .forEach(path -> queue.add(() -> get(path)));
+      unlisted.forEach(path -> queue.add(() -> get(path)));
       pump();
     } else {
       endRound();
@@ -437,17 +443,11 @@ public final class SubtreeFollower {
 
   private void tell(long zxid) {
     vainRounds = 0;
-    changing.clear();
-    List<ZnodeChange> changes = new ArrayList<>();
-    told.forEach(
-        (path, before) -> {
-          Znode was = before.orElse(null);
-          Znode now = known.get(path);
-          if (ZnodeChange.isOne(was, now)) {
-            changes.add(new ZnodeChange(path, was, now));
-          }
-        });
-    told = new LinkedHashMap<>(); // clearing would take as long as the largest round
+    List<ZnodeChange> changes = new ArrayList<>(untold.values());
+    changes.removeIf(change -> !ZnodeChange.isOne(change.was(), change.now()));
+    // Clearing would take as long as the largest round.
+    changing = new LinkedHashSet<>();
+    untold = new LinkedHashMap<>();
     changes.sort(Comparator.comparing(ZnodeChange::path));
     boolean isAny = refused.isEmpty() || !known.isEmpty() || !changes.isEmpty();
     telling = true;
@@ -531,18 +531,26 @@ public final class SubtreeFollower {
     if (change != null && change.first() <= znode.zxid()) {
       unread.remove(path);
     }
-    Znode before = known.put(path, znode);
+    Znode before =
+        known.put(path, owner.needsOldData() ? znode : new Znode(null, znode.stat(), znode.zxid()));
     bytesLeft += bytesOf(path, before) - bytesOf(path, znode);
     if (bytesLeft < 0 && !closed) {
       close();
     }
     if (ZnodeChange.isOne(before, znode)) {
-      told.putIfAbsent(path, Optional.ofNullable(before));
+      noteChange(path, before, znode);
     }
     if (refused.remove(path)) {
       ownersExecutor.execute(() -> owner.refused(path, null));
       reloadDue |= !reloading; // its children may be readable, too
     }
+  }
+
+  private void noteChange(String path, @Nullable Znode was, @Nullable Znode now) {
+    untold.merge(
+        path,
+        new ZnodeChange(path, was, now),
+        (first, last) -> new ZnodeChange(last.path(), first.was(), last.now()));
   }
 
   private static long bytesOf(String path, @Nullable Znode znode) {
@@ -555,7 +563,7 @@ public final class SubtreeFollower {
     Znode before = known.remove(path);
     bytesLeft += bytesOf(path, before);
     if (before != null) {
-      told.putIfAbsent(path, Optional.of(before));
+      noteChange(path, before, null);
     }
     if (change != null && change.last() != 0) {
       newestChange = Math.max(newestChange, change.last());

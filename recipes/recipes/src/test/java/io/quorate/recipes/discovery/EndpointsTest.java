@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,18 +24,31 @@ class EndpointsTest {
   private static final Duration REST_MAX = Endpoints.REST_LONGEST;
 
   private final SplittableRandom random = new SplittableRandom(7);
+  private final Map<String, Instances.Entry> entries = new TreeMap<>();
   private long now;
 
   private Endpoints endpoints(Strategy strategy, Instance... instances) {
     Endpoints endpoints =
-        new Endpoints(strategy, any -> true, () -> now, random::nextLong, () -> {});
+        new Endpoints(
+            () -> List.copyOf(entries.values()),
+            strategy,
+            any -> true,
+            () -> now,
+            random::nextLong,
+            () -> {});
     replace(endpoints, 1, instances);
     return endpoints;
   }
 
-  private static void replace(Endpoints endpoints, long czxid, Instance... instances) {
+  private void put(Endpoints endpoints, String id, Instances.@Nullable Entry entry) {
+    entries.compute(id, (same, was) -> entry);
+    endpoints.changed(id, entry);
+  }
+
+  private void replace(Endpoints endpoints, long czxid, Instance... instances) {
     for (String id : List.of("a", "b", "c", "d")) {
-      endpoints.put(
+      put(
+          endpoints,
           id,
           Stream.of(instances)
               .filter(it -> it.id().equals(id))
@@ -209,18 +223,18 @@ class EndpointsTest {
         endpoints(Strategy.random(), instance("a").health(Health.DEGRADED), instance("b"));
     assertThat(counts(endpoints, 20)).containsOnlyKeys("b");
 
-    endpoints.put("c", entry(instance("c").health(Health.DEGRADED), 1, false));
+    put(endpoints, "c", entry(instance("c").health(Health.DEGRADED), 1, false));
     assertThat(counts(endpoints, 50)).containsOnlyKeys("a", "b", "c");
   }
 
   @Test
   void missing_isPickedOnlyIfFewerThanHalfRemain() {
     Endpoints endpoints = endpoints(Strategy.roundRobin(), instance("a"));
-    endpoints.put("b", entry(instance("b"), 2, true));
-    endpoints.put("d", entry(instance("d").draining(true), 2, true));
+    put(endpoints, "b", entry(instance("b"), 2, true));
+    put(endpoints, "d", entry(instance("d").draining(true), 2, true));
     assertThat(counts(endpoints, 9)).containsOnlyKeys("a");
 
-    endpoints.put("c", entry(instance("c"), 2, true));
+    put(endpoints, "c", entry(instance("c"), 2, true));
     assertThat(counts(endpoints, 9)).containsOnlyKeys("a", "b", "c");
   }
 
@@ -228,7 +242,7 @@ class EndpointsTest {
   @Test
   void missingInstanceThatKeepsFailing_isTriedRarely_andOnlyIfThereIsNoOther() {
     Endpoints endpoints = endpoints(Strategy.random());
-    endpoints.put("a", entry(instance("a"), 2, true));
+    put(endpoints, "a", entry(instance("a"), 2, true));
     fail(endpoints);
     fail(endpoints);
     pass(REST);
@@ -237,14 +251,14 @@ class EndpointsTest {
 
     pass(REST_MAX);
     assertThat(endpoints.usable()).containsExactly(instance("a"));
-    endpoints.put("b", entry(instance("b"), 2, true));
+    put(endpoints, "b", entry(instance("b"), 2, true));
     assertThat(endpoints.usable()).containsExactly(instance("b"));
   }
 
   @Test
   void failureOfTheSurvivor_sendsOnlyRetriesToACrashedInstance() {
     Endpoints endpoints = endpoints(Strategy.random(), instance("a"));
-    endpoints.put("b", entry(instance("b"), 2, true));
+    put(endpoints, "b", entry(instance("b"), 2, true));
     fail(endpoints);
     assertThat(endpoints.usable()).containsExactly(instance("a"));
     assertThat(endpoints.pickExcept(Set.of("a"))).isPresent();
