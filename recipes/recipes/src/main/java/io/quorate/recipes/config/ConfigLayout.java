@@ -1,0 +1,152 @@
+package io.quorate.recipes.config;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the values below a root that one application reads, in the order of Spring Cloud Config
+ * Server. Keys are paths relative to the root.
+ *
+ * <p>The application {@code shop} with the profile {@code prod} reads these files and folders. A
+ * later one overrides an earlier one.
+ *
+ * <ol>
+ *   <li>{@code application.yml}, {@code application/}
+ *   <li>{@code shop.yml}, {@code shop/}
+ *   <li>{@code application-prod.yml}, {@code application,prod/}
+ *   <li>{@code shop-prod.yml}, {@code shop,prod/}
+ * </ol>
+ *
+ * <p>A folder has documents, and single properties that override them. A document such as {@code
+ * shop/application-prod.yml} belongs to its profile.
+ *
+ * @param application the name of the application, or several names separated by commas
+ * @param profiles the active profiles; a later one overrides an earlier one
+ */
+public record ConfigLayout(String application, List<String> profiles) {
+  private static final List<String> EXTENSIONS = List.of(".yaml", ".yml", ".xml", ".properties");
+
+  /**
+   * A value that the application reads.
+   *
+   * @param key the path of the value below the root
+   * @param profile the profile that selects the value; empty if it applies to all profiles
+   * @param property the name of a single property; null for a document
+   */
+  public record Source(String key, String profile, @Nullable String property) {}
+
+  /**
+   * Copies the list.
+   *
+   * @param application the name of the application
+   * @param profiles the active profiles; none means the profile {@code default}
+   */
+  public ConfigLayout {
+    profiles = profiles.isEmpty() ? List.of("default") : List.copyOf(profiles);
+  }
+
+  /** {@return the children of the root that can have values for the application} */
+  public List<String> children() {
+    return levels()
+        .flatMap(
+            profile ->
+                names()
+                    .flatMap(
+                        name ->
+                            Stream.concat(files(name, profile), Stream.of(folder(name, profile)))))
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * {@return the values that the application reads} A later one overrides an earlier one.
+   *
+   * @param keys of the existing values, without folders
+   */
+  public List<Source> sources(Collection<String> keys) {
+    SortedSet<String> existing = new TreeSet<>(keys);
+    List<Source> sources = new ArrayList<>();
+    for (String profile : levels().toList()) {
+      for (String name : names().toList()) {
+        Stream<String> files = files(name, profile);
+        if (!profile.isEmpty()) {
+          files = Stream.concat(files, filesIn(name, profile));
+        }
+        files
+            .filter(existing::contains)
+            .forEach(key -> sources.add(new Source(key, profile, null)));
+        sources.addAll(content(folder(name, profile), profile, existing));
+      }
+    }
+    return sources;
+  }
+
+  /**
+   * {@return the values that the application reads if it imports one folder} A later one overrides
+   * an earlier one.
+   *
+   * @param folder the key of the folder
+   * @param keys of the existing values, without folders
+   */
+  public List<Source> sourcesIn(String folder, Collection<String> keys) {
+    List<Source> sources = content(folder, "", new TreeSet<>(keys));
+    for (String profile : profiles) {
+      filesIn(folder, profile)
+          .filter(keys::contains)
+          .forEach(key -> sources.add(new Source(key, profile, null)));
+    }
+    return sources;
+  }
+
+  private List<Source> content(String folder, String profile, SortedSet<String> keys) {
+    List<String> standard = filesIn(folder, "").filter(keys::contains).toList();
+    List<Source> sources = new ArrayList<>();
+    List<Source> properties = new ArrayList<>();
+    standard.forEach(key -> sources.add(new Source(key, profile, null)));
+    // 0 is the character after the slash.
+    for (String key : keys.subSet(folder + "/", folder + "0")) {
+      String name = key.substring(folder.length() + 1);
+      if (standard.contains(key) || ("/" + name).contains("/.")) {
+        continue;
+      }
+      // Most XML files, such as logback.xml, contain no properties.
+      if (name.contains("/")
+          || name.endsWith(".xml")
+          || EXTENSIONS.stream().noneMatch(name::endsWith)) {
+        properties.add(new Source(key, profile, name.replace('/', '.')));
+      } else if (names().noneMatch(each -> name.startsWith(each + "-"))) {
+        sources.add(new Source(key, profile, null));
+      }
+    }
+    sources.addAll(properties);
+    return sources;
+  }
+
+  private Stream<String> levels() {
+    return Stream.concat(Stream.of(""), profiles.stream()).distinct();
+  }
+
+  private Stream<String> names() {
+    return Stream.of(("application," + application).split(",", -1))
+        .map(String::strip)
+        .filter(name -> !name.isEmpty())
+        .distinct();
+  }
+
+  private Stream<String> filesIn(String folder, String profile) {
+    return names().flatMap(name -> files(folder + "/" + name, profile));
+  }
+
+  private static Stream<String> files(String name, String profile) {
+    return EXTENSIONS.stream().map(end -> name + (profile.isEmpty() ? "" : "-" + profile) + end);
+  }
+
+  private static String folder(String name, String profile) {
+    return profile.isEmpty() ? name : name + "," + profile;
+  }
+}
