@@ -76,6 +76,7 @@
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <h2.version>2.6.260</h2.version>
     <postgresql.version>42.7.15</postgresql.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <jackson.version>2.23.1</jackson.version>
     <!-- The oldest that we support; samples/shop runs with newer ones, too. -->
     <spring-boot.version>3.5.16</spring-boot.version>
@@ -283,6 +284,11 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
@@ -597,6 +603,10 @@
                 <shadedPattern>io.quorate.shaded.com.google.protobuf</shadedPattern>
               </relocation>
               <relocation>
+                <pattern>org.yaml.snakeyaml</pattern>
+                <shadedPattern>io.quorate.shaded.org.yaml.snakeyaml</shadedPattern>
+              </relocation>
+              <relocation>
                 <pattern>META-INF/native/libnetty</pattern>
                 <shadedPattern>META-INF/native/libio_quorate_shaded_netty</shadedPattern>
               </relocation>
@@ -608,6 +618,7 @@
                   <exclude>module-info.class</exclude>
                   <exclude>META-INF/MANIFEST.MF</exclude>
                   <exclude>META-INF/versions/*/module-info.class</exclude>
+                  <exclude>META-INF/versions/*/org/yaml/**</exclude>
                   <exclude>META-INF/maven/**</exclude>
                   <exclude>META-INF/native-image/**</exclude>
                   <exclude>META-INF/io.netty.versions.properties</exclude>

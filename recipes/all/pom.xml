@@ -13,7 +13,7 @@
 
   <artifactId>quorate-all</artifactId>
   <name>Quorate all</name>
-  <description>Client and recipes in one jar, with Netty and protobuf inside under names of their own.</description>
+  <description>Client and recipes in one jar, with Netty, protobuf and SnakeYAML inside under names of their own.</description>
 
   <properties>
     <quorate.module>io.quorate</quorate.module>
@@ -43,6 +43,7 @@
               <include>io.quorate:*</include>
               <include>io.netty:*</include>
               <include>com.google.protobuf:*</include>
+              <include>org.yaml:snakeyaml</include>
             </includes>
           </artifactSet>
           <!-- What is not inside stays a dependency: the application's versions of it are the ones used. -->

@@ -1,0 +1,202 @@
+package io.quorate.recipes.config;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the syntax of configuration values before they are stored.
+ *
+ * <p>YAML and properties follow the rules of Spring Boot's loaders. JSON follows those of {@link
+ * io.quorate.recipes.Json}. The checks are safe for hostile input.
+ */
+public final class Documents {
+  /** The start of an object, of a list of objects or texts, or a whole list of integers. */
+  private static final Pattern JSON_START =
+      Pattern.compile("[\\[\\s]*+\\{\\s*+\"|\\[[\\[\\s]*+\"|\\[\\s*+\\d++,[\\d,\\s]*+]$");
+
+  /** Text such as {@code {0} items} or {@code {cipher}...}. */
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\w++}");
+
+  private static final Pattern ENCRYPTED = Pattern.compile("\\{[a-z]++}\\S++");
+
+  /** The syntax of a value. */
+  public enum Format {
+    /** One JSON value in UTF-8, without duplicate keys. */
+    JSON,
+    /** Any number of YAML 1.1 documents, without duplicate keys. */
+    YAML,
+    /** Java properties in ISO 8859-1. */
+    PROPERTIES,
+    /** Any other text, or binary data. */
+    TEXT
+  }
+
+  private Documents() {}
+
+  /**
+   * {@return the format that the extension of a key stands for}
+   *
+   * @param key the name or the path of a value
+   */
+  public static Format formatOf(String key) {
+    return switch (key.substring(Math.max(0, key.lastIndexOf('.'))).toLowerCase(Locale.ROOT)) {
+      case ".json" -> Format.JSON;
+      case ".yml", ".yaml" -> Format.YAML;
+      case ".properties" -> Format.PROPERTIES;
+      default -> Format.TEXT;
+    };
+  }
+
+  /**
+   * {@return the format of a value} Without a known extension, text that begins like a JSON object
+   * or list is JSON. A key that ends with {@code .txt} always has plain text.
+   *
+   * @param key the name or the path of the value
+   * @param data the value
+   */
+  public static Format formatOf(String key, byte[] data) {
+    Format named = formatOf(key);
+    if (named != Format.TEXT || key.endsWith(".txt")) {
+      return named;
+    }
+    String text = stripped(data);
+    boolean isJson =
+        JSON_START.matcher(text).lookingAt()
+            && text.chars().noneMatch(c -> c < '\t' || c == '\uFFFD'); // binary data
+    return isJson ? Format.JSON : Format.TEXT;
+  }
+
+  /**
+   * Checks the syntax of a new value. A value that is encrypted as a whole always passes.
+   *
+   * @param key the name or the path of the value
+   * @param before the stored value, or null. If it is JSON, a new value that begins with a bracket
+   *     must be JSON too.
+   * @param after the new value, or null for a deletion
+   * @throws DocumentSyntaxException if the new value is broken
+   */
+  public static void check(String key, byte @Nullable [] before, byte @Nullable [] after) {
+    if (after == null) {
+      return;
+    }
+    String text = stripped(after);
+    if (ENCRYPTED.matcher(text).matches()) {
+      return;
+    }
+    boolean hasBracket =
+        text.startsWith("[") || (text.startsWith("{") && !PLACEHOLDER.matcher(text).lookingAt());
+    switch (formatOf(key, after)) {
+      case JSON -> checkJson(key, decode(key, after, UTF_8));
+      case YAML -> YamlSyntax.check(key, decode(key, after, hasUtf16Mark(after) ? UTF_16 : UTF_8));
+      case PROPERTIES -> checkProperties(key, new String(after, ISO_8859_1));
+      case TEXT -> {
+        if (hasBracket && before != null && formatOf(key, before) == Format.JSON) {
+          checkJson(key, decode(key, after, UTF_8));
+        }
+      }
+    }
+  }
+
+  private static String stripped(byte[] data) {
+    return withoutMark(new String(data, UTF_8)).strip();
+  }
+
+  private static String withoutMark(String text) {
+    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+  }
+
+  private static boolean hasUtf16Mark(byte[] data) {
+    int start = data.length < 2 ? 0 : ByteBuffer.wrap(data).getChar();
+    return start == 0xFEFF || start == 0xFFFE;
+  }
+
+  private static String decode(String key, byte[] data, Charset charset) {
+    CharBuffer decoded = CharBuffer.allocate(data.length);
+    boolean failed = charset.newDecoder().decode(ByteBuffer.wrap(data), decoded, true).isError();
+    String text = withoutMark(decoded.flip().toString());
+    if (failed) {
+      throw DocumentSyntaxException.at(key, text, text.length(), "Expected " + charset + " text.");
+    }
+    return text;
+  }
+
+  private static void checkJson(String key, String text) {
+    JsonFactory factory =
+        JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
+    try (JsonParser in = factory.createParser(text)) {
+      try {
+        if (in.nextToken() == null || in.skipChildren().nextToken() != null) {
+          throw new JsonParseException(in, "", in.currentTokenLocation());
+        }
+      } catch (JsonProcessingException e) {
+        JsonLocation at = Objects.requireNonNullElse(e.getLocation(), in.currentLocation());
+        throw new DocumentSyntaxException(
+            key, at.getLineNr(), Math.max(1, at.getColumnNr()), "Invalid JSON. " + advice(e));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Jackson's own messages quote the document. */
+  private static String advice(JsonProcessingException failure) {
+    String message = failure.getOriginalMessage();
+    if (!(failure instanceof JsonParseException)) {
+      return "It is nested too deeply, or a name or number is too long.";
+    }
+    if (message.startsWith("Duplicate")) {
+      return "This key is a duplicate.";
+    }
+    return message.isEmpty()
+        ? "Expected exactly one value."
+        : "Check the commas, double quotes and brackets.";
+  }
+
+  /** Only a Unicode escape can be wrong. The JDK's parser does not say where it is. */
+  private static void checkProperties(String key, String document) {
+    String text = document.replace("\r\n", "\n").replace('\r', '\n') + "\n";
+    boolean startsLine = true;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (startsLine && (c == '#' || c == '!')) {
+        i = text.indexOf('\n', i);
+      } else if (c == '\\') {
+        char escaped = text.charAt(++i);
+        startsLine &= escaped == '\n';
+        for (int digit = 1; escaped == 'u' && digit <= 4; digit++) {
+          if (!HexFormat.isHexDigit(text.charAt(i + digit))) {
+            throw DocumentSyntaxException.at(
+                key,
+                text,
+                i - 1,
+                "Invalid properties. \\u needs four hexadecimal digits. Write a backslash as"
+                    + " \\\\.");
+          }
+        }
+      } else if (c != ' ' && c != '\t' && c != '\f') {
+        startsLine = c == '\n';
+      }
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.quorate.recipes.config;
+
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.composer.Composer;
+import org.yaml.snakeyaml.constructor.DuplicateKeyException;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.resolver.Resolver;
+
+/**
+ * Loads YAML with the library and the options of Spring Boot, within a budget. No exception of the
+ * library leaves this class, because their messages quote the document.
+ */
+final class YamlSyntax extends SafeConstructor {
+  /** The number of nodes after all aliases are expanded. */
+  private static final int BUDGET = 1_000_000;
+
+  /** Keys other than texts can make a hash table slow, so they cost more. */
+  private static final int OTHER_KEY_COST = 100;
+
+  private static final int DEPTH_MAX = 100;
+
+  /** Parsing an integer takes quadratic time. */
+  private static final int DIGITS_MAX = 1024;
+
+  private final String key;
+  private int spent;
+  private @Nullable Node constructing;
+
+  private YamlSyntax(String key, LoaderOptions options) {
+    super(options);
+    this.key = key;
+  }
+
+  static void check(String key, String text) {
+    for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
+      if (!StreamReader.isPrintable(text.codePointAt(i))) {
+        throw DocumentSyntaxException.at(
+            key, text, i, "Invalid YAML. Remove the control character.");
+      }
+    }
+    LoaderOptions options = new LoaderOptions();
+    options.setMaxAliasesForCollections(BUDGET);
+    new YamlSyntax(key, options).load(new StreamReader(text), options);
+  }
+
+  private void load(StreamReader reader, LoaderOptions options) {
+    setAllowDuplicateKeys(false);
+    try {
+      Composer documents = new Composer(new ParserImpl(reader, options), new Resolver(), options);
+      while (documents.checkNode()) {
+        Node document = documents.getNode();
+        visit(document, 0);
+        constructDocument(document);
+        constructing = null;
+      }
+    } catch (DocumentSyntaxException e) {
+      throw e;
+    } catch (DuplicateKeyException e) {
+      throw invalid(e.getProblemMark(), "This key is a duplicate.");
+    } catch (MarkedYAMLException e) {
+      throw invalid(
+          e.getProblemMark(),
+          "Check the brackets and the indentation, which allows no tabs."
+              + " Put a value with special characters in quotes.");
+    } catch (RuntimeException e) {
+      throw constructing == null
+          ? invalid(reader.getMark(), "It is too large, nested too deeply, or has a wrong escape.")
+          : invalid(constructing.getStartMark(), "The value does not fit its type.");
+    }
+  }
+
+  @Override
+  protected Object constructObject(Node node) {
+    constructing = node;
+    return super.constructObject(node);
+  }
+
+  private void visit(Node node, int depth) {
+    if (++spent > BUDGET || depth > DEPTH_MAX) {
+      throw invalid(node.getStartMark(), "It is too large or too deep with its aliases expanded.");
+    }
+    if (node instanceof SequenceNode list) {
+      list.getValue().forEach(element -> visit(element, depth + 1));
+    } else if (node instanceof MappingNode map) {
+      for (NodeTuple entry : map.getValue()) {
+        Node name = entry.getKeyNode();
+        if (name.getTag().equals(Tag.NULL)) {
+          throw invalid(name.getStartMark(), "This key is null. Put it in quotes.");
+        }
+        spent += name.getTag().equals(Tag.STR) ? 0 : OTHER_KEY_COST;
+        visit(name, depth + 1);
+        visit(entry.getValueNode(), depth + 1);
+      }
+    } else if (node.getTag().equals(Tag.INT)
+        && ((ScalarNode) node).getValue().length() > DIGITS_MAX) {
+      throw invalid(node.getStartMark(), "This number is too long.");
+    }
+  }
+
+  private DocumentSyntaxException invalid(Mark at, String advice) {
+    return new DocumentSyntaxException(
+        key, at.getLine() + 1, at.getColumn() + 1, "Invalid YAML. " + advice);
+  }
+}

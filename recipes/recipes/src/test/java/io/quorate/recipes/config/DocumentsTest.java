@@ -1,0 +1,73 @@
+package io.quorate.recipes.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: broken documents are refused with their position, and other values pass. Method: examples.
+ * The Spring module compares the verdicts with those of Spring Boot's loaders.
+ */
+class DocumentsTest {
+  @Test
+  void brokenDocument_isRefusedWithItsPosition_andWithoutItsText() {
+    refused("limits", "{\"max\":200,}", "line 1, column 12");
+    refused("shop/limits.all", "\uFEFF [{\"a\":\nhunter2}]", "line 2");
+    refused("ports", "[1, 2,]", "line 1");
+    refused("a.json", "{} {}", "line 1, column 4"); // apolloconfig/apollo#5660
+    refused("a.JSON", "", "line 1, column 1");
+    refused("a.json", "{\"hunter2\":1,\"hunter2\":2}", "duplicate");
+    refused("a.yml", "x: 1\n  y: hunter2", "line 2, column 4"); // alibaba/nacos#2668
+    refused("a.yml", "---\n---\nhunter2: 1\nhunter2: 2", "line 4, column 1"); // alibaba/nacos#10416
+    for (String value : List.of("*", "!", "!!", "!!int ", "!!binary ?", "@", "\0")) {
+      refused("a.yaml", "a: 1\r\nb: " + value + "hunter2", "line 2, column 4");
+    }
+    refused("a.properties", "a=1\r\nb=c:\\users\\hunter2", "line 2, column 5");
+  }
+
+  @Test
+  void textThatOnlyResemblesJson_passes() {
+    for (String text :
+        List.of("", "{cipher}ab", "{0} items", "[::1]:80", "[0-9]", "[{0}]", "{a:1}", "{\"\0")) {
+      Documents.check("value", null, text.getBytes(UTF_8));
+    }
+    Documents.check("template.txt", null, "{\"a\": %s}".getBytes(UTF_8));
+    Documents.check("a.json", null, "{cipher}ab\n".getBytes(UTF_8));
+  }
+
+  @Test
+  void successorOfJson_isCheckedIfItBeginsWithABracket() {
+    byte[] before = "{\"max\":1}".getBytes(UTF_8);
+
+    Documents.check("limits", before, "{0} items".getBytes(UTF_8));
+    assertThatThrownBy(() -> Documents.check("limits", before, "{max:2}".getBytes(UTF_8)))
+        .hasMessageContaining("line 1, column 2");
+  }
+
+  @Test
+  void hostileDocument_exhaustsNeitherStackNorMemory() {
+    StringBuilder bomb = new StringBuilder("a0: &a0 [x]\n");
+    StringBuilder chain = new StringBuilder("a0: &a0 {x: 1}\n");
+    for (int i = 1; i < 200; i++) {
+      bomb.append("a" + i + ": &a" + i + " [" + ("*a" + (i - 1) + " ,").repeat(9) + "]\n");
+      chain.append("a" + i + ": &a" + i + " {<<: *a" + (i - 1) + " }\n");
+    }
+    refused("a.yml", bomb + "*a199 : 1", "aliases");
+    refused("a.yml", chain.toString(), "aliases");
+    refused("a.yml", "&a [*a ]", "aliases");
+    refused("a.yml", "a: !!int " + "9".repeat(9_000), "too long");
+    refused("a.yml", "[".repeat(50_000), "too deeply");
+    refused("a.yml", "- ".repeat(50_000), "too deeply");
+    refused("a.json", "[".repeat(50_000), "too deeply");
+  }
+
+  private static void refused(String key, String text, String expected) {
+    assertThatThrownBy(() -> Documents.check(key, null, text.getBytes(UTF_8)))
+        .isInstanceOf(DocumentSyntaxException.class)
+        .hasMessageContainingAll(key, expected)
+        .hasMessageNotContaining("hunter2")
+        .hasNoCause();
+  }
+}
