@@ -70,7 +70,7 @@ class SpringPageTest {
             .start();
     try {
       awaitLine(ensemble, shop, log, "charged 7, limit 100");
-      Quorate.on(client).config("/config/shop/limits.max", Codec.TEXT).history(100).set("200");
+      Quorate.on(client).config("/config/shop/limits.max", Codec.TEXT).set("200");
       awaitLine(ensemble, shop, log, "charged 7, limit 200");
     } finally {
       shop.destroyForcibly().waitFor();

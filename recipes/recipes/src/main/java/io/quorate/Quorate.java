@@ -17,6 +17,7 @@ import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
+import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
@@ -203,6 +204,16 @@ public final class Quorate implements AutoCloseable {
    */
   public <T> Config<T> config(String path, Codec<T> codec) {
     return new Config<>(internal, path, codec);
+  }
+
+  /**
+   * {@return the releases of the values below a path} Use them to change several values atomically,
+   * to list the changes and to roll them back.
+   *
+   * @param root a folder of values, such as {@code /config}, or a single value
+   */
+  public Releases releases(String root) {
+    return new Releases(internal, root);
   }
 
   /**

@@ -296,6 +296,23 @@ final class DefaultQuorateClient extends QuorateClient {
   }
 
   @Override
+  public CompletableFuture<OpResult.HistoryPage> historyAsync(
+      String path, String fromKey, int versions) {
+    return read(
+        path,
+        at -> new ReadOp.History(at, fromKey, versions),
+        Consistency.SESSION,
+        null,
+        (page, zxid) -> (OpResult.HistoryPage) page);
+  }
+
+  @Override
+  public CompletableFuture<Znode> valueAtAsync(String path, long number) {
+    return read(
+        path, at -> new ReadOp.ValueAt(at, number), Consistency.SESSION, null, Converters::znode);
+  }
+
+  @Override
   public CompletableFuture<Long> subtreeCountAsync(String path) {
     return read(path, ReadOp.SubtreeCount::new, Consistency.SESSION, null, Converters::count);
   }

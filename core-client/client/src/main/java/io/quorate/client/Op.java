@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
+import io.quorate.data.DataLimits;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
 import io.quorate.data.Zxid;
@@ -215,6 +216,53 @@ public final class Op {
    */
   public static Op clearExpiry(String path) {
     return new Op(Paths.valid(path), at -> new WriteOp.SetExpiry(at, 0));
+  }
+
+  /**
+   * Makes the servers record the changes of the multi at and below a path as a release. It must be
+   * the first operation. Applications use {@code Quorate.releases}, which also checks the syntax.
+   *
+   * @param path a value, or a folder of values
+   * @param message the reason for the change; may be empty
+   * @return the operation
+   * @throws IllegalArgumentException if the message exceeds 1 KiB
+   */
+  public static Op release(String path, String message) {
+    return release(path, message, "", -1, -1);
+  }
+
+  /**
+   * As {@link #release(String, String)}, with a commit and conditions.
+   *
+   * @param path a value, or a folder of values
+   * @param message the reason for the change; may be empty
+   * @param commit the commit in a version control system; may be empty
+   * @param after the multi fails if the path has a change with a higher number; -1 for no condition
+   * @param restores the number whose values the multi restores, or -1. A restored value that was
+   *     deleted gets its former access control list
+   * @return the operation
+   * @throws IllegalArgumentException if the message and the commit together exceed 1 KiB
+   */
+  public static Op release(String path, String message, String commit, long after, long restores) {
+    Op op =
+        new Op(Paths.valid(path), at -> new WriteOp.Release(at, message, commit, after, restores));
+    long bytes = ((WriteOp.Release) op.write).textBytes();
+    if (bytes > DataLimits.RELEASE_TEXT_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "The message and the commit of a release can have %d bytes, but have %d."
+              .formatted(DataLimits.RELEASE_TEXT_BYTES_MAX, bytes));
+    }
+    return op;
+  }
+
+  /**
+   * Erases the old data of a value from the history. Needs the permission ADMIN on the value.
+   *
+   * @param path the path of the value, which may be deleted
+   * @return the operation
+   */
+  public static Op purgeHistory(String path) {
+    return new Op(Paths.valid(path), WriteOp.PurgeHistory::new);
   }
 
   // ---- reads; they see the changes of the operations before them --------------------------------

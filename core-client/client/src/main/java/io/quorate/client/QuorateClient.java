@@ -6,6 +6,7 @@ import io.quorate.client.connection.ServerAddress;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
+import io.quorate.data.OpResult;
 import io.quorate.data.ServerStatus;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
@@ -732,6 +733,54 @@ public abstract class QuorateClient implements AutoCloseable {
    * @return a future of the conditions under which the ensemble deletes the znode
    */
   public abstract CompletableFuture<ZnodeLifetime> getLifetimeAsync(String path);
+
+  /**
+   * Reads a page of the recorded changes at and below a path. See {@link Op#release(String,
+   * String)}.
+   *
+   * @param path a value, or a folder of values
+   * @param fromKey the {@code nextKey} of the previous page; empty for the first page
+   * @param versions the largest number of entries for each value; 0 reads only the newest number
+   * @return the changes that this client may see
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public final OpResult.HistoryPage history(String path, String fromKey, int versions)
+      throws InterruptedException {
+    return call(client -> client.historyAsync(path, fromKey, versions));
+  }
+
+  /**
+   * As {@link #history}, with a future.
+   *
+   * @param path a value, or a folder of values
+   * @param fromKey the {@code nextKey} of the previous page; empty for the first page
+   * @param versions the largest number of entries for each value; 0 reads only the newest number
+   * @return a future of the changes that this client may see
+   */
+  public abstract CompletableFuture<OpResult.HistoryPage> historyAsync(
+      String path, String fromKey, int versions);
+
+  /**
+   * Reads a value as it was after a change in the {@link #history}.
+   *
+   * @param path the path of the value
+   * @param number the number of a change in the history
+   * @return the value, whose data is null if there was none
+   * @throws NoNodeException if the history no longer has the data
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public final Znode valueAt(String path, long number) throws InterruptedException {
+    return call(client -> client.valueAtAsync(path, number));
+  }
+
+  /**
+   * As {@link #valueAt}, with a future.
+   *
+   * @param path the path of the value
+   * @param number the number of a change in the history
+   * @return a future of the value, whose data is null if there was none
+   */
+  public abstract CompletableFuture<Znode> valueAtAsync(String path, long number);
 
   /**
    * Counts the znodes below a znode, at any depth.

@@ -244,6 +244,38 @@ public sealed interface OpResult {
   }
 
   /**
+   * The servers have recorded a release.
+   *
+   * @param number its number in the history
+   * @param timeMillis its log time, since 1970
+   * @param author the identities of the client, as the servers know them
+   */
+  record Released(long number, long timeMillis, String author) implements OpResult {
+    @Override
+    public long bytes() {
+      return FIXED_BYTES + Utf8Size.of(author);
+    }
+  }
+
+  /**
+   * A page of the changes that the client may see.
+   *
+   * @param entries value by value, each with its newest change first
+   * @param nextKey where the next page begins; empty on the last page
+   * @param newest the number of the newest change at or below the path; 0 if there is none
+   * @param completeAfter the newest change that is missing because it was dropped or is protected
+   */
+  record HistoryPage(List<HistoryEntry> entries, String nextKey, long newest, long completeAfter)
+      implements OpResult {
+    @Override
+    public long bytes() {
+      return FIXED_BYTES
+          + Utf8Size.of(nextKey)
+          + entries.stream().mapToLong(HistoryEntry::bytes).sum();
+    }
+  }
+
+  /**
    * A page of children with their data.
    *
    * @param children in name order

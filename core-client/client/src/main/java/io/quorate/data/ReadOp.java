@@ -158,6 +158,29 @@ public sealed interface ReadOp {
     }
   }
 
+  /**
+   * Reads a page of the recorded changes at and below a path. Not for a multi.
+   *
+   * @param path a value, or a folder of values
+   * @param fromKey the {@code nextKey} of the previous page; empty for the first page
+   * @param versions the largest number of entries for each value; 0 reads only the newest number
+   */
+  record History(String path, String fromKey, int versions) implements ReadOp {
+    @Override
+    public long bytes() {
+      return ReadOp.super.bytes() + Utf8Size.of(fromKey);
+    }
+  }
+
+  /**
+   * Reads a value as it was after a change. The data is null if there was no value. Not for a
+   * multi.
+   *
+   * @param path the path of the value
+   * @param number the number of a change in the history
+   */
+  record ValueAt(String path, long number) implements ReadOp {}
+
   /** Reads the identities of the client. */
   record WhoAmI() implements ReadOp {
     @Override

@@ -43,7 +43,11 @@ public sealed interface WriteOp {
     /** The kind of {@link SetExpiry}. */
     SET_EXPIRY(8, "setExpiry", Acl.WRITE, Growth.LOG),
     /** The kind of {@link Read}. */
-    READ(9, "read", 0, Growth.NOTHING);
+    READ(9, "read", 0, Growth.NOTHING),
+    /** The kind of {@link Release}. */
+    RELEASE(10, "release", 0, Growth.NOTHING),
+    /** The kind of {@link PurgeHistory}. */
+    PURGE_HISTORY(11, "purgeHistory", Acl.ADMIN, Growth.NOTHING);
 
     private final int wireNumber;
     private final String title;
@@ -69,7 +73,7 @@ public sealed interface WriteOp {
 
     /**
      * {@return the permission that the caller needs: on the parent for create and delete, otherwise
-     * on the znode} It is 0 for multis and reads, because their parts have their own.
+     * on the znode} It is 0 for multis, releases and reads, because their parts have their own.
      */
     public int permission() {
       return permission;
@@ -361,6 +365,47 @@ public sealed interface WriteOp {
     @Override
     public Kind kind() {
       return Kind.SET_EXPIRY;
+    }
+  }
+
+  /**
+   * Records the changes of its multi at and below a path as a release. It must be the first
+   * operation, and the multi must change a znode there.
+   *
+   * @param path a value, or a folder of values
+   * @param message the reason for the change; may be empty
+   * @param commit the commit in a version control system; may be empty
+   * @param after the multi fails if the path has a change with a higher number; -1 for no condition
+   * @param restores the number whose values the multi restores, or -1. A restored value that was
+   *     deleted gets its former access control list
+   */
+  record Release(String path, String message, String commit, long after, long restores)
+      implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.RELEASE;
+    }
+
+    /** {@return the size of the message and the commit, in bytes} */
+    public long textBytes() {
+      return Utf8Size.of(message) + Utf8Size.of(commit);
+    }
+
+    @Override
+    public long bytes() {
+      return WriteOp.super.bytes() + textBytes();
+    }
+  }
+
+  /**
+   * Erases the old data of a value. The authors and messages stay.
+   *
+   * @param path the path of the value, which may be deleted
+   */
+  record PurgeHistory(String path) implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.PURGE_HISTORY;
     }
   }
 

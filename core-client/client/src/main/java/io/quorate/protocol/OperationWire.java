@@ -5,6 +5,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.DataLimits;
 import io.quorate.data.ErrorCode;
+import io.quorate.data.HistoryEntry;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
@@ -97,6 +98,17 @@ final class OperationWire {
                 .setPath(set.path())
                 .setExpireAfterMillis(set.expireAfterMillis()));
       }
+      case RELEASE -> {
+        WriteOp.Release release = (WriteOp.Release) op;
+        wire.setRelease(
+            Wire.Release.newBuilder()
+                .setPath(release.path())
+                .setMessage(release.message())
+                .setCommit(release.commit())
+                .setAfter(release.after())
+                .setRestores(release.restores()));
+      }
+      case PURGE_HISTORY -> wire.setPurgeHistory(Wire.PurgeHistory.newBuilder().setPath(op.path()));
       case READ -> wire.setRead(toWire(((WriteOp.Read) op).op()));
     }
     return wire.build();
@@ -155,10 +167,24 @@ final class OperationWire {
               op.getSetExpiry().getPath(),
               WireValues.atLeast(
                   0, op.getSetExpiry().getExpireAfterMillis(), "expire_after_millis"));
+      case RELEASE -> {
+        Wire.Release release = op.getRelease();
+        yield new WriteOp.Release(
+            release.getPath(),
+            release.getMessage(),
+            release.getCommit(),
+            release.getAfter(),
+            release.getRestores());
+      }
+      case PURGE_HISTORY -> new WriteOp.PurgeHistory(op.getPurgeHistory().getPath());
       case READ -> {
         // The log has no format for these.
-        if (op.getRead().hasGetLifetime() || op.getRead().hasChildrenData()) {
-          throw new ProtocolException("a multi cannot contain get_lifetime or children_data");
+        if (op.getRead().hasGetLifetime()
+            || op.getRead().hasChildrenData()
+            || op.getRead().hasHistory()
+            || op.getRead().hasValueAt()) {
+          throw new ProtocolException(
+              "a multi cannot contain get_lifetime, children_data, history or value_at");
         }
         if (multiAllowed) {
           throw new ProtocolException("a read can be sent as a write only in a multi");
@@ -213,6 +239,14 @@ final class OperationWire {
               .setPrefix(ephemerals.path())
               .setAfterPath(ephemerals.afterPath())
               .setLimit(ephemerals.limit()));
+    } else if (op instanceof ReadOp.History history) {
+      wire.setHistory(
+          Wire.History.newBuilder()
+              .setPath(history.path())
+              .setFromKey(history.fromKey())
+              .setVersions(history.versions()));
+    } else if (op instanceof ReadOp.ValueAt value) {
+      wire.setValueAt(Wire.ValueAt.newBuilder().setPath(value.path()).setNumber(value.number()));
     } else if (op instanceof ReadOp.WhoAmI) {
       wire.setWhoAmI(Wire.WhoAmI.getDefaultInstance());
     } else {
@@ -246,6 +280,12 @@ final class OperationWire {
               op.getEphemerals().getPrefix(),
               op.getEphemerals().getAfterPath(),
               (int) WireValues.atLeast(1, op.getEphemerals().getLimit(), "limit"));
+      case HISTORY ->
+          new ReadOp.History(
+              op.getHistory().getPath(),
+              op.getHistory().getFromKey(),
+              op.getHistory().getVersions());
+      case VALUE_AT -> new ReadOp.ValueAt(op.getValueAt().getPath(), op.getValueAt().getNumber());
       case WHO_AM_I -> new ReadOp.WhoAmI();
       case OP_NOT_SET -> throw WireValues.unknown("read operation");
     };
@@ -310,6 +350,19 @@ final class OperationWire {
               .setTtlMillis(lifetime.ttlMillis())
               .setExpiresAtMillis(lifetime.expiresAtMillis())
               .setSessionTimeoutMillis(lifetime.sessionTimeoutMillis()));
+    } else if (result instanceof OpResult.Released released) {
+      wire.setReleased(
+          Wire.Released.newBuilder()
+              .setNumber(released.number())
+              .setTimeMillis(released.timeMillis())
+              .setAuthor(released.author()));
+    } else if (result instanceof OpResult.HistoryPage page) {
+      wire.setHistoryPage(
+          Wire.HistoryPage.newBuilder()
+              .addAllEntries(page.entries().stream().map(OperationWire::entryToWire).toList())
+              .setNextKey(page.nextKey())
+              .setNewest(page.newest())
+              .setCompleteAfter(page.completeAfter()));
     } else if (result instanceof OpResult.Count count) {
       wire.setCount(Wire.Count.newBuilder().setCount(count.count()));
     } else if (result instanceof OpResult.Paths paths) {
@@ -375,6 +428,19 @@ final class OperationWire {
               result.getLifetime().getTtlMillis(),
               result.getLifetime().getExpiresAtMillis(),
               result.getLifetime().getSessionTimeoutMillis());
+      case RELEASED ->
+          new OpResult.Released(
+              result.getReleased().getNumber(),
+              result.getReleased().getTimeMillis(),
+              result.getReleased().getAuthor());
+      case HISTORY_PAGE -> {
+        Wire.HistoryPage page = result.getHistoryPage();
+        yield new OpResult.HistoryPage(
+            page.getEntriesList().stream().map(OperationWire::entryFromWire).toList(),
+            page.getNextKey(),
+            page.getNewest(),
+            page.getCompleteAfter());
+      }
       case COUNT -> new OpResult.Count(result.getCount().getCount());
       case PATHS ->
           new OpResult.Paths(result.getPaths().getPathsList(), result.getPaths().getMore());
@@ -417,6 +483,44 @@ final class OperationWire {
               child.getName(), child.hasZnode() ? dataFromWire(child.getZnode()) : null));
     }
     return new OpResult.ChildZnodes(children, page.getMore());
+  }
+
+  private static Wire.HistoryEntry entryToWire(HistoryEntry entry) {
+    Wire.HistoryEntry.Builder wire =
+        Wire.HistoryEntry.newBuilder()
+            .setKey(entry.key())
+            .setNumber(entry.number())
+            .setZxid(entry.zxid())
+            .setTimeMillis(entry.timeMillis())
+            .setAuthor(entry.author())
+            .setMessage(entry.message())
+            .setCommit(entry.commit())
+            .setOutside(entry.isOutside())
+            .setValues(entry.values())
+            .setPurgedBy(entry.purgedBy());
+    if (entry.before() != null) {
+      wire.setBefore(toWire(entry.before()));
+    }
+    if (entry.after() != null) {
+      wire.setAfter(toWire(entry.after()));
+    }
+    return wire.build();
+  }
+
+  private static HistoryEntry entryFromWire(Wire.HistoryEntry entry) {
+    return new HistoryEntry(
+        entry.getKey(),
+        entry.getNumber(),
+        entry.getZxid(),
+        entry.getTimeMillis(),
+        entry.getAuthor(),
+        entry.getMessage(),
+        entry.getCommit(),
+        entry.getOutside(),
+        entry.getValues(),
+        entry.hasBefore() ? fromWire(entry.getBefore()) : null,
+        entry.hasAfter() ? fromWire(entry.getAfter()) : null,
+        entry.getPurgedBy());
   }
 
   static Wire.Data.Builder dataToWire(OpResult.Data data) {

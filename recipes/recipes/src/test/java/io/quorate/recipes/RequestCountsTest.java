@@ -345,7 +345,7 @@ class RequestCountsTest extends EnsembleFixture {
     counted.lock(path + "1" + deep).acquire(LONG).close();
     counted.semaphore(path + "2" + deep, 2).acquire(LONG).close();
     counted.persistentNode(path + "3" + deep, Codec.TEXT, "a").start().await(LONG);
-    counted.config(path + "4" + deep, Codec.TEXT).history(2).set("a");
+    counted.config(path + "4" + deep, Codec.TEXT).set("a");
     counted.configTree(path + "5" + deep).update(Map.of("key", "a"));
 
     assertThat(client.get(path + "5" + deep + "/key").data()).asString().isEqualTo("a");

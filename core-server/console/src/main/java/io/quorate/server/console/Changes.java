@@ -169,7 +169,9 @@ record Changes(ReadableTree tree, Journal journal) {
     JournalEntry.Change change = entry.change();
     return change != null
         && tree.user().may(Acl.READ, change.readers())
-        && tree.reveals(entry.path());
+        && tree.reveals(entry.path())
+        && !tree.state()
+            .withholds(entry.path(), entry.zxid(), acl -> tree.user().may(Acl.READ, acl));
   }
 
   static Row row(JournalEntry entry) {

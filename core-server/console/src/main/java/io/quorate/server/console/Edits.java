@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.config.ConfigZnodes;
+import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.access.Access;
@@ -145,7 +145,7 @@ final class Edits {
             ? withTitle("-znode " + edit.validPath(), difference)
             : difference,
         revision,
-        !ConfigZnodes.storedVersions(tree, edit.validPath()).isEmpty(),
+        Releases.rootOf(edit.validPath()).endsWith("/config"),
         "");
   }
 

@@ -2,7 +2,6 @@ package io.quorate.server.console;
 
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
-import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Roster;
 import io.quorate.recipes.discovery.ServiceZnodes;
@@ -61,9 +60,10 @@ record RecipeFinder(ReadableTree tree) {
                 });
             return false;
           }
-          boolean isHistory = ConfigZnodes.isHistory(path);
-          if (isHistory || ZnodePath.isInSubtree(path, CONFIG_ROOT)) {
-            ConfigZnodes.namedIn(tree, path, CONFIGS_PER_FOLDER_MAX)
+          if (ZnodePath.isInSubtree(path, CONFIG_ROOT)) {
+            tree.page(path, "", CONFIGS_PER_FOLDER_MAX).stream()
+                .map(name -> ZnodePath.child(path, name))
+                .filter(this::isConfig)
                 .filter(config -> config.length() <= ReadableTree.PATH_CHARS_MAX)
                 .filter(config -> wanted.test(config) && configs.add(config))
                 .forEach(config -> report.accept(RecipeKind.CONFIG, config));
@@ -72,9 +72,6 @@ record RecipeFinder(ReadableTree tree) {
                   "Only the first %d configurations of a folder were read."
                       .formatted(CONFIGS_PER_FOLDER_MAX));
             }
-          }
-          if (isHistory) {
-            return false;
           }
           RecipeKind kind = wanted.test(path) ? ofFolder(path) : null;
           if (kind != null) {
@@ -126,11 +123,7 @@ record RecipeFinder(ReadableTree tree) {
 
   boolean isConfig(String path) {
     ZnodeStat stat = tree.stat(path);
-    if (stat == null || ConfigZnodes.isHistory(path)) {
-      return false;
-    }
-    return (path.startsWith(CONFIG_ROOT + "/") && stat.dataLength() > 0)
-        || !ConfigZnodes.storedVersions(tree, path).isEmpty();
+    return stat != null && path.startsWith(CONFIG_ROOT + "/") && stat.dataLength() > 0;
   }
 
   static RecipeKind kindOf(LockQueue.Kind kind) {

@@ -1,13 +1,11 @@
 package io.quorate.server.console;
 
 import io.quorate.client.Znode;
-import io.quorate.data.WatchEvent;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
-import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
@@ -23,7 +21,6 @@ import io.quorate.recipes.queue.QueueSizes;
 import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.recipes.queue.ReadyItem;
 import io.quorate.server.audit.Journal;
-import io.quorate.server.audit.JournalEntry;
 import io.quorate.server.tree.FoundZnode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,10 +28,8 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -241,7 +236,6 @@ record Recipes(ReadableTree tree, Journal journal) {
     return LockQueue.isEntry(name)
         || RequestNames.isAlias(name)
         || path.contains("/" + RecipePaths.REPORTS + "/")
-        || ConfigZnodes.isHistory(path.substring(0, slash + 1))
         || QueueZnodes.isTraffic(tree, path);
   }
 
@@ -437,51 +431,6 @@ record Recipes(ReadableTree tree, Journal journal) {
         stat.mtimeMillis(),
         Value.preview(ReadableTree.dataOf(znode)),
         Value.isBrokenJson(ReadableTree.dataOf(znode)),
-        withVersions ? versions(path, znode) : List.of());
-  }
-
-  /** Returns the newest versions first. */
-  private List<Version> versions(String path, FoundZnode present) {
-    NavigableMap<Long, ConfigZnodes.Version> kept = ConfigZnodes.inspect(tree, path);
-    TreeMap<Long, JournalEntry> writes = new TreeMap<>();
-    journal
-        .newestFirst(path::equals)
-        .filter(entry -> storesValue(entry) && Changes.isVisible(tree, entry))
-        .limit(VERSIONS_MAX)
-        .forEach(entry -> writes.putIfAbsent(entry.zxid(), entry));
-    List<Version> versions = new ArrayList<>();
-    for (Map.Entry<Long, ConfigZnodes.Version> entry :
-        kept.descendingMap().entrySet().stream().limit(DIFFERENCES_MAX).toList()) {
-      ConfigZnodes.Version version = entry.getValue();
-      byte[] data = dataOf(version);
-      ConfigZnodes.Version previous = kept.get(entry.getKey() - 1);
-      byte[] before =
-          previous != null ? dataOf(previous) : entry.getKey() == 0 ? new byte[0] : null;
-      long zxid = entry.getKey() == 0 ? present.stat().czxid() : version.stat().mzxid();
-      if (version.isPlain()) {
-        // The plain set is the last write before the one that saved its value.
-        zxid = Objects.requireNonNullElse(writes.lowerKey(version.stat().mzxid()), 0L);
-      }
-      JournalEntry write = writes.get(zxid);
-      versions.add(
-          new Version(
-              entry.getKey(),
-              write == null ? ConfigZnodes.storedMillis(kept, entry.getKey()) : write.timeMillis(),
-              write == null ? null : Changes.row(write),
-              before == null ? null : Difference.of(before, data),
-              data.length <= Value.SHOWN_BYTES_MAX ? data : null));
-    }
-    return versions;
-  }
-
-  private static boolean storesValue(JournalEntry entry) {
-    JournalEntry.Change change = entry.change();
-    return change != null
-        && (change.type() == WatchEvent.Type.NODE_CREATED
-            || change.type() == WatchEvent.Type.NODE_DATA_CHANGED);
-  }
-
-  private byte[] dataOf(ConfigZnodes.Version version) {
-    return ReadableTree.dataOf(tree.require(version.path()));
+        List.of());
   }
 }

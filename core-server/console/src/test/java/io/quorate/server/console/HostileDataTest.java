@@ -83,7 +83,7 @@ class HostileDataTest extends ConsoleFixture {
   @Test
   void deepJson_isNotBlownUp() throws InterruptedException {
     start(1);
-    Config<byte[]> config = connect("app").config("/deep", Codec.BYTES).history(20);
+    Config<byte[]> config = connect("app").config("/deep", Codec.BYTES);
     for (int version = 0; version < 10; version++) {
       config.set(bytes("[".repeat(30) + (version + ",").repeat(32_000) + "0" + "]".repeat(30)));
     }

@@ -12,8 +12,6 @@ import io.quorate.data.CreateMode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockRequest;
-import io.quorate.recipes.config.Config;
-import io.quorate.recipes.config.Revision;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
@@ -74,18 +72,6 @@ class RecipesTest extends ConsoleFixture {
     try (Grant all = app.lock("/orders").acquire()) {
       assertThat(each(get("recipes").path("locks"), "/path")).containsExactly("/orders");
     }
-  }
-
-  @Test
-  @Tag("smoke")
-  void plainWriteToAConfiguration_keepsItsAuthor() throws InterruptedException {
-    Config<byte[]> config = connect("app").config("/c", Codec.BYTES).history(5);
-    config.set(bytes("a"));
-    connect("operator").client().set("/c", bytes("b"));
-    config.set(bytes("c"));
-
-    assertThat(each(get("recipe?path=/c").at("/configs/0/versions"), "/change/name"))
-        .containsExactly("app", "operator", "app");
   }
 
   @Test
@@ -463,25 +449,5 @@ class RecipesTest extends ConsoleFixture {
     assertThat(queue.deadLetters()).isEmpty();
     assertThat(Objects.requireNonNull(queue.poll(Duration.ofSeconds(30))).value())
         .isEqualTo("poison");
-  }
-
-  @Test
-  void configuration_keepsItsHistoryWhenItIsEdited() throws InterruptedException {
-    Config<String> config = connect("app").config("/app/limits", TEXT).history(5);
-    config.set("{\"a\":1,\"b\":2}");
-    config.set("{\"a\":1,\"b\":3}");
-    assertThat(each(get("recipes").path("configs"), "/path")).containsExactly("/app/limits");
-
-    assertThat(edit("SET", "/app/limits", "{\"a\":4,\"b\":3}")).isEmpty();
-    assertThat(edit("SET", "/app/limits", "{}")).isEmpty();
-
-    assertThat(config.versions()).containsExactly(0L, 1L, 2L);
-    assertThat(config.revisions()).map(Revision::version).containsExactly(0L, 1L, 2L, 3L);
-    JsonNode versions = get("recipe?path=/app/limits").at("/configs/0/versions");
-    assertThat(each(versions, "/version")).containsExactly("3", "2", "1", "0");
-    assertThat(each(versions, "/change/name"))
-        .containsExactly("console of server 1", "console of server 1", "app", "app");
-    assertThat(each(versions.at("/2/difference"), ""))
-        .contains("   \"a\": 1,", "-  \"b\": 2", "+  \"b\": 3");
   }
 }

@@ -111,7 +111,7 @@ class SummaryTest extends ConsoleFixture {
     QuorateClient client = app.client();
     client.create("/services", null);
     client.multi(IntStream.range(0, 150).mapToObj(i -> Op.create("/services/" + i, null)).toList());
-    app.config("/z", Codec.TEXT).history(2).set("{\"a\"");
+    app.config("/z", Codec.TEXT).set("{\"a\"");
 
     assertThat(findings()).hasSize(100).startsWith("/z is not valid JSON");
     assertThat(get("summary").path("gaps").toString()).contains("first 100 findings");

@@ -21,6 +21,9 @@ import io.quorate.client.ResultTooLargeException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.InvalidValueException;
+import io.quorate.recipes.config.DocumentSyntaxException;
+import io.quorate.recipes.config.ReleaseConflictException;
+import io.quorate.recipes.config.ReleaseNotFoundException;
 import io.quorate.recipes.discovery.NoInstanceException;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.lock.Holding;
@@ -37,6 +40,9 @@ final class ClientFailures {
       Map.ofEntries(
           // The state machine has refused the path, for example because it is too deep.
           Map.entry(BadArgumentsException.class, Code.INVALID_REQUEST),
+          Map.entry(DocumentSyntaxException.class, Code.INVALID_REQUEST),
+          Map.entry(ReleaseConflictException.class, Code.REVISION_MISMATCH),
+          Map.entry(ReleaseNotFoundException.class, Code.NOT_FOUND),
           Map.entry(NoChildrenForEphemeralsException.class, Code.CONFLICT),
           Map.entry(InvalidValueException.class, Code.CONFLICT),
           Map.entry(Holding.RefusedException.class, Code.CONFLICT),
@@ -71,7 +77,7 @@ final class ClientFailures {
   }
 
   /** Returns whether the client has refused to send a transaction because of its size. */
-  static boolean isTooLarge(Throwable failure) {
+  private static boolean isTooLarge(Throwable failure) {
     return Futures.unwrap(failure).getCause() instanceof RequestTooLargeException;
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.server.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.quorate.client.Consistency;
 import io.quorate.client.Op;
@@ -9,22 +8,24 @@ import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
+import io.quorate.data.DataLimits;
+import io.quorate.data.HistoryEntry;
 import io.quorate.data.ZnodeStat;
-import io.quorate.recipes.Codec;
-import io.quorate.recipes.InvalidValueException;
-import io.quorate.recipes.config.Config;
-import io.quorate.recipes.config.ConfigZnodes;
-import io.quorate.recipes.config.Revision;
+import io.quorate.recipes.config.Documents;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.Parents;
 import io.quorate.server.web.HttpProblem;
 import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoints for configurations. */
 final class Configs {
-  /** Subscribers resume from the history, so a write keeps one unless the client says otherwise. */
-  private static final int HISTORY_MIN = 10;
 
   private final LocalClients clients;
   private final View view;
@@ -45,15 +46,13 @@ final class Configs {
     }
   }
 
+  record Revision(long version, long storedMillis, int bytes) {}
+
   record History(String path, List<Revision> versions) {}
 
   Configs(FairScheduler scheduler, LocalClients clients) {
     this.clients = clients;
     view = new View(scheduler, clients, WatchScope.ZNODE, true, Configs::read);
-  }
-
-  private static Config<byte[]> recipe(QuorateClient client, String path) {
-    return new Config<>(client, path, Codec.BYTES);
   }
 
   /** Returns the oldest version after a revision that is still stored. */
@@ -72,36 +71,56 @@ final class Configs {
               State current =
                   State.of(path, now, found.get().data(), after.isEmpty() ? null : missed);
               // A client without a revision must not begin with outdated values.
-              return seen == null || missed == 0
+              return (seen == null && !after.equals(ZnodeRevision.MISSING)) || missed == 0
                   ? completedFuture(current)
-                  : fromHistory(client, path, now, next, current);
+                  : fromHistory(client, found.get().stat(), next, current);
+            });
+  }
+
+  /** Returns the earlier versions of a znode, by the number of the change that replaced them. */
+  private static CompletableFuture<SortedMap<Long, ZnodeStat>> earlier(
+      QuorateClient client, String path, ZnodeStat now) {
+    return client
+        .historyAsync(path, "", DataLimits.HISTORY_VERSIONS_MAX)
+        .thenApply(
+            page -> {
+              SortedMap<Long, ZnodeStat> versions = new TreeMap<>();
+              for (HistoryEntry entry : page.entries()) {
+                ZnodeStat old = entry.before();
+                if (entry.key().isEmpty()
+                    && entry.purgedBy().isEmpty()
+                    && old != null
+                    && old.czxid() == now.czxid()
+                    && old.version() < now.version()) {
+                  versions.put(entry.number(), old);
+                }
+              }
+              return versions;
             });
   }
 
   private static CompletableFuture<State> fromHistory(
-      QuorateClient client, String path, ZnodeRevision now, long next, State current) {
+      QuorateClient client, ZnodeStat now, long next, State current) {
+    String path = current.path();
+    Function<Znode, State> toState =
+        old ->
+            State.of(
+                path,
+                ZnodeRevision.of(old.stat()),
+                old.data(),
+                current.missed() == null ? null : Long.valueOf(old.stat().version() - next));
     CompletableFuture<State> stored =
-        recipe(client, path)
-            .versionsAsync()
+        earlier(client, path, now)
             .thenCompose(
                 versions ->
-                    versions.stream()
-                        .filter(version -> version >= next && version < now.version())
+                    versions.entrySet().stream()
+                        .filter(each -> each.getValue().version() >= next)
                         .findFirst()
-                        .map(version -> version(client, path, now.czxid(), version, version - next))
+                        .map(
+                            each -> client.valueAtAsync(path, each.getKey() - 1).thenApply(toState))
                         .orElse(completedFuture(current)));
-    // A writer may have trimmed the history meanwhile. The current state says what is missing.
-    return Futures.orIf(
-        InvalidValueException.class,
-        Futures.orIf(OperationException.class, stored, current),
-        current);
-  }
-
-  private static CompletableFuture<State> version(
-      QuorateClient client, String path, long czxid, long version, @Nullable Long missed) {
-    return recipe(client, path)
-        .valueAtAsync(version)
-        .thenApply(data -> State.of(path, new ZnodeRevision(czxid, (int) version), data, missed));
+    // The history may have dropped the version meanwhile. The current state says what is missing.
+    return Futures.orIf(OperationException.class, stored, current);
   }
 
   CompletableFuture<?> get(ApiRequest request, Parameters in) {
@@ -113,6 +132,7 @@ final class Configs {
       throw HttpProblem.Code.INVALID_REQUEST.because(
           "A version never changes, so it cannot be followed.");
     }
+    int wanted = in.number("version");
     return clients
         .readLatest(
             request.user(),
@@ -121,19 +141,42 @@ final class Configs {
                     .getAsync(path)
                     .thenCompose(
                         now ->
-                            version(client, path, now.stat().czxid(), in.number("version"), null)))
-        .exceptionallyCompose(
-            failure ->
-                failedFuture(
-                    Futures.unwrap(failure) instanceof InvalidValueException missing
-                        ? HttpProblem.Code.NOT_FOUND.because(String.valueOf(missing.getMessage()))
-                        : failure));
+                            fromHistory(
+                                client,
+                                now.stat(),
+                                wanted,
+                                State.of(path, ZnodeRevision.of(now.stat()), now.data(), null))))
+        .thenApply(
+            found -> {
+              if (!Objects.equals(found.version(), wanted)) {
+                throw HttpProblem.Code.NOT_FOUND.because(
+                    "The history of %s has no version %d.", path, wanted);
+              }
+              return found;
+            });
   }
 
   CompletableFuture<History> history(ApiRequest request, Parameters in) {
     String path = in.recipePath("path");
     return clients
-        .readLatest(request.user(), client -> recipe(client, path).revisionsAsync())
+        .readLatest(
+            request.user(),
+            client ->
+                client
+                    .getAsync(path)
+                    .thenCompose(
+                        now ->
+                            earlier(client, path, now.stat())
+                                .thenApply(
+                                    all ->
+                                        Stream.concat(all.values().stream(), Stream.of(now.stat()))
+                                            .map(
+                                                stat ->
+                                                    new Revision(
+                                                        stat.version(),
+                                                        stat.mtimeMillis(),
+                                                        stat.dataLength()))
+                                            .toList())))
         .thenApply(versions -> new History(path, versions));
   }
 
@@ -156,7 +199,6 @@ final class Configs {
                         further)));
   }
 
-  /** Copies the present value into the history, so even a short value can need much memory. */
   private static CompletableFuture<Write.Written> setOnce(
       QuorateClient client,
       String path,
@@ -169,42 +211,12 @@ final class Configs {
             found -> {
               ZnodeStat stat = found.map(Znode::stat).orElse(null);
               write.checkRevision(stat);
-              return versionsToKeep(client, path, in, found.isPresent())
-                  .thenCompose(
-                      kept -> replace(client, path, found.orElse(null), data, kept, further));
+              Documents.check(path, found.map(Znode::data).orElse(null), data);
+              List<Op> ops = Parents.replace(path, found.orElse(null), data);
+              ops.add(0, Op.release(path, in.text("message")));
+              ops.addAll(further.ops(stat));
+              return client.multiAsync(ops);
             })
-        .thenApply(now -> Write.Written.of(path, ZnodeRevision.of(now.stat())));
-  }
-
-  private static CompletableFuture<Znode> replace(
-      QuorateClient client,
-      String path,
-      @Nullable Znode current,
-      byte[] data,
-      int kept,
-      Write.Further further) {
-    List<Op> also = further.ops(current == null ? null : current.stat());
-    return ConfigZnodes.replace(client, path, current, data, kept, also)
-        .exceptionallyCompose(
-            failure ->
-                failedFuture(
-                    ClientFailures.isTooLarge(failure)
-                        ? HttpProblem.Code.TOO_LARGE.because(
-                            "The value of %d bytes is too large for the history, whose transaction"
-                                + " can contain it twice and the old value once. Send \"history\":"
-                                + " 0.",
-                            data.length)
-                        : failure));
-  }
-
-  /** By default, a write does not shorten the history that another writer keeps. */
-  private static CompletableFuture<Integer> versionsToKeep(
-      QuorateClient client, String path, Parameters in, boolean exists) {
-    if (in.has("history") || !exists) {
-      return completedFuture(in.has("history") ? in.number("history") : HISTORY_MIN);
-    }
-    return recipe(client, path)
-        .versionsAsync()
-        .thenApply(stored -> Math.min(Config.HISTORY_MAX, Math.max(HISTORY_MIN, stored.size())));
+        .thenApply(done -> Write.Written.of(path, ZnodeRevision.of(done.stat(1))));
   }
 }

@@ -204,6 +204,16 @@ final class Parameters {
     return new Parameters(patterns, schema.path("properties").path(name), get(name));
   }
 
+  /** Returns an object of objects. */
+  Map<String, Parameters> objects(String name) {
+    JsonNode each = schema.path("properties").path(name).path("additionalProperties");
+    Map<String, Parameters> objects = new TreeMap<>();
+    get(name)
+        .properties()
+        .forEach(it -> objects.put(it.getKey(), new Parameters(patterns, each, it.getValue())));
+    return objects;
+  }
+
   /** Returns an object of strings; empty if it is missing. */
   Map<String, String> texts(String name) {
     Map<String, String> texts = new HashMap<>();

@@ -44,6 +44,12 @@ final class Routes {
     endpoints.put("getConfig", configs::get);
     endpoints.put("setConfig", configs::set);
     endpoints.put("getHistory", configs::history);
+    ConfigReleases releases = new ConfigReleases(clients);
+    endpoints.put("getReleases", releases::list);
+    endpoints.put("getChanges", releases::changes);
+    endpoints.put("publish", releases::publish);
+    endpoints.put("rollBack", releases::rollBack);
+    endpoints.put("purgeHistory", releases::purge);
     Services services =
         new Services(
             scheduler,

@@ -80,9 +80,12 @@ final class Write {
           "Expected an Idempotency-Key of 1 to %d characters, found %d.",
           KEY_CHARS_MAX, key.length());
     }
+    guard = guardOf(in);
+  }
+
+  static List<Op> guardOf(Parameters in) {
     Parameters grant = in.has("guard") ? in.object("guard") : null;
-    guard =
-        grant == null ? List.of() : List.of(Op.guard(grant.path("znode"), grant.fencingToken()));
+    return grant == null ? List.of() : List.of(Op.guard(grant.path("znode"), grant.fencingToken()));
   }
 
   boolean hasKey() {

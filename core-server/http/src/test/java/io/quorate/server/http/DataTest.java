@@ -36,7 +36,7 @@ class DataTest extends HttpFixture {
     assertThat(
             http.post("config/set", "path", "/app/limit", "value", "x", "ifRevision", "0").code())
         .isEqualTo("revision-mismatch");
-    Config<String> config = java("app").config("/app/limit", Codec.TEXT).history(20);
+    Config<String> config = java("app").config("/app/limit", Codec.TEXT);
     for (int i = 2; i <= 15; i++) {
       config.set(String.valueOf(i));
     }
@@ -50,14 +50,20 @@ class DataTest extends HttpFixture {
                 .text("version"))
         .isEqualTo("15");
 
-    assertThat(config.valueAt(15)).isEqualTo("größer");
-    assertThat(http.get("config/history?path=/app/limit").ok().path("versions")).hasSize(15);
+    assertThat(
+            java("reader")
+                .releases("/app")
+                .valueAt("limit", 16)
+                .map(Codec.TEXT::decode)
+                .orElseThrow())
+        .isEqualTo("größer");
+    assertThat(http.get("config/history?path=/app/limit").ok().path("versions")).hasSize(16);
     assertThat(http.get("config?path=/app/limit&version=1").text("value")).isEqualTo("2");
     assertThat(http.get("config?path=/app/limit&version=99").code()).isEqualTo("not-found");
   }
 
   @Test
-  void history_hasTheTimeOfEachWrite_orNone() throws InterruptedException {
+  void history_hasTheTimeOfEachWrite() throws InterruptedException {
     Caller http = start(1);
     http.post("config/set", "path", "/app/limit", "value", "1").ok();
     QuorateClient client = java("app").client();
@@ -65,25 +71,59 @@ class DataTest extends HttpFixture {
     Await.until("a later time", () -> System.currentTimeMillis() > first + 10);
     http.post("config/set", "path", "/app/limit", "value", "2").ok();
     long second = client.get("/app/limit").stat().mtimeMillis();
-    client.set("/app/limit", new byte[] {'3'});
+    long plain = client.set("/app/limit", new byte[] {'3'}).mtimeMillis();
     http.post("config/set", "path", "/app/limit", "value", "4").ok();
     long last = client.get("/app/limit").stat().mtimeMillis();
 
     assertThat(http.get("config/history?path=/app/limit").ok().path("versions"))
         .extracting(it -> it.path("storedMillis").asLong())
-        .containsExactly(first, second, 0L, last);
+        .containsExactly(first, second, plain, last);
+  }
+
+  @Test
+  void releases_arePublishedListedAndRolledBack() {
+    Caller http = start(1);
+    http.post(
+            "config/publish",
+            "path",
+            "/c",
+            "message",
+            "First",
+            "values",
+            Map.of("a", Map.of("value", "1"), "d/b", Map.of("valueBase64", "/w==")))
+        .ok();
+    Map<String, ?> second = Map.of("a", Map.of("value", "2"), "d/b", Map.of("delete", true));
+    assertThat(http.post("config/publish", "path", "/c", "values", second, "ifNewest", 0).code())
+        .isEqualTo("revision-mismatch");
+    assertThat(http.post("config/publish", "path", "/c", "values", second).text("changed"))
+        .isEqualTo("true");
+    assertThat(http.post("config/publish", "path", "/c", "values", second).text("changed"))
+        .isEqualTo("false");
+    assertThat(
+            http.get("config/changes?path=/c&release=2")
+                .ok()
+                .at("/changes/0/before/value")
+                .asText())
+        .isEqualTo("1");
+
+    http.post("config/rollback", "path", "/c", "release", 1).ok();
+
+    assertThat(http.get("config?path=/c/d/b").text("valueBase64")).isEqualTo("/w==");
+    assertThat(http.get("config/releases?path=/c").ok().findValuesAsText("message"))
+        .containsExactly("Roll back to release 1", "", "First");
+    Reply first = http.get("config?path=/c/a&after=0");
+    assertThat(List.of(first.text("version"), first.text("missed"))).containsOnly("0");
+    http.post("config/purge", "path", "/c/a").ok();
+    assertThat(http.post("config/rollback", "path", "/c", "release", 2).code())
+        .isEqualTo("not-found");
   }
 
   @Test
   void requests_thatCannotWork_sayWhy() {
     Caller http = start(1);
     String lease = http.lease();
-    String large = "x".repeat(600_000);
-    http.post("config/set", "path", "/a", "value", "small").ok();
-    Reply refused = http.post("config/set", "path", "/a", "value", large);
-    assertThat(refused.code()).isEqualTo("too-large");
-    assertThat(refused.detail()).contains("\"history\": 0");
-    http.post("config/set", "path", "/a", "value", large, "history", 0).ok();
+    assertThat(http.post("config/set", "path", "/a", "value", "{\"max\":200,}").detail())
+        .contains("line 1");
 
     assertThat(
             http.post(
@@ -93,7 +133,7 @@ class DataTest extends HttpFixture {
                     "lease",
                     lease,
                     "id",
-                    ".history",
+                    ".kept",
                     "host",
                     "h",
                     "port",

@@ -250,7 +250,7 @@ class TenantsTest extends HttpFixture {
   @Test
   void quota_limitsEveryOperationThatAddsSomething_andTheReceipts() throws Exception {
     QuorateClient admin = startTenants();
-    ask(BOB, "setConfig", "history", 0).text("revision");
+    ask(BOB, "setConfig").text("revision");
     limit(
         admin,
         "count=-1,bytes=-1=;byteHardLimit=4;countHardLimit=" + (1 + admin.subtreeCount("/bob")));
@@ -281,8 +281,8 @@ class TenantsTest extends HttpFixture {
   @Test
   void idempotencyKeys_belongToTheirUser_andTheirReceiptsToItsSubtree() throws Exception {
     QuorateClient admin = startTenants();
-    ask(BOB, "setConfig", "history", 0).text("revision");
-    ask(ANN, "setConfig", "path", "/ann/a", "history", 0).text("revision");
+    ask(BOB, "setConfig").text("revision");
+    ask(ANN, "setConfig", "path", "/ann/a").text("revision");
     usual.remove("lease");
     for (Operation operation : KEYED) {
       String name = operation.id().matches("(create|delete)Znode") ? "/b" : "/a";

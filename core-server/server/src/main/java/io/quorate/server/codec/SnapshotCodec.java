@@ -25,8 +25,10 @@ import java.util.NoSuchElementException;
  *              last number, confirmed up to: long each, number of answers int
  *   ANSWER 4   zxid long, and a result as in {@code OperationFormat}
  *   END 5      nothing
+ *   HISTORY 6  a znode of the history of releases, as in {@link TreeBuilder}
  *
- *   snapshot: HEADER, ZNODE... (depth-first, names in order), (SESSION, ANSWER...)... (by id), END
+ *   snapshot: HEADER, ZNODE... (depth-first, names in order), HISTORY... (likewise),
+ *             (SESSION, ANSWER...)... (by id), END
  * </pre>
  */
 public final class SnapshotCodec {
@@ -39,6 +41,7 @@ public final class SnapshotCodec {
   static final int SESSION = 3;
   static final int ANSWER = 4;
   static final int END = 5;
+  static final int HISTORY = 6;
 
   /** Length of the kind and the length of the body. */
   static final int PREFIX_BYTES = 5;
@@ -56,14 +59,18 @@ public final class SnapshotCodec {
   private static final class Blocks implements Iterator<ByteBuffer> {
     private final StateView view;
     private final ZnodeCursor znodes;
+    private final ZnodeCursor history;
     private final ByteWriter out = new ByteWriter(0);
     private boolean znodesLeft = true;
+    private boolean historyLeft;
     private long lastSession;
     private boolean ended;
 
     Blocks(StateView view) {
       this.view = view;
       this.znodes = view.tree().cursor();
+      this.history = view.history().cursor();
+      historyLeft = view.hasHistory();
       writeHeader();
     }
 
@@ -91,7 +98,12 @@ public final class SnapshotCodec {
     private void writeNext() {
       znodesLeft = znodesLeft && znodes.next();
       if (znodesLeft) {
-        writeZnode();
+        writeZnode(ZNODE, znodes);
+        return;
+      }
+      historyLeft = historyLeft && history.next();
+      if (historyLeft) {
+        writeZnode(HISTORY, history);
         return;
       }
       SessionImage session = view.sessions().imageAfter(lastSession);
@@ -112,9 +124,9 @@ public final class SnapshotCodec {
       endRecord(start);
     }
 
-    private void writeZnode() {
-      int start = beginRecord(ZNODE);
-      TreeBuilder.write(znodes, out);
+    private void writeZnode(int kind, ZnodeCursor cursor) {
+      int start = beginRecord(kind);
+      TreeBuilder.write(cursor, out);
       endRecord(start);
     }
 

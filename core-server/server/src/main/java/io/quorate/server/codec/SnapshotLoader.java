@@ -122,6 +122,9 @@ public final class SnapshotLoader {
         state.tree().read(in);
         znodes++;
         break;
+      case SnapshotCodec.HISTORY:
+        state.history().read(in);
+        break;
       case SnapshotCodec.SESSION:
         beginSession(in);
         break;

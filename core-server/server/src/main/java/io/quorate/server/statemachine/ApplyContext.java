@@ -45,6 +45,8 @@ final class ApplyContext {
   private final SessionTable sessions;
   private final LifetimeIndex lifetimes;
   private final QuotaIndex quotas;
+  private final HistoryStore history;
+  private final HistoryRecorder recorder;
   private final long zxid;
   private final long timeMillis;
   private final Caller caller;
@@ -76,6 +78,7 @@ final class ApplyContext {
       SessionTable sessions,
       LifetimeIndex lifetimes,
       QuotaIndex quotas,
+      HistoryStore history,
       long zxid,
       long timeMillis,
       Caller caller) {
@@ -86,6 +89,12 @@ final class ApplyContext {
     this.zxid = zxid;
     this.timeMillis = timeMillis;
     this.caller = caller;
+    this.history = history;
+    recorder = new HistoryRecorder(this, history);
+  }
+
+  HistoryRecorder recorder() {
+    return recorder;
   }
 
   TreeView tree() {
@@ -121,7 +130,9 @@ final class ApplyContext {
 
   /** See {@link StateMachine#stateBytes}. */
   long stateBytes() {
-    return StateMachine.bytesOf(tree, sessions, lifetimes, quotas);
+    return StateMachine.bytesOf(tree, sessions, lifetimes, quotas)
+        + history.bytes()
+        + recorder.extraBytes();
   }
 
   OpResult read(ReadOp op) {
@@ -245,6 +256,9 @@ final class ApplyContext {
       String parent,
       FoundZnode parentFound,
       ZnodeTerms terms) {
+    if (owner == 0) {
+      recorder.changing(path, null, false);
+    }
     List<Acl> parentAcl = list(parentFound.acl());
     leaveLifetimes(parent, parentFound);
     ZnodeTerms packed = packed(terms);
@@ -281,6 +295,9 @@ final class ApplyContext {
     List<Acl> acl = found.acl(); // keeps the record alive, but needs no new memory
     ByteBuffer oldData = op == null ? null : oldData(found);
     long owner = found.owner();
+    if (owner == 0) {
+      recorder.changing(path, found, true);
+    }
     leaveLifetimes(path, found);
     FoundZnode parentFound = tree.delete(found, zxid);
     if (owner != 0) {
@@ -299,6 +316,9 @@ final class ApplyContext {
     String path = op.path();
     List<Acl> acl = list(found.acl());
     ByteBuffer oldData = oldData(found);
+    if (found.owner() == 0) {
+      recorder.changing(path, found, false);
+    }
     work += bytes(acl);
     boolean hasLifetime = found.hasLifetime();
     leaveLifetimes(path, found);

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  *     9 Read          kind byte, then 1 Get, 2 Exists, 4 GetAcl: path string;
  *                     5 SubtreeCount: path string, at most long;
  *                     3 Children, 6 Ephemerals: path string, after string, limit int; 7 WhoAmI
+ *    10 Release       path, message, commit: string each, after long, restores long
+ *    11 PurgeHistory  path string
  *
  *   result: kind byte, then
  *     1 Created  path string, stat     2 Deleted      3 DataSet    stat        4 Checked
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *     7 AclSet   stat                  8 ExpirySet   stat          9 Data  data bytes or null, stat
  *    10 Existence  boolean, stat if true            11 ChildNames  list of names, more boolean, stat
  *    12 AclRead  acl, stat            13 Count  long              14 Paths  list of paths, more boolean
- *    15 Identities  identities
+ *    15 Identities  identities        16 Released  number long, time long, author string
  *
  *   identities: list of (scheme string, id string)
  *   acl:        list of (permissions int, scheme string, id string)
@@ -97,6 +99,11 @@ public final class OperationFormat {
       putAcl(out.putString(set.path()), set.acl()).putInt(set.expectedAversion());
     } else if (op instanceof WriteOp.SetExpiry set) {
       out.putString(set.path()).putLong(set.expireAfterMillis());
+    } else if (op instanceof WriteOp.Release release) {
+      out.putString(release.path()).putString(release.message()).putString(release.commit());
+      out.putLongs(release.after(), release.restores());
+    } else if (op instanceof WriteOp.PurgeHistory) {
+      out.putString(op.path());
     } else {
       put(out, ((WriteOp.Read) op).op());
     }
@@ -123,6 +130,10 @@ public final class OperationFormat {
       }
       case SET_ACL -> new WriteOp.SetAcl(in.readString(), readAcl(in), in.readInt());
       case SET_EXPIRY -> new WriteOp.SetExpiry(in.readString(), in.readLong());
+      case RELEASE ->
+          new WriteOp.Release(
+              in.readString(), in.readString(), in.readString(), in.readLong(), in.readLong());
+      case PURGE_HISTORY -> new WriteOp.PurgeHistory(in.readString());
       case READ -> new WriteOp.Read(readReadOperation(in));
     };
   }
@@ -241,6 +252,10 @@ public final class OperationFormat {
       putStrings(out.putByte(14), paths.paths()).putBoolean(paths.more());
     } else if (result instanceof OpResult.Identities identities) {
       putIdentities(out.putByte(15), identities.identities());
+    } else if (result instanceof OpResult.Released released) {
+      out.putByte(16)
+          .putLongs(released.number(), released.timeMillis())
+          .putString(released.author());
     } else {
       throw new InvariantViolation("not an answer to a write: " + result);
     }
@@ -272,6 +287,7 @@ public final class OperationFormat {
       case 13 -> new OpResult.Count(in.readLong());
       case 14 -> new OpResult.Paths(readStrings(in), in.readBoolean());
       case 15 -> new OpResult.Identities(readIdentities(in));
+      case 16 -> new OpResult.Released(in.readLong(), in.readLong(), in.readString());
       default -> throw in.malformed("kind of a result expected, found " + kind);
     };
   }
@@ -339,14 +355,14 @@ public final class OperationFormat {
     return in.readList(STRING_BYTES_MIN, ByteReader::readString);
   }
 
-  private static void putStat(ByteWriter out, ZnodeStat stat) {
+  static void putStat(ByteWriter out, ZnodeStat stat) {
     out.putLongs(stat.czxid(), stat.mzxid(), stat.pzxid(), stat.ctimeMillis(), stat.mtimeMillis());
     out.putInt(stat.version()).putInt(stat.cversion()).putInt(stat.aversion());
     out.putLong(stat.ephemeralOwner()).putInt(stat.dataLength()).putInt(stat.numChildren());
     out.putLong(stat.expiresAtMillis());
   }
 
-  private static ZnodeStat readStat(ByteReader in) {
+  static ZnodeStat readStat(ByteReader in) {
     return new ZnodeStat(
         in.readLong(),
         in.readLong(),

@@ -42,6 +42,8 @@ final class Operations {
   static long answerBytesMax(WriteOp op) {
     return switch (op.kind()) {
       case CREATE -> OpResult.FIXED_BYTES + (long) CHAR_BYTES_MAX * op.path().length();
+      case RELEASE ->
+          OpResult.FIXED_BYTES + (long) CHAR_BYTES_MAX * HistoryRecorder.AUTHOR_CHARS_MAX;
       case READ -> ANSWER_BYTES_MAX;
       case MULTI -> {
         long bytes = OpResult.FIXED_BYTES;
@@ -83,7 +85,8 @@ final class Operations {
         case SET_ACL -> setAcl(context, (WriteOp.SetAcl) op);
         case SET_EXPIRY -> setExpiry(context, (WriteOp.SetExpiry) op);
         case MULTI -> multi(context, (WriteOp.Multi) op, Long.MAX_VALUE);
-        case READ -> OpResult.Failure.of(ErrorCode.BAD_ARGUMENTS); // legal in a multi only
+        case PURGE_HISTORY -> context.recorder().purge((WriteOp.PurgeHistory) op);
+        case READ, RELEASE -> OpResult.Failure.of(ErrorCode.BAD_ARGUMENTS); // legal in a multi only
       };
     } catch (Refusal refusal) {
       return refusal.answer();
@@ -108,7 +111,9 @@ final class Operations {
     for (int i = 0; i < ops.size(); i++) {
       WriteOp op = ops.get(i);
       OpResult result =
-          op instanceof WriteOp.Read read ? context.read(read.op()) : apply(context, op);
+          i == 0 && op instanceof WriteOp.Release release
+              ? context.recorder().begin(release, ops)
+              : op instanceof WriteOp.Read read ? context.read(read.op()) : apply(context, op);
       bytes += result.bytes();
       if (bytes > bytesMax) {
         result = new OpResult.Failure(ErrorCode.RESULT_TOO_LARGE, i, bytesMax, bytes);
@@ -160,6 +165,7 @@ final class Operations {
     unless(parentFound.owner() == 0, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
     unless(context.mayLimit(path, op.data()), ErrorCode.NO_AUTH);
     List<Acl> acl = own == null ? parentFound.acl() : own;
+    acl = context.recorder().aclFor(op, path, acl);
     boolean canBeMissed = op.mode() == CreateMode.EPHEMERAL_TTL;
     FoundZnode replaced = canBeMissed ? MissingZnodes.find(context, path) : null;
     long bytes = length(op.data()) + context.excessBytes(path, acl);
@@ -252,6 +258,7 @@ final class Operations {
     ZnodeStat stat = found.stat();
     context.requireQuota(op.path(), 0, length(op.data()) - stat.dataLength());
     requireVersion(op.expectedVersion(), stat.version());
+    context.recorder().aclFor(op, op.path(), found.acl());
     int version = nextVersion(stat.version());
     return new OpResult.DataSet(context.setData(op, version, found));
   }

@@ -5,6 +5,7 @@ import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.SystemPaths;
 import io.quorate.server.tree.TreeBuilder;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a state machine from a saved state: first all znodes, then all sessions. The methods throw
@@ -14,6 +15,7 @@ import java.util.Locale;
 public final class StateBuilder {
   private final StateMachine state;
   private final TreeBuilder tree;
+  private @Nullable TreeBuilder history;
 
   public StateBuilder() {
     this(StateMachine.VERSION);
@@ -32,6 +34,14 @@ public final class StateBuilder {
     return tree;
   }
 
+  /** Gets the znodes of the history, if there is one. */
+  public TreeBuilder history() {
+    if (history == null) {
+      history = state.history.tree.builder();
+    }
+    return history;
+  }
+
   /** Adds a session. Sessions must come in the order of their ids. */
   public void addSession(SessionImage image) {
     image.answers().forEach(OperationFormat::decodeAnswer); // refuses invalid answers
@@ -41,6 +51,9 @@ public final class StateBuilder {
   /** Returns the state after {@code zxid}. */
   public StateMachine finish(int version, long zxid, long logTimeMillis) {
     state.tree.become(tree);
+    if (history != null) {
+      state.history.tree.become(history);
+    }
     tree.forEachListed(this::index);
     state.restore(version, zxid, logTimeMillis);
     return state;

@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state, which consists of the tree and the sessions. {@link #apply} executes the
- * commands of the log, and {@link #advance} skips all other entries.
+ * The replicated state, which consists of the tree, the history of releases and the sessions.
+ * {@link #apply} executes the commands of the log, and {@link #advance} skips all other entries.
  *
  * <p>Confined to the node thread. Other threads read a {@link #view}.
  */
@@ -38,6 +38,7 @@ public final class StateMachine {
 
   private final Generations generations = new Generations();
   final ZnodeTree tree = new ZnodeTree(generations);
+  final HistoryStore history = new HistoryStore(generations);
   final SessionTable sessions;
   final LifetimeIndex lifetimes = new LifetimeIndex();
   final QuotaIndex quotas = new QuotaIndex();
@@ -164,6 +165,7 @@ public final class StateMachine {
       case SWEEP -> {
         ApplyContext context = context(zxid, timeMillis, Caller.ENSEMBLE);
         Operations.sweep(context, ((Command.Sweep) command).targets());
+        context.recorder().commit(zxid);
         yield done(zxid, context.changes());
       }
       case CLOSE_ROOT -> {
@@ -190,7 +192,9 @@ public final class StateMachine {
    * or paths before its limit; {@code more} is set then.
    */
   public OpResult read(ReadOp op, Caller caller) {
-    return Reads.answer(tree, sessions, sessions.ephemerals(), op, caller);
+    return HistoryReads.answers(op)
+        ? new HistoryReads(tree, history.tree, caller::may).answer(op)
+        : Reads.answer(tree, sessions, sessions.ephemerals(), op, caller);
   }
 
   /** Answers a read of the server itself, which has all permissions. */
@@ -213,7 +217,11 @@ public final class StateMachine {
    * the state was reached.
    */
   public long digest() {
-    return tree.digest() + sessions.digest() + digestPart(version);
+    return tree.digest()
+        + sessions.digest()
+        + digestPart(version)
+        + history.tree.digest()
+        - HistoryStore.EMPTY_DIGEST;
   }
 
   static long digestPart(int version) {
@@ -237,7 +245,7 @@ public final class StateMachine {
    * (see {@link Command.Write#memoryCeiling}), so another way to count needs a new version.
    */
   public long stateBytes() {
-    return bytesOf(tree, sessions, lifetimes, quotas);
+    return bytesOf(tree, sessions, lifetimes, quotas) + history.bytes();
   }
 
   static long bytesOf(
@@ -358,15 +366,24 @@ public final class StateMachine {
 
   /** Estimates the size of the result of a read in bytes, with much less work than the read. */
   public long answerBytes(ReadOp op) {
-    return Reads.answerBytes(tree, op);
+    if (op instanceof ReadOp.ValueAt) { // it can be the present value
+      return Math.max(
+          HistoryReads.answerBytes(history.tree, op), answerBytes(new ReadOp.Get(op.path())));
+    }
+    return HistoryReads.answers(op)
+        ? HistoryReads.answerBytes(history.tree, op)
+        : Reads.answerBytes(tree, op);
   }
 
   /** A view of the current state, which must be closed. It costs O(1). */
   public StateView view() {
     Generations.Pin pin = generations.pin();
     TreeView znodes = tree.view();
-    generations.views().add(pin, znodes::hasRecord);
-    return new StateView(pin, znodes, sessions.view(), appliedZxid, logTimeMillis, version());
+    TreeView old = history.tree.view();
+    generations
+        .views()
+        .add(pin, (path, record) -> znodes.hasRecord(path, record) || old.hasRecord(path, record));
+    return new StateView(pin, znodes, old, sessions.view(), appliedZxid, logTimeMillis, version());
   }
 
   /** Returns the account of all open views. Their memory is not part of {@link #stateBytes}. */
@@ -404,6 +421,9 @@ public final class StateMachine {
     Caller caller = new Caller(write.sessionId(), write.identities(), write.enforcesQuotas());
     ApplyContext context = context(zxid, timeMillis, caller);
     OpResult result = Operations.write(context, write.op(), write.memoryCeiling());
+    if (!(result instanceof OpResult.Failure)) {
+      context.recorder().commit(zxid);
+    }
     if (quotaWarnings.size() < QuotaIndex.WARNINGS_MAX) {
       quotaWarnings.addAll(context.warnings());
     }
@@ -454,7 +474,7 @@ public final class StateMachine {
   }
 
   private ApplyContext context(long zxid, long timeMillis, Caller caller) {
-    return new ApplyContext(tree, sessions, lifetimes, quotas, zxid, timeMillis, caller);
+    return new ApplyContext(tree, sessions, lifetimes, quotas, history, zxid, timeMillis, caller);
   }
 
   private static ApplyResult done(long zxid, List<AppliedChange> changes) {

@@ -1,5 +1,6 @@
 package io.quorate.server.statemachine;
 
+import io.quorate.data.Acl;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.server.base.Generations;
@@ -7,12 +8,15 @@ import io.quorate.server.session.EphemeralIndex;
 import io.quorate.server.session.SessionsView;
 import io.quorate.server.tree.TreeView;
 import io.quorate.server.tree.ZnodeCursor;
+import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The state as of one zxid. Any thread may read and close it. Until it is closed, it keeps a copy
  * of all parts of the state that change. A server revokes a view that keeps too much, so a reader
  * must watch its pin.
  *
+ * @param history the tree of the {@link HistoryStore}
  * @param zxid the newest entry in this state
  * @param logTimeMillis time of that entry
  * @param version of the state machine
@@ -20,6 +24,7 @@ import io.quorate.server.tree.ZnodeCursor;
 public record StateView(
     Generations.Pin pin,
     TreeView tree,
+    TreeView history,
     SessionsView sessions,
     long zxid,
     long logTimeMillis,
@@ -27,7 +32,11 @@ public record StateView(
     implements AutoCloseable {
 
   public long digest() {
-    return tree.digest() + sessions.digest() + StateMachine.digestPart(version);
+    return tree.digest()
+        + history.digest()
+        - HistoryStore.EMPTY_DIGEST
+        + sessions.digest()
+        + StateMachine.digestPart(version);
   }
 
   /**
@@ -39,7 +48,24 @@ public record StateView(
     for (ZnodeCursor cursor = tree.cursor(); cursor.next(); ) {
       sum += cursor.digestPart();
     }
-    return sum;
+    for (ZnodeCursor cursor = history.cursor(); cursor.next(); ) {
+      sum += cursor.digestPart();
+    }
+    return sum - HistoryStore.EMPTY_DIGEST;
+  }
+
+  /** Whether there has ever been a release. */
+  public boolean hasHistory() {
+    return history.exists(HistoryStore.TOP);
+  }
+
+  /**
+   * Whether other copies of a change must be hidden, because the history has purged its data or
+   * protects it with the list of a deleted znode.
+   */
+  public boolean withholds(String path, long changeZxid, Predicate<List<Acl>> mayRead) {
+    return new HistoryReads(tree, history, (permission, acl) -> mayRead.test(acl))
+        .withholds(path, changeZxid);
   }
 
   /** Like {@link StateMachine#read(ReadOp)}, but finds no ephemeral znodes of a session. */
@@ -49,7 +75,9 @@ public record StateView(
 
   /** Like {@link #read(ReadOp)}, with the permissions that the caller had in this state. */
   public OpResult read(ReadOp op, Caller caller) {
-    return Reads.answer(tree, sessions, new EphemeralIndex(), op, caller);
+    return HistoryReads.answers(op)
+        ? new HistoryReads(tree, history, caller::may).answer(op)
+        : Reads.answer(tree, sessions, new EphemeralIndex(), op, caller);
   }
 
   /** Frees the copies that only this view needs. May be called repeatedly. */

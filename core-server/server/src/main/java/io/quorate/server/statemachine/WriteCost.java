@@ -108,8 +108,8 @@ public final class WriteCost {
       return DataLimits.DATA_BYTES_MAX + (long) ACL_WORK_PER_ENTRY * op.acl().size();
     }
     return switch (op.kind()) {
-      case SET_ACL, SET_EXPIRY, READ -> DataLimits.DATA_BYTES_MAX;
-      case CREATE, DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, MULTI -> 0;
+      case SET_ACL, SET_EXPIRY, READ, PURGE_HISTORY -> DataLimits.DATA_BYTES_MAX;
+      case CREATE, DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, MULTI, RELEASE -> 0;
     };
   }
 
@@ -146,11 +146,12 @@ public final class WriteCost {
   private static long copiedNow(StateMachine state, WriteOp op, long writtenBytes) {
     return switch (op.kind()) {
       case READ -> Math.max(writtenBytes, state.answerBytes(((WriteOp.Read) op).op()));
+      case PURGE_HISTORY -> DataLimits.DATA_BYTES_MAX;
       case SET_ACL, SET_EXPIRY -> {
         FoundZnode found = state.tree.at(op.path());
         yield Math.max(writtenBytes, found == null ? 0 : found.recordBytes());
       }
-      case CREATE, DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, MULTI -> 0;
+      case CREATE, DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, MULTI, RELEASE -> 0;
     };
   }
 
@@ -181,10 +182,10 @@ public final class WriteCost {
   public static boolean mayAmplify(WriteOp op) {
     return switch (op.kind()) {
       case MULTI -> ((WriteOp.Multi) op).ops().stream().anyMatch(WriteCost::mayAmplify);
-      case READ -> true;
+      case READ, RELEASE -> true;
       case CREATE -> ((WriteOp.Create) op).inheritsAcl() || op.parents() > 0 || namesCreator(op);
       case SET_ACL -> namesCreator(op);
-      case DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, SET_EXPIRY -> false;
+      case DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, SET_EXPIRY, PURGE_HISTORY -> false;
     };
   }
 

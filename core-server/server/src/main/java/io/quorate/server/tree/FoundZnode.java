@@ -99,6 +99,16 @@ public final class FoundZnode {
     return inner == null ? ZnodeRecord.dataLength(record) : inner.subtreeBytes;
   }
 
+  /** The sum of {@link ZnodeTree#excessBytes} over all znodes below this one. */
+  public long excessBelow() {
+    return inner == null ? 0 : inner.excessBelow;
+  }
+
+  /** Whether its data is not null. */
+  public boolean hasData() {
+    return ZnodeRecord.hasData(record);
+  }
+
   /** Whether it has a time to live or an expiry, or is a container. */
   public boolean hasLifetime() {
     return ZnodeRecord.hasLifetime(record);

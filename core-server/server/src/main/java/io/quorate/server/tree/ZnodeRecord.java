@@ -174,6 +174,10 @@ final class ZnodeRecord {
         : Arrays.copyOfRange(record, record.length - length, record.length);
   }
 
+  static boolean hasData(byte[] record) {
+    return (flags(record) & DATA) != 0;
+  }
+
   /** 0 for null data. */
   static int dataLength(byte[] record) {
     return record.length - new Fields(record).dataFrom;

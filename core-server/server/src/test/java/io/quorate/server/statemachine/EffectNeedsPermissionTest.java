@@ -36,17 +36,22 @@ class EffectNeedsPermissionTest {
               new WriteOp.Create(ZNODE, new byte[3], CreateMode.PERSISTENT, Acl.OPEN, 0, SOON));
       case DELETE -> Stream.of(new WriteOp.Delete(ZNODE, -1));
       case SET_DATA -> Stream.of(new WriteOp.SetData(ZNODE, new byte[3], -1));
-      case CHECK_VERSION -> Stream.of(new WriteOp.CheckVersion(ZNODE, 0));
+      case CHECK_VERSION -> Stream.of(new WriteOp.CheckVersion(ZNODE, 1));
       case CHECK_CZXID -> Stream.of(new WriteOp.CheckCzxid(ZNODE, 3));
       case SET_ACL -> Stream.of(new WriteOp.SetAcl(ZNODE, Acl.OPEN, -1));
       case SET_EXPIRY ->
           Stream.of(0L, SOON, 2 * LATER).map(after -> new WriteOp.SetExpiry(ZNODE, after));
+      case RELEASE ->
+          Stream.of(
+              release(new WriteOp.SetData(ZNODE, new byte[3], -1)),
+              release(new WriteOp.Delete(ZNODE, -1)));
+      case PURGE_HISTORY -> Stream.of(new WriteOp.PurgeHistory(ZNODE));
       case READ -> Stream.of(new WriteOp.Multi(List.of(new WriteOp.Read(new ReadOp.Get(ZNODE)))));
       case MULTI ->
           Stream.of(WriteOp.Kind.values())
-              .filter(other -> other != WriteOp.Kind.MULTI && other != WriteOp.Kind.READ)
+              .filter(other -> other != WriteOp.Kind.MULTI)
               .flatMap(EffectNeedsPermissionTest::examples)
-              .map(op -> new WriteOp.Multi(List.of(op)));
+              .map(op -> new WriteOp.Multi(op.ops()));
     };
   }
 
@@ -70,6 +75,8 @@ class EffectNeedsPermissionTest {
     Subject subject = new Subject();
     subject.write(Caller.ENSEMBLE.identities(), create(PARENT, onParent, 0));
     subject.write(Caller.ENSEMBLE.identities(), create(ZNODE, onZnode, expiry));
+    subject.write(
+        Caller.ENSEMBLE.identities(), release(new WriteOp.SetData(ZNODE, new byte[1], -1)));
     ZnodeStat before = subject.stat(ZNODE);
 
     OpResult result = subject.write(List.of(ANN), op);
@@ -80,6 +87,11 @@ class EffectNeedsPermissionTest {
     if (after == null || after.czxid() != before.czxid() || end(after) < end(before)) {
       neededOnParent |= Acl.DELETE;
     }
+    neededOnZnode |=
+        subject.machine.read(new ReadOp.History(ZNODE, "", 1)) instanceof OpResult.HistoryPage page
+                && page.entries().get(0).purgedBy().isEmpty()
+            ? 0
+            : Acl.ADMIN;
     if (after != null) {
       neededOnZnode |= after.mzxid() != before.mzxid() || end(after) != end(before) ? Acl.WRITE : 0;
       neededOnZnode |= after.aversion() != before.aversion() ? Acl.ADMIN : 0;
@@ -98,5 +110,9 @@ class EffectNeedsPermissionTest {
   private static WriteOp create(String path, int permissions, long expiry) {
     List<Acl> acl = List.of(new Acl(permissions, ANN));
     return new WriteOp.Create(path, null, CreateMode.PERSISTENT, acl, 0, expiry);
+  }
+
+  private static WriteOp release(WriteOp op) {
+    return new WriteOp.Multi(List.of(new WriteOp.Release(PARENT, "", "", -1, -1), op));
   }
 }

@@ -44,8 +44,7 @@ final class ConfigJob implements Job {
   ConfigJob(ClientContext context) {
     this.context = context;
     this.dice = context.dice("config");
-    this.count =
-        context.recipes().config(COUNT, Count.CODEC).initially(Count.NONE).history(3).start();
+    this.count = context.recipes().config(COUNT, Count.CODEC).initially(Count.NONE).start();
     count.onChange(now -> applied(now));
     this.pair = context.recipes().configTree(PAIR).start();
     pair.onChange(

@@ -286,7 +286,7 @@ class BrowserTest {
         ops.clear();
       }
     }
-    Config<String> config = crowd.config("/config/big", Codec.TEXT).history(20);
+    Config<String> config = crowd.config("/config/big", Codec.TEXT);
     for (int version = 0; version < 20; version++) {
       config.set((version + LONG + "\n").repeat(MANY));
     }

@@ -147,8 +147,8 @@ class AccessMatrixTest {
           Quorate.on((actor == Actor.VIEWER ? builder.tokenFile(token()) : builder).build()));
     }
     owner = clients.get(Actor.OWNER);
-    owner.config("/billing/config", Codec.TEXT).history(5).set(SECRET + "-old");
-    owner.config("/billing/config", Codec.TEXT).history(5).set(SECRET);
+    owner.config("/billing/config", Codec.TEXT).set(SECRET + "-old");
+    owner.config("/billing/config", Codec.TEXT).set(SECRET);
     owner
         .config("/billing/" + SECRET + "-watched", Codec.TEXT)
         .initially("")
@@ -367,11 +367,11 @@ class AccessMatrixTest {
             read((q, path, time) -> q.leader(path, "two").participants())),
         recipe(
             "config",
-            write((q, path, time) -> q.config(path, Codec.TEXT).history(3).set("one")),
-            write((q, path, time) -> q.config(path, Codec.TEXT).history(3).set("two")),
+            write((q, path, time) -> q.config(path, Codec.TEXT).set("one")),
+            write((q, path, time) -> q.config(path, Codec.TEXT).set("two")),
             read((q, path, time) -> load(q.config(path, Codec.TEXT).start(), time)),
-            read((q, path, time) -> q.config(path, Codec.TEXT).versions()),
-            write((q, path, time) -> q.config(path, Codec.TEXT).history(3).rollBackTo(0))),
+            read((q, path, time) -> q.releases(path).list()),
+            write((q, path, time) -> q.releases(path).undo(q.releases(path).newest()).publish())),
         recipe(
             "configTree",
             write((q, path, time) -> q.configTree(path).update(Map.of("a", SECRET))),

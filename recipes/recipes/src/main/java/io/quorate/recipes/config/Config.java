@@ -2,6 +2,7 @@ package io.quorate.recipes.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.quorate.client.Op;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -11,7 +12,8 @@ import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.internal.Attempts;
-import io.quorate.recipes.internal.Numbers;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Waits;
 import java.util.List;
@@ -32,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If the stored value is corrupt or fails the check, {@link #value} does not change, and {@link
  * #onProblem} reports an {@link InvalidValueException}.
  *
- * <p>A write fails with {@link OutcomeUnknownException} if its session ended before the answer.
+ * <p>Each write is a release, which {@link Releases} can list and roll back. A write fails with
+ * {@link OutcomeUnknownException} if its session ended before the answer.
  *
  * <p>Set the options before {@link #start}.
  *
@@ -41,14 +44,9 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the values
  */
 public final class Config<T> extends LocalCopy<T> {
-  /** The largest number of earlier versions that a history keeps. */
-  public static final int HISTORY_MAX = 1000;
-
   private final Codec<T> codec;
-  private final VersionedZnode znode;
   private Consumer<? super T> check = value -> {};
   private @Nullable T initial;
-  private int history;
   private volatile @Nullable T value;
 
   /** As it was when this copy last changed; null if it does not exist. */
@@ -76,7 +74,6 @@ public final class Config<T> extends LocalCopy<T> {
   public Config(QuorateClient client, String path, Codec<T> codec) {
     super(client, "config", RecipePaths.valid(path, "a config"), (was, now) -> now);
     this.codec = Objects.requireNonNull(codec, "codec");
-    this.znode = new VersionedZnode(path);
   }
 
   /**
@@ -100,19 +97,6 @@ public final class Config<T> extends LocalCopy<T> {
    */
   public Config<T> validate(Consumer<? super T> checking) {
     check = Objects.requireNonNull(checking, "checking");
-    return this;
-  }
-
-  /**
-   * Keeps earlier values for {@link #rollBackTo}. The client sends a value together with the
-   * previous one, so both together can have at most 1 MiB.
-   *
-   * @param versions how many, up to 1000; the default is 0
-   * @return this
-   * @throws IllegalArgumentException if {@code versions} is negative or too large
-   */
-  public Config<T> history(int versions) {
-    history = Numbers.inRange("the number of versions", versions, 0, HISTORY_MAX);
     return this;
   }
 
@@ -250,7 +234,7 @@ public final class Config<T> extends LocalCopy<T> {
   public CompletableFuture<Long> setAsync(T newValue) {
     return CompletableFuture.completedFuture(newValue)
         .thenApply(this::encoded)
-        .thenCompose(data -> write(Runnable::run, current -> data))
+        .thenCompose(data -> write(isDocument() ? slow() : Runnable::run, current -> data))
         .thenApply(now -> (long) now.stat().version());
   }
 
@@ -288,89 +272,6 @@ public final class Config<T> extends LocalCopy<T> {
   }
 
   /**
-   * Stores the value that an earlier version had.
-   *
-   * @param version one of the {@link #versions}
-   * @return the new version
-   * @throws InvalidValueException if the {@link #history} does not have it
-   * @throws io.quorate.client.NoNodeException if no value is stored
-   * @throws InterruptedException if the thread is interrupted while it waits
-   */
-  public long rollBackTo(long version) throws InterruptedException {
-    return Waits.forAnswer(client, toString(), () -> rollBackToAsync(version));
-  }
-
-  /**
-   * {@return the result of {@link #rollBackTo} as a future}
-   *
-   * @param version one of the {@link #versions}
-   */
-  public CompletableFuture<Long> rollBackToAsync(long version) {
-    return znode
-        .read(client, version)
-        .thenCompose(old -> write(slow(), current -> encoded(decode(codec, old))))
-        .thenApply(now -> (long) now.stat().version());
-  }
-
-  /**
-   * {@return the earlier versions that {@link #rollBackTo} accepts, oldest first}
-   *
-   * @throws io.quorate.client.NoNodeException if no value is stored
-   * @throws InterruptedException if the thread is interrupted while it waits
-   */
-  public List<Long> versions() throws InterruptedException {
-    return Waits.forAnswer(client, toString(), this::versionsAsync);
-  }
-
-  /** {@return the result of {@link #versions} as a future} */
-  public CompletableFuture<List<Long>> versionsAsync() {
-    return znode.versions(client);
-  }
-
-  /**
-   * {@return the earlier versions and the present one, oldest first}
-   *
-   * @throws io.quorate.client.NoNodeException if no value is stored
-   * @throws InterruptedException if the thread is interrupted while it waits
-   */
-  public List<Revision> revisions() throws InterruptedException {
-    return Waits.forAnswer(client, toString(), this::revisionsAsync);
-  }
-
-  /** {@return the result of {@link #revisions} as a future} */
-  public CompletableFuture<List<Revision>> revisionsAsync() {
-    return znode.revisions(client);
-  }
-
-  /**
-   * {@return the value that a version had}
-   *
-   * @param version the present version or one of the {@link #versions}
-   * @throws InvalidValueException if the {@link #history} does not have it
-   * @throws io.quorate.client.NoNodeException if no value is stored
-   * @throws InterruptedException if the thread is interrupted while it waits
-   */
-  public T valueAt(long version) throws InterruptedException {
-    return Waits.forAnswer(client, toString(), () -> valueAtAsync(version));
-  }
-
-  /**
-   * {@return the result of {@link #valueAt} as a future}
-   *
-   * @param version the present version or one of the {@link #versions}
-   */
-  public CompletableFuture<T> valueAtAsync(long version) {
-    return client
-        .getAsync(path())
-        .thenCompose(
-            now ->
-                now.stat().version() == version
-                    ? CompletableFuture.completedFuture(now)
-                    : znode.read(client, version))
-        .thenApplyAsync(found -> decode(codec, found), slow());
-  }
-
-  /**
    * {@return the version of the stored value}
    *
    * @throws io.quorate.client.NoNodeException if no value is stored
@@ -404,13 +305,28 @@ public final class Config<T> extends LocalCopy<T> {
             inTime -> {
               Znode copy = known.getAndSet(null);
               return (copy == null
-                      ? znode.read(inTime)
+                      ? Futures.<@Nullable Znode>orIfGone(inTime.getAsync(path()), null)
                       : CompletableFuture.<@Nullable Znode>completedFuture(copy))
                   .thenComposeAsync(
-                      current ->
-                          znode.write(inTime, current, change.apply(current), history, List.of()),
-                      executor);
+                      current -> release(inTime, current, change.apply(current)), executor);
             })
         .thenCompose(written -> shown(written.zxid()).thenApply(done -> written));
+  }
+
+  private CompletableFuture<Znode> release(
+      QuorateClient inTime, @Nullable Znode current, byte[] data) {
+    if (isDocument()) {
+      Documents.check(path(), Releases.dataOf(current), data);
+    }
+    List<Op> ops = Parents.replace(path(), current, data);
+    ops.add(0, Op.release(path(), ""));
+    return inTime.multiAsync(ops).thenApply(done -> new Znode(data, done.stat(1), done.zxid()));
+  }
+
+  /** Whether the syntax is checked. Any other codec defines its own format. */
+  private boolean isDocument() {
+    Object used = codec;
+    return used == Codec.TEXT
+        || (used == Codec.BYTES && Documents.formatOf(path()) != Documents.Format.TEXT);
   }
 }

@@ -1,20 +1,13 @@
 package io.quorate.recipes.config;
 
-import io.quorate.client.MultiResult;
-import io.quorate.client.NoAuthException;
-import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
-import io.quorate.data.CreateMode;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
-import io.quorate.recipes.internal.Attempts;
-import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Waits;
@@ -27,7 +20,6 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -184,7 +176,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     znodes.forEach(
         (at, znode) -> {
           String key = keyOf(at);
-          if (key.isEmpty() || isHidden(key) || znode.data() == null) {
+          if (key.isEmpty() || Releases.isHidden(key) || znode.data() == null) {
             return;
           }
           if (isFolder(at, znode.stat(), znodes)) {
@@ -222,12 +214,8 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     return at.equals(path()) ? "" : at.substring(path().length() + 1);
   }
 
-  private static boolean isHidden(String key) {
-    return key.startsWith(".") || key.contains("/.");
-  }
-
   /**
-   * Stores texts in one transaction.
+   * Stores texts as one release. Texts that are stored already stay as they are.
    *
    * @param values the texts by key; together at most 1 MiB
    * @throws IllegalArgumentException if the map is empty, or a key or a text is invalid
@@ -243,24 +231,15 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
    * @param values the texts by key; together at most 1 MiB
    */
   public CompletableFuture<Void> updateAsync(Map<String, String> values) {
-    TreeMap<String, byte[]> wanted = new TreeMap<>();
-    values.forEach((key, text) -> wanted.put(pathOf(key), bytesOf(key, text)));
-    if (wanted.isEmpty()) {
+    if (values.isEmpty()) {
       throw new IllegalArgumentException("an update has at least one key");
     }
-    return new Attempts(client, toString())
-        .repeat(inTime -> write(inTime, wanted))
-        .thenCompose(this::shown);
-  }
-
-  private String pathOf(String key) {
-    String at = path() + "/" + key;
-    String fault =
-        isHidden(key) ? "names that begin with a dot are left out" : ZnodePath.problemWith(at);
-    if (fault != null) {
-      throw new IllegalArgumentException("config key '" + key + "': " + fault);
+    if (values.containsKey("")) {
+      throw new IllegalArgumentException("config key '': it is empty");
     }
-    return at;
+    Draft draft = new Releases(client, path()).draft();
+    values.forEach((key, text) -> draft.put(key, bytesOf(key, text)));
+    return draft.store().thenCompose(outcome -> shown(outcome.zxid()));
   }
 
   private static byte[] bytesOf(String key, String text) {
@@ -269,46 +248,5 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     } catch (CodecException e) {
       throw new IllegalArgumentException("config key '" + key + "': " + e.getMessage(), e);
     }
-  }
-
-  /** Creates missing folders in the same transaction, so that their number does not matter. */
-  private CompletableFuture<Long> write(QuorateClient inTime, TreeMap<String, byte[]> wanted) {
-    // A path sorts after its parent.
-    TreeSet<String> paths = new TreeSet<>();
-    for (String key : wanted.keySet()) {
-      for (String at = key; !at.equals(path()); at = ZnodePath.parent(at)) {
-        paths.add(at);
-      }
-    }
-    return Futures.all(paths.stream().map(at -> operations(inTime, at, wanted.get(at))).toList())
-        .thenCompose(ops -> inTime.multiAsync(ops.stream().flatMap(List::stream).toList()))
-        .thenApply(MultiResult::zxid);
-  }
-
-  /**
-   * @param data null for a folder
-   */
-  private static CompletableFuture<List<Op>> operations(
-      QuorateClient client, String path, byte @Nullable [] data) {
-    CompletableFuture<Optional<ZnodeStat>> found = client.existsAsync(path);
-    if (data != null) {
-      return found.thenApply(stat -> store(path, data, stat));
-    }
-    List<Op> create = List.of(Parents.child(path, null, CreateMode.CONTAINER));
-    // A client may write a key without the permission to read its folder.
-    return Futures.orIf(
-        NoAuthException.class,
-        found.thenApply(stat -> stat.isPresent() ? List.<Op>of() : create),
-        List.of());
-  }
-
-  private static List<Op> store(String path, byte[] data, Optional<ZnodeStat> found) {
-    Op set = Op.set(path, data);
-    if (found.isEmpty()) {
-      // The second write raises the version, which distinguishes an empty text from a folder.
-      Op create = Parents.child(path, data, CreateMode.PERSISTENT);
-      return data.length == 0 ? List.of(create, set) : List.of(create);
-    }
-    return Parents.isUnwritten(found.get()) ? List.of(set, Parents.keep(path)) : List.of(set);
   }
 }

@@ -15,9 +15,6 @@ public final class RecipePaths {
   /** Child that keeps a container which stores a value. */
   static final String KEPT = ".kept";
 
-  /** Folder of the earlier versions of the configurations beside it. */
-  public static final String HISTORY = ".history";
-
   /** Begins the names of the children by which a client finds out whether its write succeeded. */
   public static final String RECEIPT = ".receipt-";
 
@@ -28,10 +25,7 @@ public final class RecipePaths {
 
   /** Whether recipes use a znode of this name for themselves. No recipe shows it to its users. */
   public static boolean isInternal(String name) {
-    return name.equals(KEPT)
-        || name.equals(HISTORY)
-        || name.equals(REPORTS)
-        || name.startsWith(RECEIPT);
+    return name.equals(KEPT) || name.equals(REPORTS) || name.startsWith(RECEIPT);
   }
 
   /**

@@ -238,12 +238,13 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
             ensemble.client(
                 ensemble.clientBuilder("a").sessionTimeout(SESSION).namespace("/räume/b c")));
     path = "/größe %d\u4e2d/wert";
-    try (Config<String> config = Quorate.on(inside).config(path, Codec.TEXT).history(2).start();
+    try (Config<String> config = Quorate.on(inside).config(path, Codec.TEXT).start();
         ConfigTree tree = Quorate.on(inside).configTree("/größe %d\u4e2d").start();
         NearCache<String> cache = Quorate.on(inside).nearCache("/", Codec.TEXT).start()) {
       config.set("1");
       config.set("2");
-      config.rollBackTo(0);
+      Releases releases = Quorate.on(inside).releases("/");
+      releases.undo(releases.newest()).publish();
       tree.await(LONG);
       await("the tree", () -> tree.value("wert").equals(Optional.of("1")));
       await("the cache", () -> cache.get(path.substring(1)).equals(Optional.of("1")));

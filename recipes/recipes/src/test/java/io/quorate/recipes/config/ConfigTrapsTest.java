@@ -534,7 +534,7 @@ class ConfigTrapsTest extends EnsembleFixture {
                       .clientBuilder(name)
                       .sessionTimeout(Duration.ofSeconds(10))
                       .requestTimeout(LONG)));
-      configs.add(limits(client).history(5).start());
+      configs.add(limits(client).start());
     }
     configs.get(0).set(new Limits(0));
 
@@ -638,67 +638,6 @@ class ConfigTrapsTest extends EnsembleFixture {
           .hasMessageContaining("13");
       config.set(new Limits(2));
       assertThat(config.value().max()).isEqualTo(2);
-    }
-  }
-
-  @Test
-  void valueOverwrittenByHand_isInTheHistory() throws InterruptedException {
-    QuorateClient operator = client("operator");
-    QuorateClient client = client("a");
-    try (Config<Limits> config = limits(client).history(3).start()) {
-      config.set(new Limits(100));
-      operator.set(path, "{\"max\":7}".getBytes(UTF_8));
-      get(client.syncAsync());
-      assertThat(config.versions()).containsExactly(0L);
-      config.set(new Limits(102));
-      operator.set(path, "{\"max\":8}".getBytes(UTF_8));
-      get(client.syncAsync());
-
-      assertThat(config.versions()).containsExactly(0L, 1L, 2L);
-      assertThat(config.rollBackTo(2)).isEqualTo(4);
-      assertThat(config.value().max()).isEqualTo(102);
-      assertThat(config.versions()).containsExactly(1L, 2L, 3L);
-    }
-  }
-
-  @Test
-  void history_isBounded_andRollsBack() throws InterruptedException {
-    QuorateClient client = client("a");
-    try (Config<Limits> config = limits(client).history(3).start()) {
-      for (int i = 0; i <= 6; i++) {
-        assertThat(config.set(new Limits(100 + i))).isEqualTo(i);
-      }
-      assertThat(config.versions()).containsExactly(3L, 4L, 5L);
-
-      assertThat(config.rollBackTo(4)).isEqualTo(7);
-
-      assertThat(config.value().max()).isEqualTo(104);
-      assertThat(config.versions()).containsExactly(4L, 5L, 6L);
-      assertThatThrownBy(() -> config.rollBackTo(1))
-          .isInstanceOf(InvalidValueException.class)
-          .hasMessageContaining("no version 1")
-          .hasMessageContaining("[4, 5, 6]");
-      client.delete(path);
-      config.set(new Limits(1));
-      assertThatThrownBy(() -> config.rollBackTo(4)).isInstanceOf(InvalidValueException.class);
-    }
-  }
-
-  @Test
-  void historyOfAProtectedValue_isProtected() throws InterruptedException {
-    QuorateClient owner = client("owner");
-    owner.addCredential(Identity.DIGEST, "ann:secret".getBytes(UTF_8));
-    try (Config<Limits> config = limits(owner).history(5)) {
-      config.set(new Limits(1));
-      owner.setAcl(path, Acl.CREATOR_ALL, -1);
-      config.set(new Limits(2));
-      config.set(new Limits(3));
-
-      String history =
-          ZnodePath.parent(path).replaceFirst("/?$", "/.history/") + ZnodePath.name(path);
-      String second = ZnodePath.child(history, owner.children(history).names().get(1));
-      assertThatThrownBy(() -> client("stranger").get(second)).isInstanceOf(NoAuthException.class);
-      assertThat(config.rollBackTo(1)).isEqualTo(3);
     }
   }
 

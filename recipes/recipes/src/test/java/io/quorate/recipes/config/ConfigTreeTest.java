@@ -312,10 +312,7 @@ class ConfigTreeTest extends EnsembleFixture {
     QuorateClient client = client("a");
     try (ConfigTree tree = tree(client);
         Config<String> inside =
-            Quorate.on(client)
-                .config(path + "/x", io.quorate.recipes.Codec.TEXT)
-                .history(3)
-                .start()) {
+            Quorate.on(client).config(path + "/x", io.quorate.recipes.Codec.TEXT).start()) {
       tree.await(LONG);
       inside.set("1");
       inside.set("2");

@@ -120,7 +120,7 @@ class GroupTrapsTest extends EnsembleFixture {
     Quorate quorate = Quorate.on(client);
     Group<String> group = joined(client, "first");
     quorate.atomicValue(path, Codec.TEXT, "").set("settings of the group");
-    try (Config<String> config = quorate.config(path + "/second", Codec.TEXT).history(3).start();
+    try (Config<String> config = quorate.config(path + "/second", Codec.TEXT).start();
         TreeCache tree = quorate.treeCache(path).start()) {
       config.set("by hand");
 

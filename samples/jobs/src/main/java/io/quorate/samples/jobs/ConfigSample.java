@@ -5,6 +5,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.Releases;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -62,11 +63,13 @@ public final class ConfigSample {
       out.accept("problem   " + (corrupt == null ? "none" : corrupt.getClass().getSimpleName()));
       out.accept("still     " + limits.value());
 
-      long good = mine.set(limits.value().withMax(60));
+      mine.set(limits.value().withMax(60));
+      Releases releases = Quorate.on(operator).releases(PATH);
+      long good = releases.newest();
       await("repaired", 60);
       mine.set(limits.value().withMax(7));
       await("max 7", 7);
-      mine.rollBackTo(good);
+      releases.rollbackTo(good).publish();
       await("rolled back", 60);
     }
   }
@@ -76,7 +79,6 @@ public final class ConfigSample {
         .config(PATH, Json.of(Limits.class))
         .initially(new Limits(1, "none"))
         .validate(Limits::checked)
-        .history(20)
         .start();
   }
 

@@ -106,7 +106,7 @@ final class DemoShop implements AutoCloseable {
   // ---- the applications
 
   private void configure(Quorate quorate, String name) throws InterruptedException {
-    Config<Checkout> config = checkout(quorate).history(10);
+    Config<Checkout> config = checkout(quorate);
     config.set(new Checkout(20, 3000, true, "EUR"));
     while (true) {
       config.update(

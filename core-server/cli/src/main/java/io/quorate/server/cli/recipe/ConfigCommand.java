@@ -1,14 +1,9 @@
 package io.quorate.server.cli.recipe;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.github.difflib.DiffUtils;
-import com.github.difflib.UnifiedDiffUtils;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.config.Config;
-import io.quorate.recipes.config.ConfigZnodes;
-import io.quorate.recipes.config.Revision;
+import io.quorate.recipes.config.Releases;
 import io.quorate.server.cli.command.DataInput;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
@@ -37,16 +32,9 @@ import picocli.CommandLine.Parameters;
     description = "Reads and changes the configuration of an application, with its history.")
 @Traits(group = Traits.Group.RECIPES)
 public record ConfigCommand(QuorateCommand quorate) {
-  /** The length up to which this command lets a history grow. */
-  private static final int HISTORY = 100;
-
-  private static final int CONTEXT_LINES = 3;
 
   record Value(String path, int version, int bytes, long storedMillis) {
     static Optional<Value> at(ZnodeReader tree, String path) {
-      if (ConfigZnodes.isHistory(path)) {
-        return Optional.empty();
-      }
       return Optional.ofNullable(tree.stat(path))
           .filter(stat -> stat.dataLength() > 0)
           .map(stat -> new Value(path, stat.version(), stat.dataLength(), stat.mtimeMillis()));
@@ -105,11 +93,15 @@ public record ConfigCommand(QuorateCommand quorate) {
               description = "Default: the present version")
           @Nullable Long version)
       throws InterruptedException {
-    Config<byte[]> config = readable(path);
+    readable(path);
+    Releases releases = quorate.recipes().releases(path);
     quorate
         .context()
         .out()
-        .writeBytes(config.valueAt(version == null ? config.version() : version));
+        .writeBytes(
+            version == null
+                ? quorate.client.connect().get(path).data()
+                : releases.valueAt("", version).orElseThrow());
     quorate.print("");
   }
 
@@ -124,90 +116,7 @@ public record ConfigCommand(QuorateCommand quorate) {
           "Stores a value, keeps the previous one in the history, and prints the version.")
   void set(@Mixin DataInput input) throws IOException, InterruptedException {
     byte[] data = input.required(quorate.context());
-    quorate.print("version = " + withHistory(input.path()).set(data));
-  }
-
-  record History(List<Revision> versions) implements Display.View {
-    @Override
-    public List<String> lines() {
-      return TextTable.lines(
-          List.of("VERSION", "BYTES", "STORED"),
-          versions,
-          each ->
-              List.of(
-                  String.valueOf(each.version()),
-                  String.valueOf(each.bytes()),
-                  each.storedMillis() == 0 ? "unknown" : Display.time(each.storedMillis())));
-    }
-  }
-
-  @KeepsData
-  @Command(
-      name = "history",
-      header = "List the versions of a value",
-      footer = "quorate config history /config/limit",
-      description = "Lists the stored versions. The last is the present one.")
-  void history(@Parameters(paramLabel = "PATH") String path, @Mixin Display display)
-      throws InterruptedException {
-    display.show(quorate.context(), () -> new History(readable(path).revisions()));
-  }
-
-  @KeepsData
-  @Command(
-      name = "diff",
-      header = "Compare two versions",
-      footer = {"quorate config diff /config/limit", "quorate config diff /config/limit 3 5"},
-      description = "Prints the difference of two versions as a unified diff.")
-  void diff(
-      @Parameters(index = "0", paramLabel = "PATH") String path,
-      @Parameters(
-              index = "1",
-              arity = "0..1",
-              paramLabel = "FROM",
-              description = "Default: the newest version in the history before the present one")
-          @Nullable Long from,
-      @Parameters(
-              index = "2",
-              arity = "0..1",
-              paramLabel = "TO",
-              description = "Default: the present version")
-          @Nullable Long to)
-      throws InterruptedException {
-    Config<byte[]> config = readable(path);
-    long older = from == null ? previous(config) : from;
-    long newer = to == null ? config.version() : to;
-    List<String> before = lines(config.valueAt(older));
-    UnifiedDiffUtils.generateUnifiedDiff(
-            path + " version " + older,
-            path + " version " + newer,
-            before,
-            DiffUtils.diff(before, lines(config.valueAt(newer))),
-            CONTEXT_LINES)
-        .forEach(line -> quorate.print(TextTable.printable(line.replace("\t", "    "))));
-  }
-
-  private static List<String> lines(byte[] value) {
-    return List.of(new String(value, UTF_8).split("\n", -1));
-  }
-
-  private static long previous(Config<?> config) throws InterruptedException {
-    List<Long> earlier = config.versions();
-    if (earlier.isEmpty()) {
-      throw new CommandFailure(ExitCodes.FAILED, config + " has no earlier version in its history");
-    }
-    return earlier.get(earlier.size() - 1);
-  }
-
-  @Command(
-      name = "rollback",
-      header = "Store an earlier version again",
-      footer = "quorate config rollback /config/limit 3",
-      description = "Stores the value of an earlier version again, and prints the new version.")
-  void rollback(
-      @Parameters(index = "0", paramLabel = "PATH") String path,
-      @Parameters(index = "1", paramLabel = "VERSION") long version)
-      throws InterruptedException {
-    quorate.print("version = " + withHistory(path).rollBackTo(version));
+    quorate.print("version = " + config(input.path()).set(data));
   }
 
   @KeepsData
@@ -243,13 +152,5 @@ public record ConfigCommand(QuorateCommand quorate) {
 
   private Config<byte[]> config(String path) throws InterruptedException {
     return quorate.recipes().config(path, Codec.BYTES);
-  }
-
-  /** Only the application knows how many versions it keeps, so a write never shortens a history. */
-  private Config<byte[]> withHistory(String path) throws InterruptedException {
-    Config<byte[]> config = config(path);
-    boolean exists = quorate.client.connect().exists(path).isPresent();
-    int stored = exists ? config.versions().size() : 0;
-    return config.history(Math.min(Math.max(HISTORY, stored), Config.HISTORY_MAX));
   }
 }

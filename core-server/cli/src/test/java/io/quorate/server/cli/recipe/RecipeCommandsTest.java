@@ -7,7 +7,6 @@ import io.quorate.client.Op;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
-import io.quorate.recipes.config.Config;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
@@ -448,28 +447,6 @@ class RecipeCommandsTest {
       assertThat(run("service", "weight", "cart", "1", weight, "--reason=x").exitCode())
           .isEqualTo(ExitCodes.USAGE);
     }
-  }
-
-  @Test
-  void config_sharesTheHistoryOfTheApplication() throws InterruptedException {
-    Config<String> config = ann.config("/app/limits", Codec.TEXT).history(150);
-    for (int version = 0; version <= 120; version++) {
-      config.set("name = a\nmax = " + version);
-    }
-
-    assertThat(succeed("config", "set", "/app/limits", "name = a\nmax = 0"))
-        .isEqualTo("version = 121\n");
-    assertThat(config.versions()).hasSize(120).endsWith(120L);
-    assertThat(succeed("config", "history", "/app/limits")).containsPattern("\n121 +16 .*\n$");
-    assertThat(succeed("config", "diff", "/app/limits"))
-        .startsWith("--- /app/limits version 120\n+++ /app/limits version 121\n")
-        .endsWith(" name = a\n-max = 120\n+max = 0\n");
-    assertThat(succeed("config", "get", "/app/limits", "7")).endsWith("max = 7\n");
-
-    assertThat(succeed("config", "rollback", "/app/limits", "9")).isEqualTo("version = 122\n");
-    assertThat(succeed("config", "get", "/app/limits")).endsWith("max = 9\n");
-    assertThat(config.valueAt(config.rollBackTo(121))).endsWith("max = 0");
-    assertThat(run("config", "rollback", "/app/limits", "999").err()).contains("no version 999");
   }
 
   /** Requests a lock, and waits until its queue has the given number of requests. */

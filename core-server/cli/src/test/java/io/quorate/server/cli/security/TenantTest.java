@@ -16,8 +16,8 @@ import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.internal.RemoteTree;
@@ -66,7 +66,7 @@ class TenantTest {
           entry("readWriteLock", (q, path) -> q.readWriteLock(path).writeLock().acquire(LONG)),
           entry("semaphore", (q, path) -> q.semaphore(path, 2).acquire(LONG)),
           entry("leader", (q, path) -> ready(q.leader(path, "a").lockDelay(LONG).start()::await)),
-          entry("config", (q, path) -> setTwice(q.config(path, Codec.TEXT).history(3))),
+          entry("config", (q, path) -> setTwice(q.config(path, Codec.TEXT))),
           entry("configTree", (q, path) -> q.configTree(path).update(Map.of("a/b", "1"))),
           entry("queue", TenantTest::putAndTake),
           entry(
@@ -213,7 +213,7 @@ class TenantTest {
   void recipeAtTheTopOfTheSubtree_works_andAMissingSubtreeIsNamed() throws InterruptedException {
     protect("/flat", OF_ANN);
     try (Quorate quorate = Quorate.on(client("ann", "/"))) {
-      setTwice(quorate.config("/flat/config", Codec.TEXT).history(3));
+      setTwice(quorate.config("/flat/config", Codec.TEXT));
       putAndTake(quorate, "/flat");
 
       assertThatThrownBy(() -> quorate.lock("/missing/a/b").acquire(LONG))
@@ -284,29 +284,21 @@ class TenantTest {
   void history_isAsProtectedAsItsConfiguration_belowAnOpenParent() throws InterruptedException {
     protect("/open", Acl.OPEN);
     QuorateClient bob = client("bob", "/");
-    String folder = "/open/.history/limit";
     try (Quorate ann = Quorate.on(client("ann", "/"))) {
-      Config<String> config = ann.config("/open/limit", Codec.TEXT).history(9);
+      Config<String> config = ann.config("/open/limit", Codec.TEXT);
       setTwice(config);
       config.set("c");
       admin.setAcl("/open/limit", List.of(new Acl(Acl.READ | Acl.WRITE, user("ann"))));
-      List<String> entries = subtree(folder);
-      bob.set(entries.get(1), "forged".getBytes(UTF_8));
-      bob.delete(entries.get(2));
-      bob.create(entries.get(2), "forged".getBytes(UTF_8));
-      bob.create(entries.get(3).replaceFirst("2$", "3"), null);
-
-      assertThatThrownBy(() -> config.rollBackTo(0)).isInstanceOf(InvalidValueException.class);
-      assertThatThrownBy(() -> config.rollBackTo(1)).isInstanceOf(InvalidValueException.class);
+      Releases releases = ann.releases("/open/limit");
+      long good = releases.newest();
       config.set("d");
 
-      assertThat(config.versions()).containsExactly(2L);
-      assertThat(config.rollBackTo(2)).isEqualTo(4);
+      assertThat(releases.rollbackTo(good).publish().orElseThrow().author()).contains("ann");
+      admin.sync();
       assertThat(admin.get("/open/limit").data()).isEqualTo("c".getBytes(UTF_8));
-      assertThatThrownBy(() -> bob.create(folder + "/x", null)).isInstanceOf(NoAuthException.class);
-      assertThat(subtree(folder))
-          .allSatisfy(
-              path -> assertThatThrownBy(() -> bob.get(path)).isInstanceOf(NoAuthException.class));
+      assertThat(Quorate.on(bob).releases("/open").list()).isEmpty();
+      assertThatThrownBy(() -> bob.valueAt("/open/limit", good))
+          .isInstanceOf(NoAuthException.class);
     }
   }
 

@@ -22,7 +22,6 @@ public record Limits(int max) {
         .config(PATH, Json.of(Limits.class))
         .initially(DEFAULT)
         .validate(Limits::checked)
-        .history(10)
         .start();
   }
 }

@@ -1,0 +1,234 @@
+package io.quorate.server.statemachine;
+
+import static io.quorate.server.session.Refusal.unless;
+
+import io.quorate.data.Acl;
+import io.quorate.data.DataLimits;
+import io.quorate.data.ErrorCode;
+import io.quorate.data.HistoryEntry;
+import io.quorate.data.OpResult;
+import io.quorate.data.ReadOp;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.server.session.Refusal;
+import io.quorate.server.statemachine.HistoryStore.Summary;
+import io.quorate.server.statemachine.HistoryStore.Version;
+import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.PackedAcl;
+import io.quorate.server.tree.SystemPaths;
+import io.quorate.server.tree.TreeView;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the {@link HistoryStore} for one caller.
+ *
+ * <p>An old value has no permissions of its own. The caller needs the permission on the present
+ * znode, or on the nearest ancestor of a missing one. It also needs it on each znode that was
+ * deleted at that path since.
+ */
+record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller) {
+  /** A page ends before the next value when it has caused this much work. */
+  private static final int PAGE_BYTES_MAX = 128 << 10;
+
+  private static final int DEPTH_MAX = 32;
+
+  private static final OpResult NO_VALUE =
+      new OpResult.Data(null, new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
+
+  /** Whether a path can have a history. */
+  static boolean isPossible(String path) {
+    return path.length() > 1
+        && path.length() <= DataLimits.RELEASE_PATH_CHARS_MAX
+        && ZnodePath.isValid(path)
+        && depth(path) <= DEPTH_MAX
+        && !ZnodePath.isHidden(path)
+        && !SystemPaths.isSystem(path);
+  }
+
+  static long depth(String path) {
+    return path.chars().filter(c -> c == '/').count();
+  }
+
+  /** Returns the stat of a value; null for a missing or ephemeral znode, and for a folder. */
+  static @Nullable ZnodeStat statOfValue(@Nullable FoundZnode znode) {
+    if (znode == null || !znode.hasData() || znode.owner() != 0) {
+      return null;
+    }
+    ZnodeStat stat = znode.stat();
+    return stat.version() == 0 && stat.dataLength() == 0 && stat.cversion() != 0 ? null : stat;
+  }
+
+  static boolean answers(ReadOp op) {
+    return op instanceof ReadOp.History || op instanceof ReadOp.ValueAt;
+  }
+
+  /** Estimates the work of a read. */
+  static long answerBytes(TreeView history, ReadOp op) {
+    return Math.min(
+        DataLimits.DATA_BYTES_MAX, HistoryStore.weight(history.at(HistoryStore.TOP + op.path())));
+  }
+
+  OpResult answer(ReadOp op) {
+    try {
+      unless(isPossible(op.path()), ErrorCode.BAD_ARGUMENTS);
+      long newest = newest(op.path());
+      return op instanceof ReadOp.History page
+          ? new Page(page).read(newest)
+          : valueAt(op.path(), ((ReadOp.ValueAt) op).number());
+    } catch (Refusal refusal) {
+      return refusal.answer();
+    }
+  }
+
+  /** Returns the number of the newest change at or below a path, or refuses the operation. */
+  long newest(String path) {
+    long newest = Summary.of(history.at(HistoryStore.TOP + path)).newest();
+    unless((newest == 0 && !values.exists(path)) || mayNow(Acl.READ, path), ErrorCode.NO_AUTH);
+    return newest;
+  }
+
+  /** Returns the changes of a value, the newest first, without a check of permissions. */
+  List<Version> versions(String path, String key) {
+    List<Version> versions = new ArrayList<>();
+    FoundZnode folder = history.at(HistoryStore.versionsOf(path));
+    if (folder != null) {
+      folder.childrenAfter("").forEachRemaining(each -> versions.add(Version.of(key, each)));
+    }
+    Collections.reverse(versions);
+    return versions;
+  }
+
+  boolean mayNow(int permission, String path) {
+    return caller.may(permission, nearest(values, path).acl());
+  }
+
+  boolean mayThen(int permission, Version version) {
+    return version.deletedAcl() == null || caller.may(permission, version.deletedAcl());
+  }
+
+  private static FoundZnode nearest(TreeView tree, String path) {
+    FoundZnode found = tree.at(path);
+    return found != null ? found : nearest(tree, ZnodePath.parent(path));
+  }
+
+  private long dropped(String path) {
+    return history.exists(HistoryStore.TOP)
+        ? Summary.of(nearest(history, HistoryStore.TOP + path)).dropped()
+        : 0;
+  }
+
+  /** See {@link StateView#withholds}. */
+  boolean withholds(String path, long zxid) {
+    return versions(path, "").stream()
+        .filter(version -> version.entry().zxid() >= zxid)
+        .anyMatch(version -> !version.entry().purgedBy().isEmpty() || !mayThen(Acl.READ, version));
+  }
+
+  private OpResult valueAt(String path, long number) {
+    Version next = null;
+    for (Version version : versions(path, "")) {
+      if (version.entry().number() > number) {
+        unless(mayThen(Acl.READ, version), ErrorCode.NO_AUTH);
+        next = version;
+      }
+    }
+    unless(number >= dropped(path), ErrorCode.NO_NODE);
+    if (next == null) {
+      FoundZnode now = values.at(path);
+      return now == null || statOfValue(now) == null ? NO_VALUE : now.data();
+    }
+    ZnodeStat stat = next.entry().before();
+    if (stat == null) {
+      return NO_VALUE;
+    }
+    FoundZnode stored =
+        history.at(HistoryStore.versionOf(path, next.entry().number()) + HistoryStore.DATA);
+    return stored == null
+        ? OpResult.Failure.of(ErrorCode.NO_NODE)
+        : new OpResult.Data(stored.data().data(), stat);
+  }
+
+  /** Walks the store depth-first, in name order. */
+  private final class Page {
+    private final ReadOp.History op;
+    private final List<HistoryEntry> entries = new ArrayList<>();
+    private String nextKey = "";
+    private long completeAfter;
+    private long work;
+
+    Page(ReadOp.History op) {
+      this.op = op;
+    }
+
+    OpResult read(long newest) {
+      unless(
+          op.fromKey().isEmpty() || isPossible(op.path() + "/" + op.fromKey()),
+          ErrorCode.BAD_ARGUMENTS);
+      if (op.versions() > 0) {
+        visit(op.path(), op.fromKey());
+      }
+      return new OpResult.HistoryPage(entries, nextKey, newest, completeAfter);
+    }
+
+    /**
+     * @param from the first key of the page, relative to this path
+     */
+    private void visit(String path, String from) {
+      FoundZnode znode = history.at(HistoryStore.TOP + path);
+      if (znode == null) {
+        completeAfter = Math.max(completeAfter, dropped(path));
+        return;
+      }
+      List<Acl> acl = nearest(values, path).acl();
+      work += from.isEmpty() ? HistoryStore.ZNODE_BYTES + path.length() + workOf(acl) : 0;
+      if (!caller.may(Acl.READ, acl)) {
+        completeAfter = Math.max(completeAfter, Summary.of(znode).newest());
+        return;
+      }
+      completeAfter = Math.max(completeAfter, Summary.of(znode).dropped());
+      String[] parts = from.split("/", 2);
+      if (from.isEmpty()) {
+        addEntries(path);
+      } else {
+        visit(path + "/" + parts[0], parts.length == 1 ? "" : parts[1]);
+      }
+      Iterator<FoundZnode> children = znode.childrenAfter(parts[0]);
+      while (nextKey.isEmpty() && children.hasNext()) {
+        String child = path + "/" + children.next().name();
+        if (ZnodePath.isHidden(child)) {
+          continue;
+        }
+        if (work < PAGE_BYTES_MAX) {
+          visit(child, "");
+        } else {
+          nextKey = keyOf(child);
+        }
+      }
+    }
+
+    private void addEntries(String path) {
+      List<Version> versions = versions(path, keyOf(path));
+      work += versions.stream().mapToLong(version -> version.entry().bytes()).sum();
+      for (Version version : versions.subList(0, Math.min(op.versions(), versions.size()))) {
+        work += workOf(version.deletedAcl());
+        if (!mayThen(Acl.READ, version)) {
+          completeAfter = Math.max(completeAfter, version.entry().number());
+          return;
+        }
+        entries.add(version.entry());
+      }
+    }
+
+    private String keyOf(String path) {
+      return path.substring(Math.min(path.length(), op.path().length() + 1));
+    }
+
+    private static long workOf(@Nullable List<Acl> acl) {
+      return acl instanceof PackedAcl packed ? WriteCost.ofAcl(packed.bytes()) : 0;
+    }
+  }
+}

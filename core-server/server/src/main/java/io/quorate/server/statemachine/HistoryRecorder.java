@@ -1,0 +1,301 @@
+package io.quorate.server.statemachine;
+
+import static io.quorate.server.session.Refusal.unless;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.data.Acl;
+import io.quorate.data.DataLimits;
+import io.quorate.data.ErrorCode;
+import io.quorate.data.HistoryEntry;
+import io.quorate.data.Identity;
+import io.quorate.data.OpResult;
+import io.quorate.data.WriteOp;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.server.session.Refusal;
+import io.quorate.server.statemachine.HistoryStore.Summary;
+import io.quorate.server.statemachine.HistoryStore.Version;
+import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.PackedAcl;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the values that one transaction replaces, and stores them when it has succeeded. The
+ * history never makes a plain write fail.
+ */
+final class HistoryRecorder {
+  static final int AUTHOR_CHARS_MAX = 256;
+
+  /** The replaced data of one transaction. A larger release fails; a plain write loses the rest. */
+  private static final int OLD_BYTES_MAX = 8 << 20;
+
+  private static final int SEQUENCE_DIGITS = 10;
+
+  private final ApplyContext context;
+  private final HistoryStore store;
+  private final Map<String, Replaced> replaced = new TreeMap<>();
+  private final List<String> purged = new ArrayList<>(0);
+  private WriteOp.@Nullable Release release;
+  private long oldBytes;
+
+  /**
+   * @param data null if there was no value, or if it is not kept
+   */
+  private record Replaced(
+      @Nullable ZnodeStat stat, @Nullable ByteBuffer data, @Nullable List<Acl> deletedAcl) {}
+
+  HistoryRecorder(ApplyContext context, HistoryStore store) {
+    this.context = context;
+    this.store = store;
+  }
+
+  private HistoryReads reads() {
+    return new HistoryReads(context.tree(), store.tree, context::may);
+  }
+
+  /** Applies the first operation of a multi. */
+  OpResult begin(WriteOp.Release op, List<WriteOp> all) {
+    try {
+      // Without a change, a client would learn the number without having any permission.
+      unless(
+          HistoryReads.isPossible(op.path())
+              && op.textBytes() <= DataLimits.RELEASE_TEXT_BYTES_MAX
+              && all.stream().anyMatch(each -> writesBelow(op.path(), each))
+              && all.stream()
+                  .allMatch(
+                      each ->
+                          !writesBelow(op.path(), each) || HistoryReads.isPossible(each.path())),
+          ErrorCode.BAD_ARGUMENTS);
+      if (op.after() >= 0) {
+        long newest = reads().newest(op.path());
+        unless(newest <= op.after(), ErrorCode.BAD_VERSION, op.after(), newest);
+      }
+    } catch (Refusal refusal) {
+      return refusal.answer();
+    }
+    release = op;
+    return new OpResult.Released(
+        store.nextNumber(topOf(op.path())), context.timeMillis(), author());
+  }
+
+  private static boolean writesBelow(String path, WriteOp op) {
+    return (op instanceof WriteOp.Create
+            || op instanceof WriteOp.SetData
+            || op instanceof WriteOp.Delete)
+        && ZnodePath.isInSubtree(op.path(), path);
+  }
+
+  OpResult purge(WriteOp.PurgeHistory op) {
+    String path = op.path();
+    unless(HistoryReads.isPossible(path), ErrorCode.BAD_ARGUMENTS);
+    HistoryReads reads = reads();
+    unless(reads.mayNow(Acl.ADMIN, path), ErrorCode.NO_AUTH);
+    List<Version> versions = versions(path);
+    unless(!versions.isEmpty(), ErrorCode.NO_NODE);
+    unless(versions.stream().allMatch(each -> reads.mayThen(Acl.ADMIN, each)), ErrorCode.NO_AUTH);
+    purged.add(path);
+    return new OpResult.Deleted();
+  }
+
+  private List<Version> versions(String path) {
+    List<Version> versions = reads().versions(path, "");
+    context.addWork(versions.stream().mapToLong(each -> each.entry().bytes()).sum());
+    return versions;
+  }
+
+  /**
+   * Returns the list for a znode that gets data. A rollback gives a deleted value its last list. It
+   * is refused if the data would get a reader that a deleted znode at this path did not have.
+   *
+   * @param acl the list that the znode has or would get otherwise
+   */
+  List<Acl> aclFor(WriteOp op, String path, List<Acl> acl) {
+    WriteOp.Release rollback = releaseOf(path);
+    if (rollback == null || rollback.restores() < 0 || op.data() == null) {
+      return acl;
+    }
+    List<Acl> restored = op instanceof WriteOp.Create ? null : acl;
+    for (Version version : versions(path)) {
+      List<Acl> deleted = version.deletedAcl();
+      if (deleted != null && version.entry().number() > rollback.restores()) {
+        restored = restored == null ? deleted : restored;
+        unless(
+            context.may(Acl.READ, deleted) && hasReadersOf(deleted, restored), ErrorCode.NO_AUTH);
+      }
+    }
+    return restored == null ? acl : restored;
+  }
+
+  private boolean hasReadersOf(List<Acl> wide, List<Acl> narrow) {
+    Set<String> readers = readersIn(wide);
+    return readers.contains(Identity.ANYONE.text()) || readers.containsAll(readersIn(narrow));
+  }
+
+  private Set<String> readersIn(List<Acl> acl) {
+    context.addWork(acl instanceof PackedAcl packed ? WriteCost.ofAcl(packed.bytes()) : 0);
+    return acl.stream()
+        .filter(entry -> entry.allows(Acl.READ))
+        .map(entry -> entry.identity().text())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /**
+   * Must precede each change of the data of a znode that is not ephemeral.
+   *
+   * @param found null for a creation
+   */
+  void changing(String path, @Nullable FoundZnode found, boolean deletes) {
+    WriteOp.Release op = releaseOf(path);
+    if ((op == null && !isFollowed(path)) || !HistoryReads.isPossible(path)) {
+      return;
+    }
+    Replaced old = replaced.get(path);
+    if (old == null) {
+      ZnodeStat stat = HistoryReads.statOfValue(found);
+      oldBytes += stat == null ? 0 : stat.dataLength();
+      boolean fits = oldBytes <= OLD_BYTES_MAX;
+      if (op != null) {
+        unless(fits, ErrorCode.REQUEST_TOO_LARGE, OLD_BYTES_MAX, oldBytes);
+        context.addWork(op.textBytes() + HistoryReads.depth(path) * path.length());
+      }
+      old =
+          new Replaced(stat, found != null && stat != null && fits ? found.dataView() : null, null);
+    }
+    boolean ends = deletes && old.deletedAcl() == null;
+    replaced.put(
+        path, ends && found != null ? new Replaced(old.stat(), old.data(), found.acl()) : old);
+  }
+
+  private WriteOp.@Nullable Release releaseOf(String path) {
+    return release != null && ZnodePath.isInSubtree(path, release.path()) ? release : null;
+  }
+
+  /** Whether a plain write is recorded. */
+  private boolean isFollowed(String path) {
+    if (store.bytes() == 0 || !store.tree.exists(HistoryStore.TOP + topOf(path))) {
+      return false;
+    }
+    if (store.tree.exists(HistoryStore.versionsOf(path))) {
+      return true;
+    }
+    for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
+      FoundZnode folder = store.tree.at(HistoryStore.TOP + path.substring(0, end));
+      if (folder == null) {
+        return false;
+      }
+      if (folder.name().equals("config") || Summary.of(folder).isFollowed()) {
+        return path.indexOf("/.", end) < 0 && !isSequential(path); // those belong to other recipes
+      }
+    }
+    return false;
+  }
+
+  private static boolean isSequential(String path) {
+    return path.substring(Math.max(0, path.length() - SEQUENCE_DIGITS))
+        .chars()
+        .allMatch(c -> c >= '0' && c <= '9');
+  }
+
+  private static String topOf(String path) {
+    int end = path.indexOf('/', 1);
+    return end < 0 ? path : path.substring(0, end);
+  }
+
+  /** The memory that a release needs for the copies of its message, one for each further value. */
+  long extraBytes() {
+    return release == null ? 0 : Math.max(0, replaced.size() - 1) * release.textBytes();
+  }
+
+  /** Stores the changes of a transaction that has succeeded. */
+  void commit(long zxid) {
+    if (replaced.isEmpty() && purged.isEmpty()) {
+      return;
+    }
+    Map<String, List<String>> byTop = new TreeMap<>();
+    replaced.forEach(
+        (path, old) -> {
+          // The list of a deleted folder still protects the values that it once had.
+          if (old.stat() != null
+              || HistoryReads.statOfValue(context.tree().at(path)) != null
+              || (old.deletedAcl() != null && store.tree.exists(HistoryStore.versionsOf(path)))) {
+            byTop.computeIfAbsent(topOf(path), top -> new ArrayList<>()).add(path);
+          }
+        });
+    String author = author();
+    byTop.forEach(
+        (top, paths) -> {
+          long number = store.nextNumber(top);
+          paths.forEach(path -> add(path, number, zxid, author, paths.size()));
+        });
+    if (release != null && release.after() >= 0 && release.restores() < 0) {
+      store.follow(release.path()); // its client manages the whole folder
+    }
+    for (String path : purged) {
+      for (Version version : versions(path)) {
+        if (version.entry().purgedBy().isEmpty()) {
+          store.purge(path, version, author);
+        }
+      }
+    }
+    store.trim(context.tree());
+  }
+
+  private void add(String path, long number, long zxid, String author, int values) {
+    Replaced old = Objects.requireNonNull(replaced.get(path));
+    WriteOp.Release op = releaseOf(path);
+    HistoryEntry entry =
+        new HistoryEntry(
+            "",
+            number,
+            zxid,
+            context.timeMillis(),
+            author,
+            op == null ? "" : op.message(),
+            op == null ? "" : op.commit(),
+            op == null,
+            values,
+            old.stat(),
+            HistoryReads.statOfValue(context.tree().at(path)),
+            "");
+    store.add(path, new Version(entry, old.deletedAcl()), old.data());
+  }
+
+  /** Any client can invent a digest identity, so such a name is marked as a claim. */
+  private String author() {
+    List<Identity> identities = context.caller().identities();
+    String verified = names(identities, each -> Identity.VERIFIED_SCHEMES.contains(each.scheme()));
+    if (verified.isEmpty()) {
+      verified = names(identities, each -> each.scheme().equals(Identity.SUPER));
+    }
+    String author =
+        verified.isEmpty()
+            ? ("unauthenticated " + names(identities, HistoryRecorder::isClaim)).strip()
+            : verified;
+    return author.substring(0, Math.min(author.length(), AUTHOR_CHARS_MAX));
+  }
+
+  private static boolean isClaim(Identity identity) {
+    // A credential without a colon is its own name, and may be a password.
+    return identity.scheme().equals(Identity.IP)
+        || (identity.scheme().equals(Identity.DIGEST)
+            && !Identity.digest(identity.id().split(":", 2)[0].getBytes(UTF_8)).equals(identity));
+  }
+
+  private static String names(List<Identity> identities, Predicate<Identity> filter) {
+    return identities.stream()
+        .filter(filter)
+        .limit(4)
+        .map(Identity::toString)
+        .collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,422 @@
+package io.quorate.recipes.config;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.quorate.client.NoAuthException;
+import io.quorate.client.Op;
+import io.quorate.client.OperationException;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.RequestTooLargeException;
+import io.quorate.client.Znode;
+import io.quorate.data.CreateMode;
+import io.quorate.data.DataLimits;
+import io.quorate.data.OpResult;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.internal.Attempts;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.Parents;
+import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.Waits;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the changes of one release. Nothing is stored before {@link #publish}.
+ *
+ * <p>Not thread-safe. Do not change a draft or its arrays while one of its requests runs.
+ */
+public final class Draft {
+  /** The size of the paths and the data of a release. A request has a little more room. */
+  private static final int BYTES_MAX = DataLimits.DATA_BYTES_MAX + (16 << 10);
+
+  private final QuorateClient client;
+  private final Releases releases;
+  private final @Nullable Supplier<CompletableFuture<Rollback>> rollback;
+  private final SortedMap<String, Optional<byte[]>> wanted = new TreeMap<>();
+  private final Map<String, Optional<ZnodeStat>> expected = new TreeMap<>();
+  private final List<Op> further = new ArrayList<>();
+  private String message = "";
+  private String commit = "";
+  private long after = -1;
+
+  /**
+   * @param number the change whose values are restored
+   * @param newest the changes are right only while this is the newest number; -1 if always
+   * @param expectsBefore whether the values must still have the old data of the changes
+   */
+  record Rollback(long number, long newest, boolean expectsBefore, List<ValueChange> changes) {}
+
+  /**
+   * @param zxid the newest change of the values that were read
+   */
+  private record Plan(List<ValueChange> changes, List<Op> ops, long zxid) {}
+
+  /**
+   * @param zxid a reader that has reached it has the wanted values, or newer ones
+   */
+  record Outcome(Optional<Release> release, long zxid) {}
+
+  Draft(
+      QuorateClient client,
+      Releases releases,
+      @Nullable Supplier<CompletableFuture<Rollback>> rollback) {
+    this.client = client;
+    this.releases = releases;
+    this.rollback = rollback;
+  }
+
+  /**
+   * Sets the reason for the release. All readers of its values can see it.
+   *
+   * @param text together with the commit at most 1 KiB
+   * @return this
+   */
+  public Draft message(String text) {
+    message = Objects.requireNonNull(text, "text");
+    return this;
+  }
+
+  /**
+   * Names the commit from which the values come.
+   *
+   * @param id for example a Git hash
+   * @return this
+   */
+  public Draft commit(String id) {
+    commit = Objects.requireNonNull(id, "id");
+    return this;
+  }
+
+  /**
+   * Creates or replaces a value.
+   *
+   * @param key the path of the value below the root
+   * @param data the new value
+   * @return this
+   */
+  public Draft put(String key, byte[] data) {
+    wanted.put(valid(key), Optional.of(data));
+    return this;
+  }
+
+  /**
+   * Deletes a value if it exists. The values below it stay.
+   *
+   * @param key the path of the value below the root
+   * @return this
+   */
+  public Draft delete(String key) {
+    wanted.put(valid(key), Optional.empty());
+    return this;
+  }
+
+  /**
+   * Requires that a value has not changed since it was read.
+   *
+   * @param key the path of the value below the root
+   * @param stat its stat; null if the value must not exist
+   * @return this
+   */
+  public Draft expect(String key, @Nullable ZnodeStat stat) {
+    expected.put(valid(key), Optional.ofNullable(stat));
+    return this;
+  }
+
+  /**
+   * Requires that no value below the root has changed since a release. To give a folder an exact
+   * content, read {@link Releases#newest} first and then the values.
+   *
+   * @param number the newest change that the caller knows; 0 for none
+   * @return this
+   */
+  public Draft after(long number) {
+    if (number < 0) {
+      throw new IllegalArgumentException("Expected a release of 0 or more, found " + number);
+    }
+    after = number;
+    return this;
+  }
+
+  /**
+   * Adds an operation to the transaction, for example the guard of a lock. It is not sent if no
+   * value differs.
+   *
+   * @param op if it fails, nothing is stored
+   * @return this
+   */
+  public Draft with(Op op) {
+    further.add(op);
+    return this;
+  }
+
+  private String valid(String key) {
+    String fault =
+        Releases.isHidden(key)
+            ? "names that begin with a dot are left out"
+            : releases.pathOf(key).length() > DataLimits.RELEASE_PATH_CHARS_MAX
+                ? "its path has more than " + DataLimits.RELEASE_PATH_CHARS_MAX + " characters"
+                : ZnodePath.problemWith(releases.pathOf(key));
+    if (fault != null) {
+      throw new IllegalArgumentException("config key '" + key + "': " + fault);
+    }
+    return key;
+  }
+
+  /**
+   * {@return the values that would change, in the order of their keys} Stores nothing.
+   *
+   * @throws ReleaseConflictException if a condition does not hold
+   * @throws DocumentSyntaxException if a new value is broken JSON, YAML or properties
+   * @throws IllegalArgumentException if the release does not fit into one request
+   * @throws ReleaseNotFoundException if the history does not have the data
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public List<ValueChange> changes() throws InterruptedException {
+    return Waits.forAnswer(client, toString(), this::changesAsync);
+  }
+
+  /** {@return the result of {@link #changes} as a future} */
+  public CompletableFuture<List<ValueChange>> changesAsync() {
+    return plan(client).thenApply(Plan::changes);
+  }
+
+  /**
+   * Stores all changes in one transaction.
+   *
+   * @return the release; empty if no value differs
+   * @throws ReleaseConflictException if a condition does not hold
+   * @throws DocumentSyntaxException if a new value is broken JSON, YAML or properties
+   * @throws IllegalArgumentException if the release does not fit into one request
+   * @throws ReleaseNotFoundException if the history does not have the data
+   * @throws NoAuthException if a permission is missing, or if a rollback would show the data of a
+   *     deleted znode to more readers
+   * @throws OutcomeUnknownException if the session ended before the answer
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public Optional<Release> publish() throws InterruptedException {
+    return Waits.forAnswer(client, toString(), this::publishAsync);
+  }
+
+  /** {@return the result of {@link #publish} as a future} */
+  public CompletableFuture<Optional<Release>> publishAsync() {
+    return store().thenApply(Outcome::release);
+  }
+
+  CompletableFuture<Outcome> store() {
+    // The inner future carries a failure that must not be retried.
+    return new Attempts(client, toString())
+        .repeat(
+            inTime ->
+                plan(inTime)
+                    .thenCompose(
+                        plan -> {
+                          CompletableFuture<Outcome> sent = send(inTime, plan);
+                          return sent.thenApply(done -> sent)
+                              .exceptionallyCompose(
+                                  failure ->
+                                      Futures.unwrap(failure) instanceof OperationException refusal
+                                              && refusal.opIndex()
+                                                  >= plan.ops().size() - further.size()
+                                          ? completedFuture(sent)
+                                          : failedFuture(failure));
+                        }))
+        .thenCompose(sent -> sent);
+  }
+
+  private CompletableFuture<Outcome> send(QuorateClient inTime, Plan plan) {
+    if (plan.changes().isEmpty()) {
+      return completedFuture(new Outcome(Optional.empty(), plan.zxid()));
+    }
+    List<String> keys = plan.changes().stream().map(ValueChange::key).toList();
+    return inTime
+        .multiAsync(plan.ops())
+        .thenApply(
+            done -> {
+              OpResult.Released made = (OpResult.Released) done.results().get(0);
+              Instant time = Instant.ofEpochMilli(made.timeMillis());
+              return new Outcome(
+                  Optional.of(
+                      new Release(
+                          made.number(),
+                          done.zxid(),
+                          time,
+                          made.author(),
+                          message,
+                          commit,
+                          keys,
+                          false)),
+                  done.zxid());
+            });
+  }
+
+  private CompletableFuture<Plan> plan(QuorateClient inTime) {
+    // A transaction cannot check that a znode is missing, but it can check the whole folder.
+    boolean needsNewest =
+        Stream.concat(wanted.keySet().stream(), expected.keySet().stream()).distinct().count() > 1
+            && (wanted.containsValue(Optional.empty()) || expected.containsValue(Optional.empty()));
+    CompletableFuture<Rollback> base =
+        rollback != null
+            ? rollback.get()
+            : (needsNewest
+                    ? Futures.orIf(NoAuthException.class, releases.newestAsync(), -1L)
+                    : inTime.syncAsync().thenApply(synced -> -1L))
+                .thenApply(newest -> new Rollback(-1, newest, false, List.of()));
+    return base.thenCompose(
+        restored -> {
+          SortedMap<String, Optional<byte[]>> target = new TreeMap<>();
+          restored
+              .changes()
+              .forEach(each -> target.put(each.key(), Optional.ofNullable(each.after())));
+          target.putAll(wanted);
+          return RemoteTree.read(inTime, tree -> read(tree, target.keySet()))
+              .thenCompose(found -> requireAfter().thenApply(holds -> found))
+              // Parsing must not occupy the thread that serves the connection.
+              .thenApplyAsync(
+                  found -> compare(restored, target, found),
+                  client.spi().newSerialExecutor(toString()));
+        });
+  }
+
+  private Map<String, Znode> read(ZnodeReader tree, Set<String> keys) {
+    Map<String, Znode> found = new HashMap<>();
+    Stream.concat(keys.stream(), expected.keySet().stream())
+        .forEach(
+            key ->
+                Optional.ofNullable(tree.get(releases.pathOf(key)))
+                    .ifPresent(znode -> found.put(key, znode)));
+    return found;
+  }
+
+  private CompletableFuture<?> requireAfter() {
+    return after < 0
+        ? completedFuture(true)
+        : releases
+            .newestAsync()
+            .thenAccept(
+                newest -> {
+                  if (newest > after) {
+                    throw new ReleaseConflictException(
+                        "Expected no change of %s after release %d, found release %d. Nothing was stored."
+                            .formatted(releases.root(), after, newest));
+                  }
+                });
+  }
+
+  private Plan compare(
+      Rollback restored, SortedMap<String, Optional<byte[]>> target, Map<String, Znode> found) {
+    List<Op> ops = new ArrayList<>();
+    List<Op> writes = new ArrayList<>();
+    List<ValueChange> changes = new ArrayList<>();
+    boolean reliesOnFolder = rollback != null;
+    requireConditions(restored, found);
+    SortedSet<String> keys = new TreeSet<>(target.keySet());
+    keys.addAll(expected.keySet());
+    long bytes = 0;
+    for (String key : keys) {
+      String path = releases.pathOf(key);
+      Znode znode = found.get(key);
+      byte[] old = Releases.dataOf(znode);
+      byte[] data = target.getOrDefault(key, Optional.ofNullable(old)).orElse(null);
+      boolean differs = !Arrays.equals(old, data);
+      if (znode != null && (!differs || expected.containsKey(key) || restored.expectsBefore())) {
+        ops.add(Op.check(path, znode.stat().version()));
+        ops.add(Op.checkCzxid(path, znode.stat().czxid()));
+      }
+      reliesOnFolder |= znode == null && !differs;
+      if (differs) {
+        if (wanted.containsKey(key)) { // a rollback restores even a broken value
+          Documents.check(key.isEmpty() ? path : key, old, data);
+        }
+        changes.add(new ValueChange(key, old, data));
+        writes.addAll(write(path, znode, data));
+        bytes += path.length() + (data == null ? 0 : data.length);
+      }
+    }
+    long newest = reliesOnFolder && restored.newest() >= 0 ? restored.newest() : after;
+    ops.add(
+        0,
+        Op.release(
+            releases.root(),
+            message,
+            commit,
+            after >= 0 ? Math.min(after, newest) : newest,
+            restored.number()));
+    ops.addAll(writes);
+    ops.addAll(further);
+    if (!changes.isEmpty() && (bytes > BYTES_MAX || ops.size() > DataLimits.MULTI_OPS_MAX)) {
+      String why =
+          ("The release is too large: it has %d bytes in %d operations, and the limits are 1 MiB"
+                  + " and %d operations. Nothing was stored.")
+              .formatted(bytes, ops.size(), DataLimits.MULTI_OPS_MAX);
+      throw new IllegalArgumentException(why, new RequestTooLargeException(why));
+    }
+    return new Plan(
+        changes,
+        ops,
+        found.values().stream().mapToLong(each -> each.stat().mzxid()).max().orElse(0));
+  }
+
+  private void requireConditions(Rollback restored, Map<String, Znode> found) {
+    expected.forEach(
+        (key, stat) -> {
+          Znode now = found.get(key);
+          if (stat.isEmpty()
+              ? Releases.dataOf(now) != null
+              : now == null
+                  || now.stat().czxid() != stat.get().czxid()
+                  || now.stat().version() != stat.get().version()) {
+            throw changed(key, "it was read");
+          }
+        });
+    for (ValueChange change : restored.changes()) {
+      byte[] now = Releases.dataOf(found.get(change.key()));
+      if (restored.expectsBefore()
+          && !Arrays.equals(now, change.before())
+          && !Arrays.equals(now, change.after())) {
+        throw changed(change.key(), "release " + (restored.number() + 1));
+      }
+    }
+  }
+
+  private ReleaseConflictException changed(String key, String since) {
+    return new ReleaseConflictException(
+        "%s has changed since %s. Nothing was stored.".formatted(releases.pathOf(key), since));
+  }
+
+  private static List<Op> write(String path, @Nullable Znode found, byte @Nullable [] data) {
+    Op set = Op.set(path, data);
+    if (found == null) {
+      // The second write raises the version, which distinguishes an empty text from a folder.
+      Op create = Parents.child(path, data, CreateMode.PERSISTENT);
+      return data != null && data.length == 0 ? List.of(create, set) : List.of(create);
+    }
+    if (data == null) {
+      return List.of(found.stat().numChildren() == 0 ? Op.delete(path) : set);
+    }
+    return Parents.isUnwritten(found.stat()) ? List.of(set, Parents.keep(path)) : List.of(set);
+  }
+
+  @Override
+  public String toString() {
+    return "a release of " + releases.root();
+  }
+}

@@ -1,0 +1,27 @@
+package io.quorate.recipes.config;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * One atomic change of values.
+ *
+ * @param number rises with each change below the same top-level znode, so a folder can have gaps
+ * @param zxid the id of the transaction
+ * @param time when the leader accepted it
+ * @param author the identities that the servers verified, such as {@code user:ann}. It begins with
+ *     {@code unauthenticated} if there were none
+ * @param message the reason for the change, or empty
+ * @param commit the commit in a version control system, or empty
+ * @param keys the changed values that this client may see, in order
+ * @param isOutside whether a client made this change with a plain write
+ */
+public record Release(
+    long number,
+    long zxid,
+    Instant time,
+    String author,
+    String message,
+    String commit,
+    List<String> keys,
+    boolean isOutside) {}

@@ -1,0 +1,12 @@
+package io.quorate.recipes.config;
+
+import io.quorate.client.QuorateException;
+
+/** Another change contradicts a condition of a {@link Draft}. Nothing was stored. */
+public final class ReleaseConflictException extends QuorateException {
+  private static final long serialVersionUID = 1L;
+
+  ReleaseConflictException(String message) {
+    super(message);
+  }
+}

@@ -1,0 +1,509 @@
+package io.quorate.recipes.config;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.quorate.client.NoAuthException;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Znode;
+import io.quorate.data.DataLimits;
+import io.quorate.data.HistoryEntry;
+import io.quorate.data.OpResult;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.Parents;
+import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.Waits;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the values below one path atomically, lists these changes, and rolls them back.
+ *
+ * <p>A key is the path of a value below the root, such as {@code shop/db.yml}. The empty key stands
+ * for the root itself. The servers keep the history and record each author.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
+ */
+public final class Releases {
+  private final QuorateClient client;
+  private final String root;
+
+  /**
+   * Use {@code Quorate.releases}.
+   *
+   * @param client the client that sends the requests
+   * @param root a folder of values, or a single value
+   */
+  public Releases(QuorateClient client, String root) {
+    this.client = client;
+    this.root =
+        client.namespace().equals(ZnodePath.ROOT)
+            ? RecipePaths.valid(root, "a configuration")
+            : RecipePaths.validOrRoot(root, "a configuration");
+  }
+
+  /**
+   * {@return the usual root for a path} It ends at the first name {@code config}. Without that
+   * name, it is the top-level znode.
+   *
+   * @param path the absolute path of a value or a folder
+   */
+  public static String rootOf(String path) {
+    String names = path + "/";
+    return path.substring(0, names.indexOf('/', Math.max(0, names.indexOf("/config/")) + 1));
+  }
+
+  /** {@return the path above the keys} */
+  public String root() {
+    return root;
+  }
+
+  /**
+   * {@return the key of a path}
+   *
+   * @param path the root, or an absolute path below it
+   * @throws IllegalArgumentException if it is outside the root
+   */
+  public String keyOf(String path) {
+    if (!ZnodePath.isInSubtree(path, root)) {
+      throw new IllegalArgumentException(path + " is not below " + root);
+    }
+    return path.equals(root) ? "" : path.substring(ZnodePath.child(root, "").length());
+  }
+
+  String pathOf(String key) {
+    return key.isEmpty() ? root : ZnodePath.child(root, key);
+  }
+
+  /** {@return a new draft without changes} */
+  public Draft draft() {
+    return new Draft(client, this, null);
+  }
+
+  /**
+   * {@return all values as of one moment, by key} Names that begin with a dot are left out.
+   *
+   * @throws NoAuthException if this client may not read one of them
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public SortedMap<String, StoredValue> values() throws InterruptedException {
+    return Waits.forAnswer(client, toString(), this::valuesAsync);
+  }
+
+  /** {@return the result of {@link #values} as a future} */
+  public CompletableFuture<SortedMap<String, StoredValue>> valuesAsync() {
+    return readValues(false);
+  }
+
+  /**
+   * {@return those {@link #values} that this client may read}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public SortedMap<String, StoredValue> readableValues() throws InterruptedException {
+    return Waits.forAnswer(client, toString(), this::readableValuesAsync);
+  }
+
+  /** {@return the result of {@link #readableValues} as a future} */
+  public CompletableFuture<SortedMap<String, StoredValue>> readableValuesAsync() {
+    return readValues(true);
+  }
+
+  /**
+   * Takes the values that changed during the walk from the history, so writers cannot starve it.
+   */
+  private CompletableFuture<SortedMap<String, StoredValue>> readValues(boolean skipsProtected) {
+    return newestAsync()
+        .thenCompose(
+            start ->
+                RemoteTree.read(
+                        client,
+                        path -> skipsProtected,
+                        tree -> collect(tree, root, new TreeMap<>()))
+                    .thenCompose(
+                        found ->
+                            history(DataLimits.HISTORY_VERSIONS_MAX)
+                                .thenCompose(history -> asOf(start, found, history))));
+  }
+
+  private Map<String, Znode> collect(ZnodeReader tree, String path, Map<String, Znode> found) {
+    Znode znode = tree.get(path);
+    if (znode != null) {
+      found.put(keyOf(path), znode);
+      if (znode.stat().numChildren() > 0) {
+        tree.prefetch(path, Integer.MAX_VALUE);
+        tree.children(path).stream()
+            .filter(name -> !isHidden(name))
+            .forEach(name -> collect(tree, ZnodePath.child(path, name), found));
+      }
+    }
+    return found;
+  }
+
+  private CompletableFuture<SortedMap<String, StoredValue>> asOf(
+      long number, Map<String, Znode> found, OpResult.HistoryPage history) {
+    Map<Long, Long> byZxid = new HashMap<>();
+    history.entries().stream()
+        .filter(entry -> !entry.isOutside())
+        .forEach(entry -> byZxid.put(entry.zxid(), entry.number()));
+    return valuesAt(keys(history, entry -> entry.number() > number), number)
+        .thenApply(
+            older -> {
+              found.putAll(older);
+              SortedMap<String, StoredValue> values = new TreeMap<>();
+              found.forEach(
+                  (key, znode) -> {
+                    byte[] data = dataOf(znode);
+                    if (data != null && !isHidden(key) && (data.length > 0 || !key.isEmpty())) {
+                      values.put(
+                          key,
+                          new StoredValue(
+                              data, znode.stat(), byZxid.getOrDefault(znode.stat().mzxid(), 0L)));
+                    }
+                  });
+              if (values.size() > 1) {
+                values.remove(""); // the root is a folder
+              }
+              return values;
+            });
+  }
+
+  /** Returns null for a missing znode and for a folder. */
+  static byte @Nullable [] dataOf(@Nullable Znode znode) {
+    return znode == null || (Parents.isUnwritten(znode.stat()) && znode.stat().cversion() != 0)
+        ? null
+        : znode.data();
+  }
+
+  static boolean isHidden(String key) {
+    return key.startsWith(".") || key.contains("/.");
+  }
+
+  /**
+   * {@return the number of the newest change, for {@link Draft#after}; 0 if there is none}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public long newest() throws InterruptedException {
+    return Waits.forAnswer(client, toString(), this::newestAsync);
+  }
+
+  /** {@return the result of {@link #newest} as a future} */
+  public CompletableFuture<Long> newestAsync() {
+    return client
+        .syncAsync()
+        .thenCompose(synced -> history(0))
+        .thenApply(OpResult.HistoryPage::newest);
+  }
+
+  /**
+   * {@return the releases and the changes outside a release, the newest first}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public List<Release> list() throws InterruptedException {
+    return Waits.forAnswer(client, toString(), this::listAsync);
+  }
+
+  /** {@return the result of {@link #list} as a future} */
+  public CompletableFuture<List<Release>> listAsync() {
+    return history()
+        .thenApply(
+            history -> {
+              SortedMap<Long, List<HistoryEntry>> byNumber =
+                  new TreeMap<>(Comparator.reverseOrder());
+              history
+                  .entries()
+                  .forEach(
+                      entry ->
+                          byNumber
+                              .computeIfAbsent(entry.number(), number -> new ArrayList<>())
+                              .add(entry));
+              // Only the later pages know about a newer release.
+              return byNumber.tailMap(history.newest()).values().stream()
+                  .map(Releases::releaseOf)
+                  .toList();
+            });
+  }
+
+  private static Release releaseOf(List<HistoryEntry> entries) {
+    HistoryEntry first = Collections.min(entries, Comparator.comparing(HistoryEntry::isOutside));
+    return new Release(
+        first.number(),
+        first.zxid(),
+        Instant.ofEpochMilli(first.timeMillis()),
+        first.author(),
+        first.message(),
+        first.commit(),
+        entries.stream().map(HistoryEntry::key).sorted().toList(),
+        first.isOutside());
+  }
+
+  /**
+   * {@return the changes of a release that this client may see, in the order of their keys}
+   *
+   * @param number the number of a release, or of a change outside a release
+   * @throws ReleaseNotFoundException if the history does not have the data
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public List<ValueChange> changes(long number) throws InterruptedException {
+    return Waits.forAnswer(client, toString(), () -> changesAsync(number));
+  }
+
+  /**
+   * {@return the result of {@link #changes} as a future}
+   *
+   * @param number the number of a release, or of a change outside a release
+   */
+  public CompletableFuture<List<ValueChange>> changesAsync(long number) {
+    return history().thenCompose(history -> changesIn(history, number));
+  }
+
+  private CompletableFuture<List<ValueChange>> changesIn(
+      OpResult.HistoryPage history, long number) {
+    List<String> keys = keys(history, entry -> entry.number() == number);
+    if (keys.isEmpty()) {
+      throw unknown(number);
+    }
+    return valuesAt(keys, number - 1)
+        .thenCompose(
+            before ->
+                valuesAt(keys, number)
+                    .thenApply(
+                        after ->
+                            keys.stream()
+                                .map(
+                                    key ->
+                                        new ValueChange(
+                                            key, dataOf(before.get(key)), dataOf(after.get(key))))
+                                .toList()));
+  }
+
+  /**
+   * {@return a value as it was after a release; empty if it did not exist}
+   *
+   * @param key the path of the value below the root
+   * @param number the number of a release, or of a change outside a release
+   * @throws ReleaseNotFoundException if the history does not have the data
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public Optional<byte[]> valueAt(String key, long number) throws InterruptedException {
+    return Waits.forAnswer(client, toString(), () -> valueAtAsync(key, number));
+  }
+
+  /**
+   * {@return the result of {@link #valueAt} as a future}
+   *
+   * @param key the path of the value below the root
+   * @param number the number of a release, or of a change outside a release
+   */
+  public CompletableFuture<Optional<byte[]>> valueAtAsync(String key, long number) {
+    return newestAsync()
+        .thenCompose(newest -> number > newest ? failedFuture(unknown(number)) : read(key, number))
+        .thenApply(znode -> Optional.ofNullable(dataOf(znode)));
+  }
+
+  /**
+   * {@return the release that wrote a version, as in {@link StoredValue#release}} Needs only the
+   * permission to read that value.
+   *
+   * @param key the path of the value below the root
+   * @param stat the stat of the version
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public long numberOf(String key, ZnodeStat stat) throws InterruptedException {
+    return Waits.forAnswer(client, toString(), () -> numberOfAsync(key, stat));
+  }
+
+  /**
+   * {@return the result of {@link #numberOf} as a future}
+   *
+   * @param key the path of the value below the root
+   * @param stat the stat of the version
+   */
+  public CompletableFuture<Long> numberOfAsync(String key, ZnodeStat stat) {
+    return client
+        .historyAsync(pathOf(key), "", DataLimits.HISTORY_VERSIONS_MAX)
+        .thenApply(
+            page ->
+                page.entries().stream()
+                    .filter(entry -> entry.zxid() == stat.mzxid() && !entry.isOutside())
+                    .map(HistoryEntry::number)
+                    .findFirst()
+                    .orElse(0L));
+  }
+
+  /**
+   * Erases the old data of a value, for example after a leak. Replace or delete the value first.
+   *
+   * @param key the path of the value below the root
+   * @throws NoAuthException without the permission ADMIN on the value
+   * @throws NoNodeException if the value has no history
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public void purge(String key) throws InterruptedException {
+    Waits.forAnswer(client, toString(), () -> purgeAsync(key));
+  }
+
+  /**
+   * {@return a future that completes when {@link #purge} would return}
+   *
+   * @param key the path of the value below the root
+   */
+  public CompletableFuture<Void> purgeAsync(String key) {
+    return client.multiAsync(Op.purgeHistory(pathOf(key))).thenAccept(done -> {});
+  }
+
+  /**
+   * {@return a draft that makes all values as they were after a release} It deletes newer values
+   * and restores deleted ones. The draft reads the history when it is used.
+   *
+   * @param number the number of a release, or of a change outside a release
+   */
+  public Draft rollbackTo(long number) {
+    return new Draft(client, this, () -> history().thenCompose(history -> stateAt(history, number)))
+        .message("Roll back to release " + number);
+  }
+
+  /**
+   * {@return a draft that reverts one release and keeps all others} It fails with {@link
+   * ReleaseConflictException} if one of the values has changed again since.
+   *
+   * @param number the number of a release, or of a change outside a release
+   */
+  public Draft undo(long number) {
+    return new Draft(
+            client, this, () -> history().thenCompose(history -> inverseOf(history, number)))
+        .message("Undo release " + number);
+  }
+
+  private CompletableFuture<Draft.Rollback> stateAt(OpResult.HistoryPage history, long number) {
+    if (number < 0 || number > history.newest()) {
+      throw unknown(number);
+    }
+    if (number < history.completeAfter()) {
+      throw new ReleaseNotFoundException(
+          ("Cannot roll %s back to release %d. Changes up to release %d have left the history,"
+                  + " or this client may not read them. Undo single releases instead.")
+              .formatted(root, number, history.completeAfter()));
+    }
+    List<String> keys = keys(history, entry -> entry.number() > number);
+    return valuesAt(keys, number)
+        .thenApply(
+            old ->
+                new Draft.Rollback(
+                    number,
+                    history.newest(),
+                    false,
+                    keys.stream()
+                        .map(key -> new ValueChange(key, null, dataOf(old.get(key))))
+                        .toList()));
+  }
+
+  private CompletableFuture<Draft.Rollback> inverseOf(OpResult.HistoryPage history, long number) {
+    List<HistoryEntry> entries =
+        history.entries().stream().filter(entry -> entry.number() == number).toList();
+    if (!entries.isEmpty() && entries.size() < entries.get(0).values()) {
+      throw new ReleaseNotFoundException(
+          "Cannot undo release %d. It changed %d values, but the history of %s shows only %d."
+              .formatted(number, entries.get(0).values(), root, entries.size()));
+    }
+    return changesIn(history, number)
+        .thenApply(
+            changes ->
+                new Draft.Rollback(
+                    number - 1,
+                    -1,
+                    true,
+                    changes.stream()
+                        .map(each -> new ValueChange(each.key(), each.after(), each.before()))
+                        .toList()));
+  }
+
+  private ReleaseNotFoundException unknown(long number) {
+    return new ReleaseNotFoundException(
+        "The history of %s has no release %d.".formatted(root, number));
+  }
+
+  private static List<String> keys(OpResult.HistoryPage history, Predicate<HistoryEntry> filter) {
+    return history.entries().stream()
+        .filter(filter)
+        .map(HistoryEntry::key)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private CompletableFuture<Map<String, Znode>> valuesAt(List<String> keys, long number) {
+    return Futures.all(
+            keys.stream()
+                .map(key -> read(key, number).thenApply(znode -> Map.entry(key, znode)))
+                .toList())
+        .thenApply(
+            all -> all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+  }
+
+  private CompletableFuture<Znode> read(String key, long number) {
+    return Futures.recover(
+        NoNodeException.class,
+        client.valueAtAsync(pathOf(key), number),
+        () ->
+            failedFuture(
+                new ReleaseNotFoundException(
+                    "The history no longer has %s as of release %d. It is too old, or was purged."
+                        .formatted(pathOf(key), number))));
+  }
+
+  /** Includes all changes that were complete before the call. */
+  private CompletableFuture<OpResult.HistoryPage> history() {
+    return client.syncAsync().thenCompose(synced -> history(DataLimits.HISTORY_VERSIONS_MAX));
+  }
+
+  private CompletableFuture<OpResult.HistoryPage> history(int versions) {
+    return pagesFrom("", versions, new ArrayList<>());
+  }
+
+  /** Joins all pages. The newest number is that of the first page. */
+  private CompletableFuture<OpResult.HistoryPage> pagesFrom(
+      String key, int versions, List<HistoryEntry> entries) {
+    return client
+        .historyAsync(root, key, versions)
+        .thenCompose(
+            page -> {
+              entries.addAll(page.entries());
+              return (page.nextKey().isEmpty()
+                      ? completedFuture(page)
+                      : pagesFrom(page.nextKey(), versions, entries))
+                  .thenApply(
+                      rest ->
+                          new OpResult.HistoryPage(
+                              entries,
+                              "",
+                              page.newest(),
+                              Math.max(page.completeAfter(), rest.completeAfter())));
+            });
+  }
+
+  @Override
+  public String toString() {
+    return "releases of " + root;
+  }
+}
