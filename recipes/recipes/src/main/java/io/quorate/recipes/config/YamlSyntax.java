@@ -95,9 +95,6 @@ final class YamlSyntax extends SafeConstructor {
     } else if (node instanceof MappingNode map) {
       for (NodeTuple entry : map.getValue()) {
         Node name = entry.getKeyNode();
-        if (name.getTag().equals(Tag.NULL)) {
-          throw invalid(name.getStartMark(), "This key is null. Put it in quotes.");
-        }
         spent += name.getTag().equals(Tag.STR) ? 0 : OTHER_KEY_COST;
         visit(name, depth + 1);
         visit(entry.getValueNode(), depth + 1);
