@@ -18,6 +18,7 @@ import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Secrets;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
@@ -107,6 +108,19 @@ public final class Quorate implements AutoCloseable {
    */
   public Quorate keepLocalCopy(Path directory) {
     CopyDirectory.open(internal, directory);
+    return this;
+  }
+
+  /**
+   * Sets the keys with which each {@link Config} and {@link ConfigTree} decrypts its values. Call
+   * it before you start them. It applies to all users of the client. Without a fitting key, an
+   * encrypted value is invalid.
+   *
+   * @param secrets the private keys
+   * @return this
+   */
+  public Quorate decryptWith(Secrets secrets) {
+    secrets.useFor(internal);
     return this;
   }
 

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each write is a release, which {@link Releases} can list and roll back. A write fails with
  * {@link OutcomeUnknownException} if its session ended before the answer.
  *
+ * <p>It decrypts {@link Secrets}. After that, a write fails with {@link IllegalStateException}
+ * unless the new value is one encrypted string. See {@link #withoutDecryption}.
+ *
  * <p>Set the options before {@link #start}.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
@@ -47,6 +50,7 @@ public final class Config<T> extends LocalCopy<T> {
   private final Codec<T> codec;
   private Consumer<? super T> check = value -> {};
   private @Nullable T initial;
+  private boolean decrypts = true;
   private volatile @Nullable T value;
 
   /** As it was when this copy last changed; null if it does not exist. */
@@ -101,6 +105,17 @@ public final class Config<T> extends LocalCopy<T> {
   }
 
   /**
+   * Leaves encrypted values as they are, for a program that shows, copies or edits them. Call this
+   * before {@link #start}.
+   *
+   * @return this
+   */
+  public Config<T> withoutDecryption() {
+    decrypts = false;
+    return this;
+  }
+
+  /**
    * Begins to load the value in the background.
    *
    * @return this
@@ -127,7 +142,7 @@ public final class Config<T> extends LocalCopy<T> {
     }
     try {
       // The application can have stricter rules than when it saved the value.
-      value = valid(codec.decode(saved.getBytes(ISO_8859_1)));
+      value = open(saved.getBytes(ISO_8859_1), check);
       stored = true;
       restored = true;
     } catch (RuntimeException | Error e) {
@@ -180,7 +195,7 @@ public final class Config<T> extends LocalCopy<T> {
     if (changes.isEmpty()) {
       return null;
     }
-    T next = read(path(), found, each -> valid(decode(codec, each)));
+    T next = read(path(), found, each -> open(each.data(), check));
     if (next != null) {
       value = next;
       trusted = next;
@@ -191,9 +206,15 @@ public final class Config<T> extends LocalCopy<T> {
     return next;
   }
 
-  private T valid(T read) {
-    check.accept(read);
-    return read;
+  private T open(byte @Nullable [] data, Consumer<? super T> checking) {
+    Function<byte[], T> reader =
+        plain -> {
+          T read = codec.decode(plain);
+          checking.accept(read);
+          return read;
+        };
+    byte[] bytes = Objects.requireNonNullElse(data, new byte[0]);
+    return decrypts ? Decryption.of(client).read(path(), bytes, reader) : reader.apply(bytes);
   }
 
   @Override
@@ -262,7 +283,8 @@ public final class Config<T> extends LocalCopy<T> {
     return write(
             slow(),
             current -> {
-              T before = current == null || isUnset(current) ? trusted : decode(codec, current);
+              T before =
+                  current == null || isUnset(current) ? trusted : open(current.data(), any -> {});
               if (before == null) {
                 throw absent();
               }
@@ -292,6 +314,9 @@ public final class Config<T> extends LocalCopy<T> {
   }
 
   private byte[] encoded(T next) {
+    if (decrypts) {
+      Decryption.of(client).checkWrite(path(), next);
+    }
     check.accept(next);
     return codec.encode(next);
   }

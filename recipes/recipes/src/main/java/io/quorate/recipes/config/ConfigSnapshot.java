@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -15,15 +16,18 @@ import java.util.TreeMap;
  * @param zxid the id of the last transaction that this snapshot includes; 0 if it is from the local
  *     copy
  * @param values the texts by key, for example {@code db/url}, in the order of the keys
+ * @param secretKeys the keys whose texts were decrypted
  */
-public record ConfigSnapshot(long zxid, SortedMap<String, String> values) {
+public record ConfigSnapshot(long zxid, SortedMap<String, String> values, Set<String> secretKeys) {
   /**
-   * Copies the map.
+   * Copies the collections.
    *
    * @param zxid the id of the last transaction that this snapshot includes
    * @param values the texts by key
+   * @param secretKeys the keys whose texts were decrypted
    */
   public ConfigSnapshot {
+    secretKeys = Set.copyOf(secretKeys);
     values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
   }
 
@@ -77,7 +81,22 @@ public record ConfigSnapshot(long zxid, SortedMap<String, String> values) {
    * @throws UnsupportedOperationException if a component has another type
    */
   public <R extends Record> R bind(Class<R> type) {
-    return RecordBinding.bind(type, values);
+    try {
+      return RecordBinding.bind(type, values);
+    } catch (ConfigBindException e) {
+      // The constructor of a record can quote any of its components.
+      String key = e.key();
+      boolean seesSecret =
+          secretKeys.stream()
+              .anyMatch(
+                  each -> key.equals(type.getSimpleName()) || (each + "/").startsWith(key + "/"));
+      Throwable cause = e.getCause();
+      if (cause == null || !seesSecret) {
+        throw e;
+      }
+      throw new ConfigBindException(
+          key, e.expected(), "a value with a secret", Decryption.withoutMessage(cause));
+    }
   }
 
   @Override

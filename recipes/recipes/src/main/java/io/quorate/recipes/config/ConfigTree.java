@@ -6,6 +6,7 @@ import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
+import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.internal.Parents;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Data that is not UTF-8 is a {@link #problem}. Its key keeps the last valid text.
  *
+ * <p>It decrypts {@link Secrets}. If that fails, all keys keep their texts. An update of a
+ * decrypted key throws {@link IllegalStateException} unless the new text is one encrypted value.
+ *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
@@ -48,6 +52,11 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
   /** The newest texts among which no key was left out as invalid. */
   private volatile @Nullable Map<String, String> lastComplete;
 
+  /** The texts of the snapshot before decryption. Confined to the updates. */
+  private Map<String, String> stored = Map.of();
+
+  private boolean isDecryptable = true;
+  private boolean decrypts = true;
   private boolean usesLocalCopy = true;
 
   /**
@@ -72,15 +81,24 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
   }
 
   /**
+   * Leaves encrypted values as they are, for a program that shows, copies or edits them. Call this
+   * before {@link #start}.
+   *
+   * @return this
+   */
+  public ConfigTree withoutDecryption() {
+    decrypts = false;
+    return this;
+  }
+
+  /**
    * Begins to load the texts in the background.
    *
    * @return this
    */
   public ConfigTree start() {
     if (usesLocalCopy) {
-      keepOnDisk(
-          () -> Optional.ofNullable(lastComplete),
-          saved -> snapshot = new ConfigSnapshot(0, new TreeMap<>(saved)));
+      keepOnDisk(() -> Optional.ofNullable(lastComplete), saved -> show(0, saved));
     }
     begin(Integer.MAX_VALUE);
     return this;
@@ -150,7 +168,9 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
       long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
     ConfigSnapshot was = snapshot;
     if (was != null && lastComplete != null && changes.isEmpty()) {
-      snapshot = new ConfigSnapshot(zxid, was.values());
+      if (isDecryptable) {
+        snapshot = new ConfigSnapshot(zxid, was.values(), was.secretKeys());
+      }
       return null;
     }
     for (ZnodeChange change : changes) {
@@ -159,8 +179,14 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
         checked(change.path(), null);
       }
     }
-    ConfigSnapshot now = new ConfigSnapshot(zxid, values(new TreeMap<>(znodes), was));
-    snapshot = now;
+    Set<String> invalid = new HashSet<>();
+    ConfigSnapshot now = show(zxid, values(new TreeMap<>(znodes), invalid));
+    if (now == null) {
+      return null;
+    }
+    if (stored.keySet().containsAll(invalid)) {
+      lastComplete = stored;
+    }
     boolean isNews =
         was == null
             || !was.values().equals(now.values())
@@ -168,11 +194,47 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     return isNews ? now : null;
   }
 
-  private SortedMap<String, String> values(
-      SortedMap<String, Znode> znodes, @Nullable ConfigSnapshot was) {
+  /** Returns null and keeps the whole snapshot if a text cannot be decrypted. */
+  private @Nullable ConfigSnapshot show(long zxid, Map<String, String> texts) {
+    ConfigSnapshot was = snapshot;
+    SortedMap<String, String> values = new TreeMap<>(texts);
+    Set<String> secretKeys = new HashSet<>();
+    for (Map.Entry<String, String> entry : values.entrySet()) {
+      String key = entry.getKey();
+      String text = entry.getValue();
+      if (was != null && text.equals(stored.get(key))) {
+        was.value(key).ifPresent(entry::setValue);
+      } else if (decrypts) {
+        String at = path() + "/" + key;
+        try {
+          entry.setValue(
+              Decryption.of(client).read(at, Codec.TEXT.encode(text), Codec.TEXT::decode));
+        } catch (RuntimeException e) {
+          isDecryptable = false;
+          checked(
+              "secrets", new InvalidValueException(at, zxid, String.valueOf(e.getMessage()), e));
+          return null;
+        }
+      }
+      if (!text.equals(entry.getValue())) {
+        secretKeys.add(key);
+      }
+    }
+    isDecryptable = true;
+    checked("secrets", null);
+    stored = texts;
+    snapshot = new ConfigSnapshot(zxid, values, secretKeys);
+    return snapshot;
+  }
+
+  @Override
+  protected boolean isComplete() {
+    return snapshot != null;
+  }
+
+  private SortedMap<String, String> values(SortedMap<String, Znode> znodes, Set<String> invalid) {
     SortedMap<String, String> values = new TreeMap<>();
     Set<Long> found = new HashSet<>();
-    Set<String> invalid = new HashSet<>();
     znodes.forEach(
         (at, znode) -> {
           String key = keyOf(at);
@@ -188,15 +250,10 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
             values.put(key, text);
           } else {
             invalid.add(key);
-            if (was != null) {
-              was.value(key).ifPresent(last -> values.put(key, last));
-            }
+            values.computeIfAbsent(key, stored::get);
           }
         });
     folders = found;
-    if (values.keySet().containsAll(invalid)) {
-      lastComplete = values;
-    }
     return values;
   }
 
@@ -242,7 +299,10 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     return draft.store().thenCompose(outcome -> shown(outcome.zxid()));
   }
 
-  private static byte[] bytesOf(String key, String text) {
+  private byte[] bytesOf(String key, String text) {
+    if (decrypts) {
+      Decryption.of(client).checkWrite(path() + "/" + key, text);
+    }
     try {
       return Codec.TEXT.encode(Objects.requireNonNull(text, key));
     } catch (CodecException e) {

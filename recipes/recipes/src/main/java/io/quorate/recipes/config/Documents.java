@@ -35,8 +35,6 @@ public final class Documents {
   /** Text such as {@code {0} items} or {@code {cipher}...}. */
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\w++}");
 
-  private static final Pattern ENCRYPTED = Pattern.compile("\\{[a-z]++}\\S++");
-
   /** The syntax of a value. */
   public enum Format {
     /** One JSON value in UTF-8, without duplicate keys. */
@@ -98,7 +96,7 @@ public final class Documents {
       return;
     }
     String text = stripped(after);
-    if (ENCRYPTED.matcher(text).matches()) {
+    if (Secrets.isEncryptedAsAWhole(text)) {
       return;
     }
     boolean hasBracket =
@@ -123,7 +121,7 @@ public final class Documents {
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 
-  private static boolean hasUtf16Mark(byte[] data) {
+  static boolean hasUtf16Mark(byte[] data) {
     int start = data.length < 2 ? 0 : ByteBuffer.wrap(data).getChar();
     return start == 0xFEFF || start == 0xFFFE;
   }

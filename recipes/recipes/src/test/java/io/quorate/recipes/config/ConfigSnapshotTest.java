@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ConfigSnapshotTest {
   private static ConfigSnapshot picture(Map<String, String> values) {
-    return new ConfigSnapshot(1, new TreeMap<>(values));
+    return new ConfigSnapshot(1, new TreeMap<>(values), Set.of());
   }
 
   @Test

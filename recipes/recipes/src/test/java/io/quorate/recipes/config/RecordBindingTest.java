@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,7 +58,7 @@ class RecordBindingTest {
           "db/url", "jdbc:x");
 
   private static <R extends Record> R bind(Class<R> type, Map<String, String> values) {
-    return new ConfigSnapshot(1, new TreeMap<>(values)).bind(type);
+    return new ConfigSnapshot(1, new TreeMap<>(values), Set.of()).bind(type);
   }
 
   @Test

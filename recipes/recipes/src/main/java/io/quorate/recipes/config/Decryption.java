@@ -1,0 +1,59 @@
+package io.quorate.recipes.config;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.CodecException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The keys of a client, and the rules that keep its decrypted values in memory. Thread-safe. */
+final class Decryption {
+  volatile Secrets secrets = Secrets.read(List.of());
+
+  /** The application can hold a secret from each of these paths, also an outdated one. */
+  private final Set<String> decrypted = ConcurrentHashMap.newKeySet();
+
+  static Decryption of(QuorateClient client) {
+    return client.spi().shared(Decryption.class, Decryption::new);
+  }
+
+  /** Decrypts the data for a reader, whose exceptions may quote it. */
+  <T> T read(String path, byte[] stored, Function<byte[], T> reader) {
+    byte[] plain = secrets.decrypt(path, stored, secret -> secret);
+    if (Arrays.equals(plain, stored)) {
+      return reader.apply(stored);
+    }
+    decrypted.add(path);
+    try {
+      return reader.apply(plain);
+    } catch (RuntimeException | Error e) {
+      throw new CodecException(
+          "The codec or the check threw "
+              + e.getClass().getSimpleName()
+              + ". Its message is hidden, because the value contains a secret.",
+          withoutMessage(e));
+    }
+  }
+
+  /** Returns an exception with only the class name and the stack trace of another. */
+  static Throwable withoutMessage(Throwable failure) {
+    Throwable copy = new RuntimeException(failure.getClass().getName());
+    copy.setStackTrace(failure.getStackTrace());
+    return copy;
+  }
+
+  /** A codec can move or transform a secret, so no comparison could prove a write harmless. */
+  void checkWrite(String path, @Nullable Object value) {
+    if (decrypted.contains(path)
+        && !(value instanceof String text && Secrets.isEncryptedAsAWhole(text))) {
+      throw new IllegalStateException(
+          "Cannot write "
+              + path
+              + ", because that could store a decrypted secret as plain text. Write it through a"
+              + " configuration withoutDecryption().");
+    }
+  }
+}

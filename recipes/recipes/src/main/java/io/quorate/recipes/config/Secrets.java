@@ -1,0 +1,213 @@
+package io.quorate.recipes.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.nimbusds.jose.jwk.ECKey;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.internal.disk.KeyFiles;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The private keys with which an application decrypts configuration values. Immutable.
+ *
+ * <pre>{@code
+ * quorate.decryptWith(Secrets.read(Path.of("/run/secrets/shop.key")));
+ * }</pre>
+ *
+ * <p>It reads the values of {@code quorate config encrypt}, which begin with {@code jwe~}, and the
+ * {@code {cipher}} values of Spring Cloud Config Server.
+ */
+public final class Secrets {
+  /** Within a text, {cipher} can be a placeholder, so it counts only before a full ciphertext. */
+  private static final Pattern ENCRYPTED =
+      Pattern.compile(
+          "jwe~[\\w.~-]{8,}+|^\\{cipher}\\S*+|\\{cipher}(?:\\{\\w++:[^{}]*+}){0,4}[A-Za-z0-9+/=]{32,}+");
+
+  private record Key(String prefix, Function<String, Optional<String>> decrypt) {}
+
+  private final List<Key> keys;
+
+  private Secrets(List<Key> keys) {
+    this.keys = keys;
+  }
+
+  /**
+   * A new key pair as two JSON Web Keys.
+   *
+   * @param privateKey the content of a file for {@link Secrets#read}
+   * @param publicKey the content of a file for {@link Recipients#read}
+   */
+  public record NewKey(String privateKey, String publicKey) {
+    /** Leaves the private key out. */
+    @Override
+    public String toString() {
+      return publicKey;
+    }
+  }
+
+  /** {@return a new random key pair} */
+  public static NewKey newKey() {
+    ECKey key = Jwe.newKey();
+    return new NewKey(key.toJSONString(), key.toPublicJWK().toJSONString());
+  }
+
+  /**
+   * {@return the keys in these files} Any of them can decrypt a value, so keys can be rotated.
+   *
+   * @param files each has a private key from {@code quorate config keygen}, or Config Server's
+   *     {@code encrypt.*} settings as properties
+   * @throws IllegalArgumentException if a file has no valid private key
+   * @throws UncheckedIOException if a file cannot be read
+   */
+  public static Secrets read(List<Path> files) {
+    return new Secrets(files.stream().map(Secrets::keyIn).toList());
+  }
+
+  /**
+   * {@return the private key in a file} See {@link #read(List)}.
+   *
+   * @param file the file with the key
+   */
+  public static Secrets read(Path file) {
+    return read(List.of(file));
+  }
+
+  private static Key keyIn(Path file) {
+    String text = new String(KeyFiles.read(file), UTF_8);
+    if (text.stripLeading().startsWith("{")) {
+      ECKey key = Jwe.parseKey(file, text, true);
+      return new Key(Jwe.PREFIX, value -> Jwe.decrypt(value, key));
+    }
+    Properties settings = DocumentStrings.properties(text);
+    return configServerKey(
+            name ->
+                settings.getProperty(
+                    name, settings.getProperty(name.replace("key-store", "keyStore"))))
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    file
+                        + ": Expected the private key from quorate config keygen, or properties"
+                        + " with encrypt.key or encrypt.key-store.location."));
+  }
+
+  private static Optional<Key> configServerKey(Function<String, @Nullable String> settings) {
+    return ConfigServerKey.of(settings).map(key -> new Key(ConfigServerKey.PREFIX, key::decrypt));
+  }
+
+  /**
+   * {@return these keys, and the key in Config Server's settings if there is one}
+   *
+   * @param settings returns null or the value for a name such as {@code encrypt.key}
+   * @throws IllegalArgumentException if the key is invalid
+   * @throws UncheckedIOException if the key store cannot be read
+   */
+  public Secrets withConfigServerKey(Function<String, @Nullable String> settings) {
+    return new Secrets(Stream.concat(keys.stream(), configServerKey(settings).stream()).toList());
+  }
+
+  /** {@return whether there is no key} */
+  public boolean isEmpty() {
+    return keys.isEmpty();
+  }
+
+  /**
+   * Use {@code Quorate.decryptWith}.
+   *
+   * @param client the client whose configurations use these keys
+   */
+  public void useFor(QuorateClient client) {
+    Decryption.of(client).secrets = this;
+  }
+
+  /**
+   * {@return whether a text is an encrypted value or contains one}
+   *
+   * @param text any text
+   */
+  public static boolean isEncrypted(String text) {
+    return hasPrefix(text) && ENCRYPTED.matcher(text).find();
+  }
+
+  static boolean isEncryptedAsAWhole(String text) {
+    return ENCRYPTED.matcher(text.strip()).matches();
+  }
+
+  private static boolean hasPrefix(String text) {
+    return text.contains(Jwe.PREFIX) || text.contains(ConfigServerKey.PREFIX);
+  }
+
+  /**
+   * {@return the text with the secret in place of each encrypted value}
+   *
+   * @param text any text. White space around a single encrypted value is ignored
+   * @throws DecryptionException if a value is damaged, or if no key fits
+   */
+  public String decrypt(String text) {
+    return decrypt(text, secret -> secret);
+  }
+
+  /**
+   * {@return the text with a replacement for each encrypted value}
+   *
+   * @param text any text. White space around a single encrypted value is ignored
+   * @param replacement gets each secret, for example to escape it or to encrypt it again
+   * @throws DecryptionException if a value is damaged, or if no key fits
+   */
+  public String decrypt(String text, UnaryOperator<String> replacement) {
+    return ENCRYPTED
+        .matcher(isEncryptedAsAWhole(text) ? text.strip() : text)
+        .replaceAll(found -> Matcher.quoteReplacement(replacement.apply(secretOf(found.group()))));
+  }
+
+  /**
+   * {@return the document with a replacement for each encrypted value} In JSON, YAML and
+   * properties, the replacement is escaped, and comments stay as they are.
+   *
+   * @param name decides the {@linkplain Documents#formatOf(String, byte[]) format}
+   * @param document any data
+   * @param replacement gets each secret
+   * @throws DecryptionException if a value is damaged, or if no key fits
+   * @throws DocumentSyntaxException if a document with an encrypted value is broken
+   */
+  public byte[] decrypt(String name, byte[] document, UnaryOperator<String> replacement) {
+    Charset charset = DocumentStrings.charsetOf(document);
+    String text = new String(document, charset);
+    if (!hasPrefix(text)) {
+      return document;
+    }
+    Documents.check(name, null, document);
+    Documents.Format format =
+        isEncryptedAsAWhole(text) ? Documents.Format.TEXT : Documents.formatOf(name, document);
+    String result = DocumentStrings.replace(format, text, each -> decrypt(each, replacement));
+    if (!charset.newEncoder().canEncode(result)) {
+      throw new DecryptionException("Convert the document to UTF-8.");
+    }
+    return result.equals(text) ? document : result.getBytes(charset);
+  }
+
+  /** All failures of a key look alike, because their differences would help to attack AES-CBC. */
+  private String secretOf(String value) {
+    List<Key> candidates = keys.stream().filter(key -> value.startsWith(key.prefix())).toList();
+    if (candidates.isEmpty()) {
+      throw new DecryptionException(
+          "This process has no key for %s values. See docs/recipes/secrets.md."
+              .formatted(value.startsWith(Jwe.PREFIX) ? Jwe.PREFIX : ConfigServerKey.PREFIX));
+    }
+    return candidates.stream()
+        .flatMap(key -> key.decrypt().apply(value).stream())
+        .findFirst()
+        .orElseThrow(
+            () -> new DecryptionException("It is damaged, or was encrypted for another key."));
+  }
+}
