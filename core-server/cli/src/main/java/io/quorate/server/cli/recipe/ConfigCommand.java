@@ -13,11 +13,13 @@ import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate config}. */
@@ -134,6 +136,51 @@ public record ConfigCommand(QuorateCommand quorate) {
     watch.run(quorate);
   }
 
+  @Command(
+      name = "keygen",
+      header = "Create a key pair for secrets",
+      footer = "quorate config keygen shop.key",
+      description =
+          "Writes a private key to FILE, with the mode 0600, and its public key to FILE.pub. It"
+              + " needs no server.")
+  void keygen(
+      @Parameters(paramLabel = "FILE", description = "New file for the private key.") Path file)
+      throws IOException {
+    ConfigSecrets.generateKey(file, quorate);
+  }
+
+  @Command(
+      name = "encrypt",
+      header = "Encrypt a secret with public keys",
+      footer = "quorate config encrypt --to shop.key.pub",
+      description =
+          "Reads a secret from a prompt or from standard input, and prints it as an encrypted"
+              + " value. A single line loses its line end. It needs no server.")
+  void encrypt(@Mixin ConfigSecrets secrets) throws IOException {
+    secrets.encrypt(quorate);
+  }
+
+  @Command(
+      name = "reencrypt",
+      header = "Encrypt the secrets in files for other keys",
+      footer = "quorate config reencrypt --key old.key --to new.key.pub shop.yml",
+      description =
+          "Replaces all encrypted values in the files. If one cannot be decrypted, no file changes."
+              + " It needs no server.")
+  void reencrypt(
+      @Mixin ConfigSecrets secrets,
+      @Option(
+              names = "--key",
+              required = true,
+              paramLabel = "FILE",
+              description = ConfigSecrets.KEY)
+          List<Path> keys,
+      @Parameters(paramLabel = "FILE", arity = "1..*", description = "Files to change.")
+          List<Path> files)
+      throws IOException {
+    secrets.reencrypt(keys, files, quorate);
+  }
+
   /** A directory of values must not look like an empty value. */
   private Config<byte[]> readable(String path) throws InterruptedException {
     boolean isDirectory =
@@ -151,6 +198,6 @@ public record ConfigCommand(QuorateCommand quorate) {
   }
 
   private Config<byte[]> config(String path) throws InterruptedException {
-    return quorate.recipes().config(path, Codec.BYTES);
+    return quorate.recipes().config(path, Codec.BYTES).withoutDecryption();
   }
 }

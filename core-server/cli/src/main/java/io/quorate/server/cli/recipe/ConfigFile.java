@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -36,6 +37,15 @@ final class ConfigFile {
   /** Fails now if a later change could not be written. */
   void checkWritable() throws IOException {
     prepare(target(), new byte[0], next -> {});
+  }
+
+  /** Fails if all users of the machine could read a secret in the file. */
+  void checkNotPublic() throws IOException {
+    if (!Platform.isWindows()
+        && Files.exists(file)
+        && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
+      throw failure("the value contains a secret, but all users can read the file. Run chmod o-r");
+    }
   }
 
   boolean contains(byte[] content) throws IOException {

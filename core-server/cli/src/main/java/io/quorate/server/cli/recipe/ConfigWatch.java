@@ -8,6 +8,8 @@ import io.quorate.client.Subscription;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.Documents;
+import io.quorate.recipes.config.Secrets;
 import io.quorate.recipes.internal.Backoff;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -70,6 +73,11 @@ final class ConfigWatch {
   @Option(names = "--allow-empty", description = "Let an empty value empty the file.")
   private boolean allowEmpty;
 
+  @Option(names = "--key", paramLabel = "FILE", description = ConfigSecrets.KEY)
+  private List<Path> keys = new ArrayList<>();
+
+  private record Content(byte[] bytes, boolean hasSecret) {}
+
   void run(QuorateCommand quorate) throws IOException, InterruptedException {
     if (command != null && !command.isEmpty()) {
       Watchdog.requireSupport();
@@ -80,14 +88,17 @@ final class ConfigWatch {
                 .context()
                 .err()
                 .println("quorate config watch: " + TextTable.printable(message));
+    Secrets secrets = Secrets.read(keys);
+    Codec<Content> codec =
+        Codec.of("the content of the file", Content::bytes, stored -> decrypt(stored, secrets));
     ConfigFile target = new ConfigFile(file);
     target.checkWritable();
     QuorateClient client = quorate.client.connect();
     client.get(path); // the recipe would wait forever for a wrong path or a missing permission
     StopSignal stop = quorate.context().stop();
     stop.arm();
-    AtomicReference<byte @Nullable []> newest = new AtomicReference<>();
-    try (Config<byte[]> config = quorate.recipes().config(path, Codec.BYTES);
+    AtomicReference<@Nullable Content> newest = new AtomicReference<>();
+    try (Config<Content> config = quorate.recipes().config(path, codec).withoutDecryption();
         Subscription outages =
             client.onStateChange(
                 state ->
@@ -98,12 +109,12 @@ final class ConfigWatch {
       config.validate(this::refuseEmpty).start();
       config.onChange(newest::set);
       config.onProblem(problem -> report.accept(file + " is kept: " + describe(problem)));
-      byte[] tried = null;
+      Content tried = null;
       int failures = 0;
       Deadline retry = Deadline.after(Duration.ZERO, System::nanoTime);
       while (!stop.isRequested()) {
-        byte[] value = newest.get();
-        if (value == null || (value == tried && (failures == 0 || !retry.hasPassed()))) {
+        Content value = newest.get();
+        if (value == null || (value.equals(tried) && (failures == 0 || !retry.hasPassed()))) {
           stop.pause();
           continue;
         }
@@ -122,6 +133,12 @@ final class ConfigWatch {
     }
   }
 
+  private Content decrypt(byte[] stored, Secrets secrets) {
+    String name = Documents.formatOf(path) == Documents.Format.TEXT ? file.toString() : path;
+    byte[] plain = secrets.decrypt(name, stored, secret -> secret);
+    return new Content(plain, !Arrays.equals(plain, stored));
+  }
+
   /** The recipe's message for a missing znode gives advice for Java. */
   private String describe(QuorateException problem) {
     return problem instanceof InvalidValueException && problem.getCause() == null
@@ -129,17 +146,20 @@ final class ConfigWatch {
         : Failures.describe(problem);
   }
 
-  private void refuseEmpty(byte[] value) {
-    if (value.length == 0 && !allowEmpty) {
+  private void refuseEmpty(Content value) {
+    if (value.bytes().length == 0 && !allowEmpty) {
       throw new IllegalArgumentException("it is empty. Use --allow-empty to accept that");
     }
   }
 
-  private void apply(byte[] value, ConfigFile target, StopSignal stop, Consumer<String> report)
+  private void apply(Content value, ConfigFile target, StopSignal stop, Consumer<String> report)
       throws IOException, InterruptedException {
-    if (!target.contains(value)) {
-      target.replace(value);
-      report.accept("wrote " + value.length + " bytes to " + file);
+    if (value.hasSecret()) {
+      target.checkNotPublic();
+    }
+    if (!target.contains(value.bytes())) {
+      target.replace(value.bytes());
+      report.accept("wrote " + value.bytes().length + " bytes to " + file);
     }
     if (target.needsReload() && (command == null || command.isEmpty() || reload(command, stop))) {
       target.reloaded();

@@ -1,0 +1,115 @@
+package io.quorate.server.cli.recipe;
+
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.DecryptionException;
+import io.quorate.recipes.config.Recipients;
+import io.quorate.recipes.config.Secrets;
+import io.quorate.server.cli.command.ClientOptions;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.CommandFailure;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jline.reader.EndOfFileException;
+import org.jline.reader.LineReader;
+import org.jline.reader.LineReaderBuilder;
+import org.jline.reader.UserInterruptException;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+import picocli.CommandLine.Option;
+
+/** {@code quorate config keygen}, {@code encrypt} and {@code reencrypt}. */
+final class ConfigSecrets {
+  static final String KEY =
+      "Private key, or properties with Config Server's encrypt.* settings. Can be repeated.";
+
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "FILE",
+      description = "Public key of an application that may read the secret. Can be repeated.")
+  private List<Path> recipients = new ArrayList<>();
+
+  static void generateKey(Path file, QuorateCommand quorate) throws IOException {
+    Path publicFile = Path.of(file + ".pub");
+    for (Path each : List.of(file, publicFile)) {
+      if (Files.exists(each, LinkOption.NOFOLLOW_LINKS)) {
+        throw new IllegalArgumentException(each + ": expected a new file, found an existing one");
+      }
+    }
+    Secrets.NewKey key = Secrets.newKey();
+    Files.writeString(PrivateFiles.create(file), key.privateKey() + "\n");
+    Files.writeString(publicFile, key.publicKey() + "\n", StandardOpenOption.CREATE_NEW);
+    quorate.print("Give " + file + " only to the application. You can commit " + publicFile + ".");
+  }
+
+  void encrypt(QuorateCommand quorate) throws IOException {
+    Recipients readers = Recipients.read(recipients);
+    String input = readSecret(quorate.context());
+    // echo adds a line end to a password, but a PEM file needs its last one.
+    String secret = input.lines().count() == 1 ? input.lines().findFirst().orElseThrow() : input;
+    if (secret.isEmpty()) {
+      throw new IllegalArgumentException("expected a secret on standard input, found nothing");
+    }
+    quorate.print(readers.encrypt(secret));
+  }
+
+  /** Java's console would be missing in $(quorate config encrypt), where the output is a pipe. */
+  private static String readSecret(CliContext context) throws IOException {
+    if (context.errIsTerminal().getAsBoolean()) {
+      try (Terminal terminal =
+          TerminalBuilder.builder()
+              .systemOutput(TerminalBuilder.SystemOutput.SysErr)
+              .graphemeCluster(false)
+              .dumb(false)
+              .type("ansi")
+              .build()) {
+        return LineReaderBuilder.builder()
+            .terminal(terminal)
+            .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
+            .build()
+            .readLine("Secret: ", '\0');
+      } catch (UserInterruptException | EndOfFileException e) {
+        return "";
+      } catch (IllegalStateException e) {
+        // Standard input is not a terminal.
+      }
+    }
+    return Codec.TEXT.decode(context.in().readAllBytes());
+  }
+
+  void reencrypt(List<Path> keys, List<Path> files, QuorateCommand quorate) throws IOException {
+    Secrets secrets = Secrets.read(keys);
+    Recipients readers = Recipients.read(recipients);
+    Map<ConfigFile, byte[]> changed = new LinkedHashMap<>();
+    for (Path file : files) {
+      byte[] before = ClientOptions.read(file);
+      try {
+        byte[] after = secrets.decrypt(file.toString(), before, readers::encrypt);
+        if (!Arrays.equals(before, after)) {
+          ConfigFile target = new ConfigFile(file);
+          target.checkWritable();
+          changed.put(target, after);
+        }
+      } catch (DecryptionException e) {
+        throw new CommandFailure(
+            ExitCodes.FAILED, file + ": " + e.getMessage() + " No file was changed.");
+      }
+    }
+    for (Map.Entry<ConfigFile, byte[]> each : changed.entrySet()) {
+      each.getKey().replace(each.getValue());
+      each.getKey().reloaded();
+    }
+    quorate.print("Changed " + changed.size() + " of " + files.size() + " files.");
+  }
+}
