@@ -5,6 +5,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
+import io.quorate.recipes.config.Secrets;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
@@ -14,6 +15,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -53,13 +55,17 @@ public class QuorateAutoConfiguration {
     return Quorate.on(client);
   }
 
-  /** A post-processor, so that the property also applies to a bean of the application. */
+  /** A post-processor, so that the properties also apply to a bean of the application. */
   @Bean
-  static BeanPostProcessor quorateLocalCopy(Environment environment) {
+  static BeanPostProcessor quorateSettings(Environment environment) {
     return new BeanPostProcessor() {
       @Override
       public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof Quorate quorate) {
+          Secrets keys = SecretsPostProcessor.keys(Binder.get(environment));
+          if (!keys.isEmpty()) {
+            quorate.decryptWith(keys);
+          }
           String directory = environment.getProperty("quorate.local-copy", "");
           if (!directory.isEmpty()) {
             quorate.keepLocalCopy(Path.of(directory));

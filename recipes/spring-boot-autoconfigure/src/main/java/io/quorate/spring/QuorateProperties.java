@@ -32,6 +32,7 @@ import org.springframework.util.StringUtils;
  * @param leader Settings of the leader election.
  * @param localCopy Directory for a copy of the last valid configuration and of the instances of
  *     other services. The application starts with this copy if no server answers.
+ * @param secretKeys Files with the private keys that decrypt configuration values.
  * @param registration Settings for the registration of this instance.
  * @param discovery Settings for finding other services.
  */
@@ -49,6 +50,7 @@ public record QuorateProperties(
     @DefaultValue Locks locks,
     @DefaultValue Leader leader,
     @Nullable String localCopy,
+    @DefaultValue List<String> secretKeys,
     @DefaultValue Registration registration,
     @DefaultValue Discovery discovery) {
 

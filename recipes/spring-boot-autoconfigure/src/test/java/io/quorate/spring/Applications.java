@@ -37,6 +37,7 @@ public final class Applications implements AfterEachCallback {
     PropertyPlaceholderAutoConfiguration.class,
     QuorateAutoConfiguration.class,
     AnnotationsAutoConfiguration.class,
+    SecretsAutoConfiguration.class,
     ConfigImportAutoConfiguration.class,
     DiscoveryAutoConfiguration.class
   })

@@ -83,7 +83,8 @@ record Levels(List<String> paths, List<String> profiles) {
     Map<String, String> texts = new TreeMap<>();
     for (String level : paths) {
       if (exists(client, level)) {
-        try (ConfigTree tree = Quorate.on(client).configTree(level).withoutLocalCopy().start()) {
+        try (ConfigTree tree =
+            Quorate.on(client).configTree(level).withoutLocalCopy().withoutDecryption().start()) {
           tree.await(client.requestTimeout());
           Optional<QuorateException> problem = tree.problem();
           if (problem.isPresent()) {

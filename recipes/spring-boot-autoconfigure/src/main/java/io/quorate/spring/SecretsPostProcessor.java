@@ -1,0 +1,220 @@
+package io.quorate.spring;
+
+import io.quorate.recipes.config.DecryptionException;
+import io.quorate.recipes.config.Secrets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.cloud.CloudFoundryVcapEnvironmentPostProcessor;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.env.EnvironmentPostProcessor;
+import org.springframework.boot.origin.Origin;
+import org.springframework.boot.origin.OriginLookup;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Decrypts the values of all property sources, local and central. Each source keeps its name and
+ * position, so lists and overrides work as without encryption.
+ */
+public final class SecretsPostProcessor {
+  /** Before Spring Cloud's decryption, which takes only one key. */
+  private static final int ORDER = Ordered.LOWEST_PRECEDENCE - 1;
+
+  private SecretsPostProcessor() {}
+
+  static final class Boot3 implements EnvironmentPostProcessor, Ordered {
+    @Override
+    public int getOrder() {
+      return ORDER;
+    }
+
+    @Override
+    public void postProcessEnvironment(
+        ConfigurableEnvironment environment, SpringApplication application) {
+      decrypt(environment);
+    }
+  }
+
+  /**
+   * Spring Boot 4 moved the interface. The superclass exists in both versions, and only supplies
+   * it.
+   */
+  static final class Boot4 extends CloudFoundryVcapEnvironmentPostProcessor {
+    Boot4() {
+      super(Supplier::get);
+      setOrder(ORDER);
+    }
+
+    @Override
+    public void postProcessEnvironment(
+        ConfigurableEnvironment environment, SpringApplication application) {
+      decrypt(environment);
+    }
+  }
+
+  /** A property source with decrypted values. */
+  interface Decrypted {
+    List<String> secrets();
+  }
+
+  /**
+   * {@return the keys that {@code quorate.secret-keys} and {@code encrypt.*} name}
+   *
+   * @param binder reads the properties
+   */
+  public static Secrets keys(Binder binder) {
+    String[] files = binder.bind("quorate.secret-keys", String[].class).orElse(new String[0]);
+    return Secrets.read(Stream.of(files).map(Path::of).toList())
+        .withConfigServerKey(name -> binder.bind(name, String.class).orElse(null));
+  }
+
+  private static void decrypt(ConfigurableEnvironment environment) {
+    Supplier<Secrets> keys = SingletonSupplier.of(() -> keys(Binder.get(environment)));
+    List<PropertySource<?>> earlier = new ArrayList<>();
+    for (PropertySource<?> source : environment.getPropertySources()) {
+      if (source instanceof EnumerablePropertySource<?> listed) {
+        if (!(source instanceof Decrypted)) {
+          environment
+              .getPropertySources()
+              .replace(source.getName(), decrypt(listed, keys, earlier));
+        }
+        earlier.add(source);
+      }
+    }
+  }
+
+  private static PropertySource<?> decrypt(
+      EnumerablePropertySource<?> source, Supplier<Secrets> keys, List<PropertySource<?>> earlier) {
+    Map<String, Object> values = new LinkedHashMap<>();
+    List<String> secrets = new ArrayList<>();
+    for (String name : source.getPropertyNames()) {
+      String text = source.getProperty(name) instanceof CharSequence value ? value.toString() : "";
+      // The loaders turn a file with only one word into such a property.
+      if (Secrets.isEncrypted(
+          name.equals("document") && source.getPropertyNames().length == 1 ? text : name)) {
+        throw new IllegalStateException(
+            source.getName() + " is encrypted as a whole. Encrypt its values instead.");
+      }
+      if (!Secrets.isEncrypted(text)) {
+        continue;
+      }
+      // Config Server's clients resolve placeholders within a secret.
+      boolean isLiteral = !text.startsWith("{cipher}");
+      try {
+        values.put(
+            name,
+            keys.get()
+                .decrypt(
+                    text,
+                    secret -> {
+                      secrets.add(secret);
+                      // Spring's escape character works only before a complete placeholder.
+                      return isLiteral ? secret.replace("${", "$${quorate-empty:}{") : secret;
+                    }));
+      } catch (DecryptionException e) {
+        if (!isOverridden(name, earlier) && (isLiteral || !isLeftToSpringCloud(source))) {
+          throw new IllegalStateException(
+              "The property %s of %s is invalid. %s"
+                  .formatted(name, source.getName(), e.getMessage()));
+        }
+      }
+    }
+    if (values.isEmpty()) {
+      return source;
+    }
+    if (source instanceof SystemEnvironmentPropertySource variables) {
+      variables.getSource().forEach(values::putIfAbsent);
+      return new Variables(source.getName(), values, secrets);
+    }
+    return new Values(source, values, secrets);
+  }
+
+  private static boolean isOverridden(String name, List<PropertySource<?>> earlier) {
+    ConfigurationPropertyName relaxed = ConfigurationPropertyName.adapt(name, '.');
+    return earlier.stream()
+        .map(ConfigurationPropertySource::from)
+        .anyMatch(each -> each != null && each.getConfigurationProperty(relaxed) != null);
+  }
+
+  /**
+   * An application can give Spring Cloud its own encryptor. Without one, Spring Cloud fails too.
+   */
+  private static boolean isLeftToSpringCloud(PropertySource<?> source) {
+    return !source.getName().startsWith("quorate:")
+        && ClassUtils.isPresent("org.springframework.cloud.bootstrap.encrypt.KeyProperties", null);
+  }
+
+  /** Reads the other values from the original source, which can change. */
+  private static final class Values extends EnumerablePropertySource<Map<String, Object>>
+      implements Decrypted, OriginLookup<String> {
+    private final EnumerablePropertySource<?> original;
+    private final List<String> secrets;
+
+    Values(EnumerablePropertySource<?> original, Map<String, Object> values, List<String> secrets) {
+      super(original.getName(), values);
+      this.original = original;
+      this.secrets = secrets;
+    }
+
+    @Override
+    public String[] getPropertyNames() {
+      return original.getPropertyNames();
+    }
+
+    @Override
+    public @Nullable Object getProperty(String key) {
+      return source.containsKey(key) ? source.get(key) : original.getProperty(key);
+    }
+
+    @Override
+    public @Nullable Origin getOrigin(String key) {
+      return OriginLookup.getOrigin(original, key);
+    }
+
+    @Override
+    public List<String> secrets() {
+      return secrets;
+    }
+
+    /** At the level DEBUG, the inherited method prints the values. */
+    @Override
+    public String toString() {
+      return getName();
+    }
+  }
+
+  /** Spring Boot maps the names of environment variables only for this type. */
+  private static final class Variables extends SystemEnvironmentPropertySource
+      implements Decrypted {
+    private final List<String> secrets;
+
+    Variables(String name, Map<String, Object> values, List<String> secrets) {
+      super(name, values);
+      this.secrets = secrets;
+    }
+
+    @Override
+    public List<String> secrets() {
+      return secrets;
+    }
+
+    @Override
+    public String toString() {
+      return getName();
+    }
+  }
+}
