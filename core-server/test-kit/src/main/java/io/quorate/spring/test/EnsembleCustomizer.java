@@ -12,6 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
@@ -21,6 +23,8 @@ import org.springframework.test.context.TestContextAnnotationUtils;
 
 /** Implements {@link EmbeddedQuorate}. Equal annotations let Spring share a context. */
 record EnsembleCustomizer(EmbeddedQuorate wanted) implements ContextCustomizer {
+  /** The name of the property that has the ensemble, and of its property source. */
+  private static final String NAME = "embedded-quorate";
 
   /** Finds the annotation, also on a superclass or an enclosing class. */
   static final class Factory implements ContextCustomizerFactory {
@@ -41,26 +45,29 @@ record EnsembleCustomizer(EmbeddedQuorate wanted) implements ContextCustomizer {
   @Override
   public void customizeContext(
       ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-    EmbeddedEnsemble ensemble =
-        EmbeddedEnsemble.builder().servers(wanted.servers()).tls(wanted.tls()).start();
+    ConfigurableEnvironment environment = context.getEnvironment();
+    EmbeddedEnsemble early = environment.getProperty(NAME, EmbeddedEnsemble.class);
+    EmbeddedEnsemble ensemble = early != null ? early : start(environment, environment);
     // Spring destroys the first bean last, so the application can still end its session.
     DefaultListableBeanFactory beans = (DefaultListableBeanFactory) context.getBeanFactory();
     beans.registerSingleton("quorateEnsemble", ensemble);
     beans.registerDisposableBean("quorateEnsemble", ensemble::close);
+  }
 
+  EmbeddedEnsemble start(ConfigurableEnvironment environment, Environment complete) {
+    EmbeddedEnsemble ensemble =
+        EmbeddedEnsemble.builder().servers(wanted.servers()).tls(wanted.tls()).start();
     Map<String, Object> settings = new HashMap<>();
+    settings.put(NAME, ensemble);
     settings.put("quorate.connect", ensemble.connectString());
     settings.put("quorate.tls", wanted.tls() ? ensemble.certificate("CN=test").toString() : "");
     settings.put("quorate.token-file", "");
     settings.put("quorate.credentials.password", "");
     settings.put("quorate.local-copy", "");
     settings.put("quorate.registration.drain-time", "0s");
-    context
-        .getEnvironment()
-        .getPropertySources()
-        .addFirst(new MapPropertySource("embedded Quorate", settings));
+    environment.getPropertySources().addFirst(new MapPropertySource(NAME, settings));
 
-    String namespace = context.getEnvironment().getProperty("quorate.namespace", ZnodePath.ROOT);
+    String namespace = complete.getProperty("quorate.namespace", ZnodePath.ROOT);
     try (QuorateClient client =
         ensemble.client(ensemble.clientBuilder("test").namespace(namespace))) {
       for (String znode : wanted.znodes()) {
@@ -70,6 +77,7 @@ record EnsembleCustomizer(EmbeddedQuorate wanted) implements ContextCustomizer {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("The thread was interrupted while it created the znodes.", e);
     }
+    return ensemble;
   }
 
   private static void create(QuorateClient client, String znode) throws InterruptedException {

@@ -57,7 +57,6 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
 
   private boolean isDecryptable = true;
   private boolean decrypts = true;
-  private boolean usesLocalCopy = true;
 
   /**
    * Use {@code Quorate.configTree}.
@@ -67,17 +66,6 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
    */
   public ConfigTree(QuorateClient client, String path) {
     super(client, "config tree", RecipePaths.valid(path, "a config tree"), (was, now) -> now);
-  }
-
-  /**
-   * Keeps this tree out of the files of {@code Quorate.keepLocalCopy}. Call this before {@link
-   * #start}.
-   *
-   * @return this
-   */
-  public ConfigTree withoutLocalCopy() {
-    usesLocalCopy = false;
-    return this;
   }
 
   /**
@@ -97,9 +85,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
    * @return this
    */
   public ConfigTree start() {
-    if (usesLocalCopy) {
-      keepOnDisk(() -> Optional.ofNullable(lastComplete), saved -> show(0, saved));
-    }
+    keepOnDisk(() -> Optional.ofNullable(lastComplete), saved -> show(0, saved));
     begin(Integer.MAX_VALUE);
     return this;
   }

@@ -120,7 +120,7 @@ public final class SubtreeFollower {
   }
 
   private final QuorateClient client;
-  private final String root;
+  private final List<String> roots;
   private final Executor executor;
   private final Executor ownersExecutor;
   private final Owner owner;
@@ -130,7 +130,8 @@ public final class SubtreeFollower {
   private int depth;
   private long bytesLeft = Long.MAX_VALUE;
   private volatile boolean closed;
-  private @Nullable Watch watch;
+  private final Map<String, Watch> watches = new LinkedHashMap<>();
+  private final TransactionBatcher batcher;
   private Subscription timer = () -> {};
 
   private final Map<String, Znode> known = new HashMap<>();
@@ -181,11 +182,18 @@ public final class SubtreeFollower {
    * @param ownersExecutor runs tasks one after another
    */
   public SubtreeFollower(QuorateClient client, String root, Executor ownersExecutor, Owner owner) {
+    this(client, List.of(root), ownersExecutor, owner);
+  }
+
+  /** Follows several subtrees as one. None of them may contain another. */
+  public SubtreeFollower(
+      QuorateClient client, List<String> roots, Executor ownersExecutor, Owner owner) {
     this.client = client.spi().onIoThread().withRequestTimeout(TIMEOUT);
-    this.root = root;
+    this.roots = roots;
     this.executor = this.client.spi().executor();
     this.ownersExecutor = ownersExecutor;
     this.owner = owner;
+    this.batcher = new TransactionBatcher(executor, this::onEvents);
     this.staleness = new Staleness(client);
     this.pause = new Backoff(client.spi(), RETRY_FIRST, RETRY_LONGEST);
   }
@@ -215,27 +223,24 @@ public final class SubtreeFollower {
     staleness.close();
     executor.execute(
         () -> {
-          if (watch != null) {
-            watch.close();
-          }
+          watches.values().forEach(Watch::close);
           timer.close();
         });
   }
 
-  private void register() {
+  private void register(String root) {
     WatchScope scope = depth == 0 ? WatchScope.ZNODE : WatchScope.RECURSIVE;
     // Queued on the executor like the answers, so that both keep their order.
-    Watch added = client.watch(root, scope, new TransactionBatcher(executor, this::onEvents));
-    watch = added;
+    Watch added = client.watch(root, scope, batcher);
+    watches.put(root, added);
     Futures.then(
         added.awaitAsync(),
         executor,
         done -> {},
         failure -> {
           // If no server answered, the client registers it later. Otherwise there is no watch.
-          if (!(failure instanceof UnavailableException) && watch == added) {
+          if (!(failure instanceof UnavailableException) && watches.remove(root, added)) {
             added.close();
-            watch = null;
           }
         });
   }
@@ -301,7 +306,7 @@ public final class SubtreeFollower {
 
   private boolean isFollowed(String path) {
     int levels = 0;
-    for (String at = path; !at.equals(root); at = ZnodePath.parent(at)) {
+    for (String at = path; !roots.contains(at); at = ZnodePath.parent(at)) {
       levels++;
       if (RecipePaths.isInternal(ZnodePath.name(at))) {
         return false;
@@ -322,9 +327,11 @@ public final class SubtreeFollower {
       return;
     }
     timer.close();
-    if (watch == null) {
-      reloadDue = true;
-      register();
+    for (String root : roots) {
+      if (!watches.containsKey(root)) {
+        reloadDue = true;
+        register(root);
+      }
     }
     roundRuns = true;
     roundFailed = false;
@@ -337,7 +344,7 @@ public final class SubtreeFollower {
       unlisted = new HashSet<>(known.keySet());
       changing.clear();
       vainRounds = 0;
-      visit(root, 0, null);
+      roots.forEach(root -> visit(root, 0, null));
     } else {
       if (!refused.isEmpty() && roundSentNanos - retryNanos >= 0) {
         retryNanos = roundSentNanos + pause.next().toNanos();
@@ -449,7 +456,7 @@ public final class SubtreeFollower {
     changing = new LinkedHashSet<>();
     untold = new LinkedHashMap<>();
     changes.sort(Comparator.comparing(ZnodeChange::path));
-    boolean isAny = refused.isEmpty() || !known.isEmpty() || !changes.isEmpty();
+    boolean isAny = refused.isEmpty() || roots.size() > 1 || !known.isEmpty() || !changes.isEmpty();
     telling = true;
     ownersExecutor.execute(
         () -> {
@@ -464,7 +471,7 @@ public final class SubtreeFollower {
   }
 
   private void onTold() {
-    if (refused.contains(root)) {
+    if (refused.containsAll(roots)) {
       staleness.doubtful();
     } else if (unread.isEmpty()) {
       staleness.confirmed(roundSentNanos);
@@ -588,7 +595,7 @@ public final class SubtreeFollower {
       ownersExecutor.execute(() -> owner.refused(path, refusal));
     } else if (failure instanceof ClientClosedException end) {
       close();
-      ownersExecutor.execute(() -> owner.refused(root, end));
+      ownersExecutor.execute(() -> owner.refused(roots.get(0), end));
     } else {
       unread.putIfAbsent(path, Unread.IN_ANY_CASE);
       roundFailed = true;
@@ -639,7 +646,7 @@ public final class SubtreeFollower {
           } else if (failure instanceof OperationException) {
             vainRounds = 0; // plain reads tell which one was refused
           } else {
-            failed(root, failure);
+            failed(roots.get(0), failure);
           }
         });
   }

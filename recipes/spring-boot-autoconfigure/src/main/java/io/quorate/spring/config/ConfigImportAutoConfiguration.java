@@ -38,7 +38,7 @@ public class ConfigImportAutoConfiguration {
       ConfigurableEnvironment environment,
       ObjectProvider<Quorate> quorate) {
     Class<?> type = ((DependencyDescriptor) point).getResolvableType().getGeneric(0).toClass();
-    if (!CentralProperties.isImported(environment) && quorate.getIfAvailable() != null) {
+    if (!ConfigImport.isUsed(environment) && quorate.getIfAvailable() != null) {
       throw new IllegalStateException(
           "Live<%s> would never change. Add the property spring.config.import=quorate:"
               .formatted(type.getSimpleName()));
@@ -48,12 +48,12 @@ public class ConfigImportAutoConfiguration {
 
   /** The import has waited for the servers, so the application's client does not wait again. */
   @Bean
-  @ConditionalOnBean(InitialLoad.Result.class)
-  static BeanPostProcessor quorateImportOutage(InitialLoad.Result imported) {
+  @ConditionalOnBean(ConfigImport.class)
+  static BeanPostProcessor quorateImportOutage(ConfigImport imported) {
     return new BeanPostProcessor() {
       @Override
       public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof Quorate quorate && !imported.isLive()) {
+        if (bean instanceof Quorate quorate && imported.outage != null) {
           CopyDirectory.of(quorate.client()).ifPresent(CopyDirectory::noServerAnswers);
         }
         return bean;
@@ -62,18 +62,18 @@ public class ConfigImportAutoConfiguration {
   }
 
   @Bean
-  @ConditionalOnBean({InitialLoad.Result.class, QuorateEvents.class})
+  @ConditionalOnBean({ConfigImport.class, QuorateEvents.class})
   Reloader quorateConfigReloader(
-      InitialLoad.Result imported,
+      ConfigImport imported,
       ConfigurableEnvironment environment,
       ConfigurableListableBeanFactory beans,
       PropertiesBeans propertiesBeans,
       Quorate quorate,
       QuorateEvents events) {
-    if (!imported.namespace().equals(quorate.client().namespace())) {
+    if (!imported.namespace.equals(quorate.client().namespace())) {
       throw new IllegalStateException(
           "The import has read the namespace %s, but the application's client uses %s. Set it with quorate.namespace."
-              .formatted(imported.namespace(), quorate.client().namespace()));
+              .formatted(imported.namespace, quorate.client().namespace()));
     }
     return new Reloader(imported, environment, beans, propertiesBeans, quorate.client(), events);
   }

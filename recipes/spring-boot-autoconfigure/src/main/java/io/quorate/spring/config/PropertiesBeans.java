@@ -70,7 +70,7 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    if (!CentralProperties.isImported(environment) || prefix(name) == null) {
+    if (!ConfigImport.isUsed(environment) || prefix(name) == null) {
       return bean;
     }
     Class<?> type = ClassUtils.getUserClass(bean);
@@ -78,6 +78,10 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
       return bean;
     }
     add(name, bean);
+    if (hasRoutes(type)) {
+      // It gets the fields of each new object. The gateway reads them after a refresh.
+      proxies.put(name, bean);
+    }
     if (isFramework(type) || !canHaveProxy(type)) {
       return bean;
     }
@@ -147,6 +151,11 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
     return annotation == null ? null : annotation.prefix();
   }
 
+  private static boolean hasRoutes(Class<?> type) {
+    return isFramework(type)
+        && Set.of("GatewayProperties", "GatewayMvcProperties").contains(type.getSimpleName());
+  }
+
   static boolean isFramework(Class<?> type) {
     return type.getName().startsWith("org.springframework.") || type == QuorateProperties.class;
   }
@@ -190,7 +199,7 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
     boolean hasFactory = beans.getMergedBeanDefinition(name).getFactoryMethodName() != null;
     return RESOURCES.stream().noneMatch(resource -> resource.isAssignableFrom(type))
         && !hasMemberWith(type, "jakarta.annotation.PreDestroy")
-        && !(hasFactory && isFramework(type));
+        && !(hasFactory && isFramework(type) && !hasRoutes(type));
   }
 
   /** Spring cannot call a private listener or scheduled method on a proxy. */

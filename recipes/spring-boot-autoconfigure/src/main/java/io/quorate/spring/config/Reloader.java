@@ -5,21 +5,15 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
-import io.quorate.client.Watch;
-import io.quorate.client.WatchScope;
-import io.quorate.recipes.internal.disk.CopyFile;
 import io.quorate.spring.ProblemSource;
 import io.quorate.spring.QuorateEvents;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -37,30 +31,35 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
-import org.springframework.util.ReflectionUtils;
+import org.springframework.util.ClassUtils;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
 
 /**
- * Watches the levels, and applies each valid change. An invalid one changes nothing, and remains a
- * problem until somebody corrects it. All work happens on one thread.
+ * Follows the imported znodes, and applies each valid change. An invalid one changes nothing, and
+ * remains a problem until somebody corrects it. All work happens on one thread.
  */
 final class Reloader implements SmartLifecycle, ProblemSource {
   private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
 
   private static final Pattern SECRET = Pattern.compile("(?i)password|secret|key|token|credential");
+  private static final Pattern READ_ONCE =
+      Pattern.compile(
+          "(spring\\.(main|profiles)\\.|spring\\.application\\.name$|logging\\.(?!level\\.)).*");
+  private static final String JASYPT = "encryptablePropertySourceConverter";
+  private static final String CLOUD_EVENT =
+      "org.springframework.cloud.context.environment.EnvironmentChangeEvent";
   private static final Duration RETRY = Duration.ofSeconds(2);
 
   private final ConfigurableEnvironment environment;
   private final ConfigurableListableBeanFactory beans;
   private final PropertiesBeans propertiesBeans;
   private final QuorateClient client;
-  private final boolean isImportLive;
+  private final ConfigImport imported;
   private final QuorateEvents events;
 
-  private volatile CentralProperties central;
   private final AtomicBoolean due = new AtomicBoolean();
-  private final List<Watch> watches = new CopyOnWriteArrayList<>();
+  private volatile Snapshots snapshots;
   private volatile @Nullable ExecutorService thread;
 
   /** Why the configuration is not current or not valid. */
@@ -69,33 +68,31 @@ final class Reloader implements SmartLifecycle, ProblemSource {
   private volatile @Nullable String copyProblem;
 
   Reloader(
-      InitialLoad.Result imported,
+      ConfigImport imported,
       ConfigurableEnvironment environment,
       ConfigurableListableBeanFactory beans,
       PropertiesBeans propertiesBeans,
       QuorateClient client,
       QuorateEvents events) {
-    this.central = imported.central();
+    this.imported = imported;
     this.environment = environment;
     this.beans = beans;
     this.propertiesBeans = propertiesBeans;
     this.client = client;
-    this.isImportLive = imported.isLive();
+    this.snapshots = new Snapshots(client, this::request);
     this.events = events;
   }
 
   @Override
   public void start() {
     // The beans have accepted the imported values by now.
-    if (isImportLive) {
+    if (imported.outage == null) {
       saveCopy();
     }
     CustomizableThreadFactory threads = new CustomizableThreadFactory("quorate-config-");
     threads.setDaemon(true);
     thread = Executors.newSingleThreadExecutor(threads);
-    for (String level : central.levels.paths()) {
-      watches.add(client.spi().forRecipes().watch(level, WatchScope.RECURSIVE, event -> request()));
-    }
+    snapshots = new Snapshots(client, this::request);
     request();
   }
 
@@ -114,8 +111,14 @@ final class Reloader implements SmartLifecycle, ProblemSource {
   private void reload() {
     due.set(false);
     try {
-      Map<String, String> texts = central.levels.read(client, central.texts);
-      apply(new CentralProperties(central.levels, texts));
+      Lookup last = imported.accepted().lookup();
+      Snapshot now = snapshots.read(last.asked);
+      if (!now.values().equals(last.snapshot.values()) || !now.refused().isEmpty()) {
+        apply(check(snapshots::read));
+      }
+      if (problem != null) {
+        LOG.info("The configuration is valid again.");
+      }
       problem = null;
       saveCopy();
     } catch (InterruptedException e) {
@@ -125,60 +128,107 @@ final class Reloader implements SmartLifecycle, ProblemSource {
       client.spi().forRecipes().spi().schedule(RETRY, this::request);
     } catch (QuorateException e) {
       report(e);
-      // No event tells us that a permission was granted.
       client.spi().forRecipes().spi().schedule(RETRY, this::request);
     } catch (RuntimeException | LinkageError e) {
       report(e);
     }
   }
 
-  private void apply(CentralProperties next) {
-    Set<String> keys = Collections.unmodifiableSet(next.difference(central));
-    if (keys.isEmpty()) {
-      central = next;
-      if (problem != null) {
-        LOG.info("The configuration is valid again.");
-      }
-      return;
+  /**
+   * A valid change that is not in effect yet.
+   *
+   * @param created the new properties beans by name
+   * @param stale the places that would keep their old values until a restart
+   */
+  record Change(
+      Loading.Result loaded,
+      Set<String> keys,
+      Map<String, Object> created,
+      LogLevels logLevels,
+      List<String> stale) {}
+
+  /**
+   * Tests candidate values without applying them.
+   *
+   * @throws RuntimeException if they are invalid
+   */
+  Change check(ConfigImport.Reader candidate) throws InterruptedException {
+    Loading.Result next = imported.load(candidate);
+    RuntimeException failure = next.failure();
+    if (failure != null) {
+      throw failure;
     }
-    Trial trial = new Trial(environment, next, keys, beans, propertiesBeans::isCurrent);
-    List<String> stale = new ArrayList<>();
+    Set<String> keys = next.difference(imported.accepted());
+    Trial trial =
+        new Trial(environment, environmentWith(next), keys, beans, propertiesBeans::isCurrent);
+    List<String> stale =
+        new ArrayList<>(keys.stream().filter(READ_ONCE.asMatchPredicate()).toList());
     Map<String, Object> created = propertiesBeans.createAffected(trial, stale);
     ValueInjections.check(beans, trial, stale);
-    LogLevels logLevels = LogLevels.of(trial.environment(), trial.keys());
+    return new Change(next, keys, created, LogLevels.of(trial.environment(), trial.keys()), stale);
+  }
 
-    environment.getPropertySources().replace(CentralProperties.NAME, next);
-    central = next;
-    propertiesBeans.replace(created);
+  private ConfigurableEnvironment environmentWith(Loading.Result next) {
+    ConfigurableEnvironment result =
+        Sources.environment(Sources.merge(environment, imported.accepted(), next));
+    result.setActiveProfiles(environment.getActiveProfiles());
+    // Jasypt is no post-processor of the environment. One of its beans wraps the sources.
+    if (beans.containsBean(JASYPT)) {
+      Loading.call(beans.getBean(JASYPT), "convertPropertySources", result.getPropertySources());
+    }
+    return result;
+  }
+
+  private void apply(Change change) {
+    // The application can have added a source since the check.
+    Sources.replace(environment, () -> Sources.of(environmentWith(change.loaded())));
+    change
+        .loaded()
+        .systemProperties()
+        .forEach((key, value) -> System.getProperties().compute(key, (same, old) -> value));
+    imported.accept(change.loaded());
+    propertiesBeans.replace(change.created());
+    Set<String> keys = change.keys();
+    if (keys.isEmpty()) {
+      return;
+    }
     problem = null;
-    logLevels.apply(beans);
-    clearRefreshScope();
+    change.logLevels().apply(beans);
+    notifySpringCloud(keys);
     LOG.info("The configuration has changed: {}", keys);
-    if (!stale.isEmpty()) {
+    if (!change.stale().isEmpty()) {
       LOG.warn(
           "These keep their old values until the application restarts: {}",
-          String.join(", ", stale));
+          String.join(", ", change.stale()));
     }
-    IneffectiveKeys.report(environment, keys);
+    imported.warnOfOverrides(environment, keys::contains);
     var unused = events.publish(new ConfigurationChanged(keys));
   }
 
-  /** Lets Spring Cloud create its {@code @RefreshScope} beans again. We do not depend on it. */
-  private void clearRefreshScope() {
-    Object scope = beans.getRegisteredScope("refresh");
-    Method clear =
-        scope == null ? null : ReflectionUtils.findMethod(scope.getClass(), "refreshAll");
-    if (clear != null) {
-      ReflectionUtils.invokeMethod(clear, scope);
+  /** Renews {@code @RefreshScope} beans and gateway routes. We do not depend on Spring Cloud. */
+  private void notifySpringCloud(Set<String> keys) {
+    try {
+      ClassLoader loader = beans.getBeanClassLoader();
+      if (ClassUtils.isPresent(CLOUD_EVENT, loader)) {
+        // With the context as the source, Spring Cloud would modify the beans that are in use.
+        Object event =
+            ClassUtils.forName(CLOUD_EVENT, loader)
+                .getConstructor(Object.class, Set.class)
+                .newInstance(environment, keys);
+        Optional.ofNullable(beans.getRegisteredScope("refresh"))
+            .ifPresent(scope -> Loading.call(scope, "refreshAll"));
+        var unused = events.publish(event);
+      }
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      LOG.error("The configuration has changed, but the refresh of Spring Cloud has failed.", e);
     }
   }
 
   private void saveCopy() {
     try {
-      central
-          .levels
+      imported
           .localCopy(client)
-          .ifPresent(file -> file.write(new CopyFile.Content(central.texts, Duration.ZERO)));
+          .ifPresent(file -> file.write(imported.accepted().lookup().snapshot.toCopy()));
       copyProblem = null;
     } catch (UncheckedIOException e) {
       LOG.warn("{}", e.getMessage());
@@ -234,8 +284,7 @@ final class Reloader implements SmartLifecycle, ProblemSource {
   public void stop() {
     ExecutorService running = thread;
     thread = null;
-    watches.forEach(Watch::close);
-    watches.clear();
+    snapshots.close();
     if (running != null) {
       running.shutdownNow();
     }

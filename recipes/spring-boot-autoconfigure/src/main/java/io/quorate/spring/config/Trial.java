@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
@@ -13,10 +14,8 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindin
 import org.springframework.boot.context.properties.ConstructorBound;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.annotation.AnnotationConfigUtils;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
@@ -26,7 +25,7 @@ import org.springframework.util.function.SingletonSupplier;
 /** An environment with a change that is not in effect yet. It binds new objects to test it. */
 final class Trial {
   private final ConfigurableEnvironment before;
-  private final ConfigurableEnvironment after = new AbstractEnvironment() {};
+  private final ConfigurableEnvironment after;
   private final ConfigurableListableBeanFactory beans;
   private final Predicate<Object> isLive;
   private final Set<String> changed = new HashSet<>();
@@ -34,22 +33,23 @@ final class Trial {
 
   Trial(
       ConfigurableEnvironment before,
-      CentralProperties next,
+      ConfigurableEnvironment after,
       Set<String> keys,
       ConfigurableListableBeanFactory beans,
       Predicate<Object> isLive) {
     this.isLive = isLive;
     this.before = before;
     this.beans = beans;
-    for (PropertySource<?> source : before.getPropertySources()) {
-      if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
-        after.getPropertySources().addLast(source.getName().equals(next.getName()) ? next : source);
-      }
-    }
-    ConfigurationPropertySources.attach(after);
-    after.setActiveProfiles(before.getActiveProfiles());
+    this.after = after;
     after.setConversionService(before.getConversionService());
     changed.addAll(keys);
+    // Jasypt decrypts a value when it is read. A failure must reject the change.
+    for (String key : keys) {
+      Sources.of(after).stream()
+          .filter(source -> source.containsProperty(key))
+          .findFirst()
+          .ifPresent(source -> source.getProperty(key));
+    }
     after.getPropertySources().forEach(this::addDependentKeys);
   }
 
@@ -57,13 +57,21 @@ final class Trial {
   private void addDependentKeys(PropertySource<?> source) {
     if (source instanceof EnumerablePropertySource<?> listed) {
       for (String key : listed.getPropertyNames()) {
-        if (listed.getProperty(key) instanceof CharSequence text && changes(text.toString())) {
+        if (valueOf(listed, key) instanceof CharSequence text && changes(text.toString())) {
           changed.add(
               source instanceof SystemEnvironmentPropertySource
                   ? key.toLowerCase(Locale.ROOT).replace('_', '.')
                   : key);
         }
       }
+    }
+  }
+
+  private static @Nullable Object valueOf(PropertySource<?> source, String key) {
+    try {
+      return source.getProperty(key);
+    } catch (RuntimeException e) {
+      return null; // An overridden value can be encrypted with the key of another profile.
     }
   }
 

@@ -2,8 +2,9 @@
  * The configuration import {@code spring.config.import=quorate:}, and changes while the application
  * runs.
  *
- * <p>{@code ImportLocation} notes the import, and {@code InitialLoad} reads the values before the
- * beans are created. {@code Reloader} then tries each change on new objects before it applies it.
+ * <p>{@code ImportResolver} gives Spring Boot the documents of one {@code Snapshot}. {@code
+ * Loading} repeats Spring Boot's loading, to find all imports at the start and for each change.
+ * {@code Reloader} then tries each change on new objects before it applies it.
  */
 @NullMarked
 package io.quorate.spring.config;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.Quorate;
+import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.SessionLoss;
@@ -52,7 +53,8 @@ import org.springframework.validation.annotation.Validated;
 @QuorateEnsemble(servers = 1, scope = QuorateEnsemble.Scope.METHOD)
 @Tag("slow")
 class ConfigImportTest {
-  private static final String IMPORT = "spring.config.import=quorate:";
+  private static final String IMPORT = "spring.config.import=optional:quorate:";
+  private static final String REQUIRED = "spring.config.import=quorate:";
   private static final String NAME = "spring.application.name=shop";
 
   @RegisterExtension final Applications applications = new Applications();
@@ -151,11 +153,12 @@ class ConfigImportTest {
   @Test
   void levels_overrideEachOther_andTheLocalFiles(@TempDir Path directory) throws Exception {
     Files.writeString(
-        directory.resolve("application.properties"), IMPORT + "\nquorate.connect=127.0.0.1:1");
+        directory.resolve("application.properties"),
+        IMPORT + "\na=file\nquorate.connect=127.0.0.1:1");
     Files.writeString(
         directory.resolve("application-prod.properties"),
-        "a=file\nfile=file\nquorate.connect=" + ensemble.connectString());
-    List<String> levels = List.of("application", "application,prod", "shop", "shop,prod");
+        "c=file\nfile=file\nquorate.connect=" + ensemble.connectString());
+    List<String> levels = List.of("application", "shop", "application,prod", "shop,prod");
     for (int level = 0; level < levels.size(); level++) {
       for (String key : List.of("a", "b", "c", "d", "e").subList(level, 5)) {
         set(levels.get(level) + "/" + key, levels.get(level));
@@ -170,7 +173,7 @@ class ConfigImportTest {
 
     assertThat(Stream.of("a", "b", "c", "d", "e", "file").map(shop.getEnvironment()::getProperty))
         .containsExactly(
-            "application", "application,prod", "shop", "shop,prod", "argument", "file");
+            "application", "shop", "application,prod", "shop,prod", "argument", "file");
   }
 
   /** Spring Cloud Consul #235. */
@@ -178,7 +181,7 @@ class ConfigImportTest {
   void documents_areRead_andKeysOverrideThem() throws Exception {
     set(
         "application/application.properties",
-        "limits.labels.city=Zürich 東京\nlimits.hosts[0]=a\nlimits.hosts[1]=b\nlimits.MIN=1",
+        "limits.labels.city=Z\\u00fcrich\nlimits.hosts[0]=a\nlimits.hosts[1]=b\nlimits.MIN=1",
         "shop/application.yaml",
         """
         limits: {max: 20, min: 2, hosts: [c]}
@@ -194,7 +197,7 @@ class ConfigImportTest {
 
     start(IMPORT, "spring.profiles.active=prod");
 
-    assertThat(limits()).isEqualTo(new Limits(30, 3, List.of("c"), Map.of("city", "Zürich 東京")));
+    assertThat(limits()).isEqualTo(new Limits(30, 3, List.of("c"), Map.of("city", "Zürich")));
   }
 
   /** Spring Cloud Commons #1133, #1161 and #1372. */
@@ -288,18 +291,23 @@ class ConfigImportTest {
           shop/logging.level.shop | LOUD           | logging.level.shop
           shop/quorate.conect     | x              | quorate.conect
           shop/application.yaml   | a: [           | application.yaml is invalid
-          shop/application.yaml   | limits.max=5   | application.yaml is invalid
           shop/limits/min         | 1              | Two znodes
           shop/job.cron           | garbage        | job.cron
-          shop/shop-dev.yaml      | a: b           | all profiles
-          shop/application.json   | {}             | YAML or properties document
+          shop.yml                | spring.profiles: dev | spring.profiles
+          shop/spring.config.import | missing.yml  | /config/shop/missing.yml
           shop/quorate.namespace  | /other         | Set it locally
           """)
   void invalidChange_changesNothing_untilItIsCorrected(String key, String text, String reason)
       throws Exception {
     start(IMPORT, "logging.level.root=OFF");
 
-    set(key, text, "shop/limits.min", "2");
+    // A plain write, because a release refuses a broken document.
+    client.multi(
+        Op.create("/config", null),
+        Op.create("/config/shop", null),
+        Op.create("/config/shop/limits", null),
+        Op.create("/config/" + key, text.getBytes(UTF_8)),
+        Op.create("/config/shop/limits.min", "2".getBytes(UTF_8)));
 
     assertThat(next(ConfigurationRejected.class).reason()).contains(reason);
     assertThat(problems()).singleElement().asString().contains(reason);
@@ -383,7 +391,7 @@ class ConfigImportTest {
     Path copies = directory.resolve("copies/shop");
     String copy = "quorate.local-copy=" + copies;
     set("shop/limits.max", "5");
-    start(IMPORT, copy, "logging.level.root=OFF");
+    start(REQUIRED, copy, "logging.level.root=OFF");
     set("shop/limits.max", "6");
     next(ConfigurationChanged.class);
     set("shop/limits.max", "-1");
@@ -392,7 +400,7 @@ class ConfigImportTest {
     set("shop/limits.max", "7");
     ensemble.kill(1);
 
-    start(IMPORT, copy, "quorate.request-timeout=1s");
+    start(REQUIRED, copy, "quorate.request-timeout=1s");
 
     assertThat(limits().max()).isEqualTo(6);
     assertThat(copies.toFile().list())
@@ -402,7 +410,7 @@ class ConfigImportTest {
     assertThat(
             applications.refusal(
                 ensemble,
-                IMPORT,
+                REQUIRED,
                 "spring.application.name=pay",
                 copy,
                 "quorate.request-timeout=200ms"))
@@ -418,8 +426,8 @@ class ConfigImportTest {
     set("shop/limits.max", "5");
     ensemble.kill(1);
 
-    assertThat(applications.refusal(ensemble, IMPORT, NAME, "quorate.request-timeout=200ms"))
-        .contains("no server answers", "optional:quorate:");
+    assertThat(applications.refusal(ensemble, REQUIRED, NAME, "quorate.request-timeout=200ms"))
+        .contains("No server answers", "optional:quorate:");
     start("spring.config.import=optional:quorate:", "quorate.request-timeout=1s");
 
     assertThat(limits().max()).isEqualTo(10);
@@ -449,19 +457,100 @@ class ConfigImportTest {
     assertThat(applications.refusal(ensemble, IMPORT)).contains("spring.application.name");
     assertThat(applications.refusal(ensemble, "spring.config.import=quorate:host:2181"))
         .contains("quorate.connect");
-    assertThat(applications.refusal(ensemble, IMPORT + ",quorate:/more", NAME))
-        .contains("Expected one import");
+    set("pay.yml", "a: b", "db-default.yml", "a: b");
+    for (String path : List.of("", "/confg", "/config/db.yml", "/config/shared/*")) {
+      assertThat(applications.refusal(ensemble, REQUIRED + path, NAME))
+          .contains("found no configuration", "namespace '/'");
+    }
 
     set("shop/limits.max", "-5");
     assertThat(applications.refusal(ensemble, Shop.class, IMPORT, NAME)).contains("Min.limits.max");
 
-    client.set("/config/shop", "limits.max: 5".getBytes(UTF_8));
-    assertThat(applications.refusal(ensemble, IMPORT, NAME))
-        .contains("/config/shop/application.yaml");
-
     client.setAcl("/config/shop", List.of(new Acl(Acl.ALL, new Identity("ip", "10.9.9.9"))));
     assertThat(applications.refusal(ensemble, "spring.config.import=optional:quorate:", NAME))
         .contains("/config/shop");
+  }
+
+  @Test
+  void severalImports_areOfOneZxid_alsoAtTheStart() throws Exception {
+    set(
+        "shop.yml",
+        "{spring.config.import: 'quorate:/config/shared/*', limits.min: 1}",
+        "shared/limits.max",
+        "1");
+    AtomicBoolean writing = new AtomicBoolean(true);
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              for (int i = 2; writing.get(); i++) {
+                String document =
+                    "{spring.config.import: 'quorate:/config/shared/*', limits.min: %d}"
+                        .formatted(i);
+                client
+                    .multiAsync(
+                        Op.set("/config/shop.yml", document.getBytes(UTF_8)),
+                        Op.set("/config/shared/limits.max", ("" + i).getBytes(UTF_8)))
+                    .join();
+              }
+            });
+    try {
+      start(REQUIRED);
+    } finally {
+      writing.set(false);
+    }
+    writer.join();
+
+    assertThat(List.of(shop.getBean(Limits.class), limits())).allMatch(it -> it.min() == it.max());
+  }
+
+  @Test
+  void applicationThatMayReadOnlyItsOwnValues_followsThem() throws Exception {
+    set("shop.yml", "limits.max: 5", "pay.yml", "a: b");
+    List<Acl> closed = List.of(new Acl(Acl.ALL, new Identity("ip", "10.9.9.9")));
+    client.setAcl("/config/pay.yml", closed);
+    client.setAcl("/config", closed);
+    start(REQUIRED);
+
+    client.set("/config/shop.yml", "limits.max: 6".getBytes(UTF_8));
+
+    next(ConfigurationChanged.class);
+    assertThat(limits().max()).isEqualTo(6);
+    assertThat(shop.getBean(ConfigImport.class).accepted().lookup().snapshot.values())
+        .containsOnlyKeys("/config/shop.yml");
+  }
+
+  @Test
+  void importOfAMissingDocument_isRejected_untilTheDocumentExists() throws Exception {
+    start(IMPORT, "logging.level.root=OFF");
+    set("shop.yml", "spring.config.import: db.yml");
+    next(ConfigurationRejected.class);
+
+    set("db.yml", "limits.max: 6");
+
+    next(ConfigurationChanged.class);
+    assertThat(limits().max()).isEqualTo(6);
+  }
+
+  @Test
+  void firstDocument_overridesTheLocalFile() throws Exception {
+    start(IMPORT);
+    set("shop.yml", "spring.main.banner-mode: log");
+    next(ConfigurationChanged.class);
+    assertThat(shop.getEnvironment().getProperty("spring.main.banner-mode")).isEqualTo("log");
+  }
+
+  @Test
+  void check_appliesNothing() throws Exception {
+    start(IMPORT);
+    var values =
+        Map.of("/config/shop.yml", new Snapshot.Value("{limits.max: 6, logging.file.name: x}", 0));
+
+    Reloader.Change change =
+        shop.getBean(Reloader.class).check(roots -> new Snapshot(roots, values, Map.of()));
+
+    assertThat(change.stale()).containsExactly("logging.file.name");
+    assertThat(limits().max()).isEqualTo(10);
+    assertThat(shop.getEnvironment().getProperty("limits.max")).isNull();
   }
 
   @Test

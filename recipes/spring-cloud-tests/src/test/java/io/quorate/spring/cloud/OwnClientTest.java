@@ -83,7 +83,7 @@ class OwnClientTest {
             Pay.class,
             "--server.port=0",
             "--spring.application.name=pay",
-            "--spring.config.import=quorate:",
+            "--spring.config.import=optional:quorate:",
             "--spring.cloud.zookeeper.enabled=false",
             "--spring.cloud.discovery.client.simple.instances.elsewhere[0].uri=http://127.0.0.1:1",
             "--quorate.connect=" + ensemble.connectString(),

@@ -8,6 +8,7 @@ import static org.springframework.http.HttpMethod.POST;
 import feign.Feign;
 import feign.RequestLine;
 import feign.Retryer;
+import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.ServiceZnodes;
@@ -21,6 +22,8 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.web.embedded.netty.NettyReactiveWebServerFactory;
@@ -188,6 +192,7 @@ class TrafficTest {
     return new SpringApplicationBuilder(Common.class, beans)
         .properties(
             "server.port=0",
+            "spring.config.import=optional:quorate:",
             "spring.cloud.zookeeper.enabled=false",
             "spring.cloud.loadbalancer.clients.custom.configurations=weighted",
             "spring.cloud.loadbalancer.clients.once.retry.enabled=false",
@@ -395,6 +400,30 @@ class TrafficTest {
     ensemble.await("the change", () -> !ids(servlet, service).contains("live"));
 
     assertThat(call(Caller.FEIGN, GET, "/a")).isEqualTo("next");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"webflux", "webmvc"})
+  void centralRoute_isAdded_changed_andRemoved(String kind) throws Exception {
+    String url = url(kind.equals("webflux") ? gateway : servlet) + "/central";
+    String route =
+"""
+spring.cloud.gateway.server.%s.routes:
+- {id: a, uri: '%s', predicates: [Path=/central], filters: [SetPath=/actuator, SetStatus=%d]}
+""";
+    for (int status : List.of(201, 202, 404)) {
+      String text = status == 404 ? "a: b" : route.formatted(kind, url(servlet), status);
+      Quorate.on(client).configTree("/config").update(Map.of("application.yml", text));
+
+      ensemble.await(
+          "the status " + status,
+          () ->
+              Objects.equals(
+                  status,
+                  http.get()
+                      .uri(url)
+                      .exchange((request, response) -> response.getStatusCode().value())));
+    }
   }
 
   /** Spring Cloud Gateway #2674. */

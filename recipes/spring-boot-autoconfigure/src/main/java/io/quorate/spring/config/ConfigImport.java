@@ -1,0 +1,274 @@
+package io.quorate.spring.config;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
+import io.quorate.client.SessionLostException;
+import io.quorate.client.UnavailableException;
+import io.quorate.recipes.internal.disk.CopyDirectory;
+import io.quorate.recipes.internal.disk.CopyFile;
+import io.quorate.spring.QuorateProperties;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+
+/** The imports of one application, and the snapshot that is in effect. */
+final class ConfigImport implements Lookup.Provider {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigImport.class);
+
+  /** How long optional imports wait for the servers. */
+  private static final Duration SHORT_WAIT = Duration.ofSeconds(5);
+
+  private final Loading loading;
+  private volatile Loading.@Nullable Result accepted;
+
+  // ---- set during the start
+  private boolean isEnabled;
+  private String application = "";
+  private String copyName = "";
+  String namespace = "";
+
+  /** The warning that no server has answered. Logging is not ready during the import. */
+  @Nullable String outage;
+
+  /** Gives a snapshot that has at least these roots. */
+  interface Reader {
+    Snapshot read(Set<String> roots) throws InterruptedException;
+  }
+
+  /** Notes the environment before Spring Boot loads anything into it. */
+  static final class Listener implements ApplicationListener<SpringApplicationEvent>, Ordered {
+    private @Nullable ConfigImport imported;
+
+    /** Comes right before the listener that runs the post-processors. */
+    @Override
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE + 9;
+    }
+
+    @Override
+    public void onApplicationEvent(SpringApplicationEvent event) {
+      if (event instanceof ApplicationEnvironmentPreparedEvent start) {
+        start
+            .getEnvironment()
+            .getPropertySources()
+            .addFirst(Lookup.source(binder -> Objects.requireNonNull(imported).get(binder)));
+        imported = new ConfigImport(new Loading(start));
+      } else if (event instanceof ApplicationContextInitializedEvent initialized
+          && imported != null) {
+        imported.register(initialized.getApplicationContext());
+      }
+    }
+  }
+
+  private ConfigImport(Loading loading) {
+    this.loading = loading;
+  }
+
+  static boolean isUsed(ConfigurableEnvironment environment) {
+    return environment.getPropertySources().contains(Lookup.NAME);
+  }
+
+  /** The first import reads the values of all imports, so that they are of one zxid. */
+  @Override
+  public Lookup get(Binder loaded) {
+    if (accepted == null) {
+      accepted = readAtStart(loaded);
+    }
+    Lookup last = accepted().lookup();
+    return new Lookup(last.snapshot, application, last.hint);
+  }
+
+  Loading.Result accepted() {
+    return Objects.requireNonNull(accepted);
+  }
+
+  void accept(Loading.Result result) {
+    accepted = result;
+  }
+
+  Optional<CopyFile> localCopy(QuorateClient client) {
+    return CopyDirectory.of(client).map(directory -> directory.file(copyName));
+  }
+
+  /** Lets Spring Boot load the values of a reader, without any effect on the application. */
+  Loading.Result load(Reader reader) throws InterruptedException {
+    return load(reader, accepted().lookup().asked, hint());
+  }
+
+  /** A document can name further imports and profiles, which need a larger snapshot. */
+  private Loading.Result load(Reader reader, Set<String> first, String hint)
+      throws InterruptedException {
+    Set<String> roots = new HashSet<>(first);
+    while (true) {
+      Lookup lookup = new Lookup(reader.read(Set.copyOf(roots)), application, hint);
+      Loading.Result result = loading.run(lookup);
+      if (lookup.isComplete()) {
+        return result;
+      }
+      roots.addAll(lookup.asked);
+    }
+  }
+
+  private String hint() {
+    return "Check the path, the namespace '%s' and the application name '%s'."
+        .formatted(namespace, application);
+  }
+
+  private Loading.Result readAtStart(Binder loaded) {
+    // The file of a profile can name the servers, and a post-processor can decrypt the login.
+    Loading.Result local = loading.run(new Lookup(Snapshot.EMPTY, "", ""));
+    if (local.lookup().asked.isEmpty()) {
+      throw Objects.requireNonNull(local.failure());
+    }
+    boolean hasFiles =
+        local.failure() == null
+            || local.added().stream().anyMatch(OriginTrackedMapPropertySource.class::isInstance);
+    Binder binder = hasFiles ? Binder.get(local.environment()) : loaded;
+    QuorateProperties properties =
+        binder.bindOrCreate(
+            "quorate",
+            Bindable.of(QuorateProperties.class),
+            new NoUnboundElementsBindHandler(
+                BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
+    isEnabled = properties.enabled();
+    if (!isEnabled) {
+      return local;
+    }
+    application = binder.bind("spring.application.name", String.class).orElse("");
+    copyName = "import of " + application + " " + local.lookup().asked;
+    QuorateClientBuilder builder = properties.clientBuilder(application);
+    if (!local.lookup().isRequired && properties.requestTimeout().compareTo(SHORT_WAIT) > 0) {
+      builder.requestTimeout(SHORT_WAIT);
+    }
+    try (QuorateClient client = builder.build()) {
+      namespace = client.namespace();
+      String directory = properties.localCopy();
+      if (directory != null && !directory.isEmpty()) {
+        CopyDirectory.open(client, Path.of(directory));
+      }
+      return readOrFallBack(client, local.lookup().asked);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("The import of the configuration was interrupted.", e);
+    }
+  }
+
+  private Loading.Result readOrFallBack(QuorateClient client, Set<String> first)
+      throws InterruptedException {
+    Optional<CopyFile> file = localCopy(client);
+    Optional<CopyFile.Content> copy = Optional.empty();
+    try (Snapshots snapshots = new Snapshots(client, () -> {})) {
+      if (file.isPresent()) {
+        CompletableFuture<Optional<CopyFile.Content>> answer =
+            client.syncAsync().thenApply(done -> Optional.empty());
+        copy = client.join(file.get().fallBack(answer, Optional::of));
+      }
+      if (copy.isEmpty()) {
+        return load(snapshots::read, first, hint());
+      }
+    } catch (UnavailableException | SessionLostException e) {
+      copy = file.flatMap(CopyFile::read);
+    }
+    String warning =
+        "No server answers, and %s. The client is %s."
+            .formatted(
+                copy.map(it -> "the local copy in use is " + it.age().toSeconds() + " s old")
+                    .orElse("there is no local copy of the configuration"),
+                client.describeConnection());
+    outage = warning;
+    Map<String, String> entries = copy.map(CopyFile.Content::entries).orElse(Map.of());
+    return load(
+        roots -> Snapshot.fromCopy(roots, entries),
+        first,
+        warning + " Check quorate.connect, or set quorate.local-copy.");
+  }
+
+  private void register(ConfigurableApplicationContext context) {
+    ConfigurableEnvironment environment = context.getEnvironment();
+    if (!isEnabled) {
+      environment.getPropertySources().remove(Lookup.NAME);
+      return;
+    }
+    // Usually the same failure has already ended the start.
+    RuntimeException failure = accepted().failure();
+    if (failure != null) {
+      throw failure;
+    }
+    context.getBeanFactory().registerSingleton("quorateImport", this);
+    // Spring Cloud's own refresh then gets the accepted values, and never rejected ones.
+    String key = "spring.cloud.refresh.additional-property-sources-to-retain";
+    List<String> retained =
+        new ArrayList<>(
+            Binder.get(environment).bind(key, Bindable.listOf(String.class)).orElse(List.of()));
+    retained.add(Lookup.NAME);
+    environment
+        .getPropertySources()
+        .addBefore(
+            Lookup.NAME,
+            new MapPropertySource("quorate-refresh", Map.of(key, String.join(",", retained))));
+    if (outage != null) {
+      LOG.warn("{}", outage);
+    }
+    LOG.info("Imported {} configuration znodes.", accepted().lookup().snapshot.values().size());
+    warnOfOverrides(environment, any -> true);
+  }
+
+  /** Warns of the central properties among these keys that have no effect. */
+  void warnOfOverrides(ConfigurableEnvironment environment, Predicate<String> keys) {
+    List<PropertySource<?>> added = accepted().added();
+    List<String> central =
+        added.stream()
+            .filter(ZnodeResource::isCentral)
+            .flatMap(it -> Loading.keysOf(it).stream())
+            .filter(keys)
+            .filter(key -> !key.startsWith("spring.config."))
+            .distinct()
+            .toList();
+    for (String key : central) {
+      ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
+      for (ConfigurationPropertySource each : ConfigurationPropertySources.get(environment)) {
+        if (each.getUnderlyingSource() instanceof PropertySource<?> source
+            && each.getConfigurationProperty(name) != null) {
+          // The source of a post-processor usually has the same value, decrypted.
+          boolean isDerived = added.contains(source) && !source.getName().startsWith("Config ");
+          if (!isDerived && !ZnodeResource.isCentral(source)) {
+            LOG.warn(
+                "The central value of {} has no effect, because {} overrides it.",
+                key,
+                source.getName());
+          }
+          break;
+        }
+      }
+    }
+  }
+}

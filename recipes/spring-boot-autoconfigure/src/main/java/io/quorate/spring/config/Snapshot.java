@@ -1,0 +1,46 @@
+package io.quorate.spring.config;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.quorate.recipes.internal.disk.CopyFile;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The values at and below some paths, as they were at one zxid. Nothing in it is decrypted.
+ *
+ * @param roots the paths that were read, whether they exist or not
+ * @param values by path
+ * @param refused the reason for each path that the application may not read
+ */
+record Snapshot(Set<String> roots, Map<String, Value> values, Map<String, String> refused) {
+  static final Snapshot EMPTY = new Snapshot(Set.of(), Map.of(), Map.of());
+
+  /**
+   * @param data one character for each byte, because Spring Boot chooses the encoding
+   * @param release the release that wrote the value, or 0
+   */
+  record Value(String data, long release) {
+    byte[] bytes() {
+      return data.getBytes(ISO_8859_1);
+    }
+  }
+
+  static Snapshot fromCopy(Set<String> roots, Map<String, String> entries) {
+    Map<String, Value> values = new HashMap<>();
+    entries.forEach(
+        (path, entry) -> {
+          String[] parts = entry.split(" ", 2);
+          values.put(path, new Value(parts[1], Long.parseLong(parts[0])));
+        });
+    return new Snapshot(roots, values, Map.of());
+  }
+
+  CopyFile.Content toCopy() {
+    Map<String, String> entries = new HashMap<>();
+    values.forEach((path, value) -> entries.put(path, value.release() + " " + value.data()));
+    return new CopyFile.Content(entries, Duration.ZERO);
+  }
+}

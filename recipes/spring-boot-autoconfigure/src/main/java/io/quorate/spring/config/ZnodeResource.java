@@ -1,0 +1,47 @@
+package io.quorate.spring.config;
+
+import io.quorate.data.ZnodePath;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+
+/** A value that Spring Boot reads like a file. */
+final class ZnodeResource extends ByteArrayResource {
+  final String path;
+  private final Snapshot.@Nullable Value value;
+
+  ZnodeResource(String path, Snapshot.@Nullable Value value) {
+    super(value == null ? new byte[0] : value.bytes());
+    this.path = path;
+    this.value = value;
+  }
+
+  static boolean isCentral(PropertySource<?> source) {
+    return source.getName().startsWith("Config resource 'znode /");
+  }
+
+  @Override
+  public boolean exists() {
+    return value != null;
+  }
+
+  @Override
+  public String getFilename() {
+    return ZnodePath.name(path);
+  }
+
+  /** Appears as the origin of each property. */
+  @Override
+  public String getDescription() {
+    return this
+        + (value == null || value.release() == 0
+            ? ", outside a release"
+            : ", release " + value.release());
+  }
+
+  /** Appears in the name of the property source, which must stay the same after a change. */
+  @Override
+  public String toString() {
+    return "znode " + path;
+  }
+}
