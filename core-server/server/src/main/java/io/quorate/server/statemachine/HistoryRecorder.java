@@ -92,7 +92,8 @@ final class HistoryRecorder {
     return (op instanceof WriteOp.Create
             || op instanceof WriteOp.SetData
             || op instanceof WriteOp.Delete)
-        && ZnodePath.isInSubtree(op.path(), path);
+        && ZnodePath.isInSubtree(op.path(), path)
+        && !ZnodePath.isHidden(op.path());
   }
 
   OpResult purge(WriteOp.PurgeHistory op) {

@@ -549,11 +549,16 @@ class AccessMatrixTest {
       OWNER      service resume billing one
       READERS    config get /billing/config
       READERS    config history /billing/config
-      READERS    config diff /billing/config
+      READERS    config show /billing/config
       READERS    config watch /billing/config --file $COPY
       OWNER      config set /billing/limit 1
       OWNER      config set /billing/limit 2
       OWNER      config rollback /billing/limit 0
+      OWNER      config apply $FOLDER --root /billing/applied
+      READERS    config apply $FOLDER --root /billing/applied --dry-run
+      READERS  ! config export $FOLDER --root /billing/applied
+      OWNER      config delete /billing/applied/a
+      OWNER      config purge /billing/applied/a
       IDENTIFIED quota ls /billing
       ADMIN    ! quota set /billing --count-hard 1000000
       ADMIN    ! quota rm /billing
@@ -587,7 +592,10 @@ class AccessMatrixTest {
     owner.client().create("/billing/exported", new byte[1]);
     String[] exporting = arguments(Actor.OWNER, "export /billing/exported", TIMEOUT);
     Files.writeString(export, CommandRun.of(server.connectString(), exporting).out());
+    Path folder = Files.createDirectory(directory.resolve("folder"));
+    Files.writeString(folder.resolve("a"), "1");
     return COMMANDS
+        .replace("$FOLDER", folder.toString())
         .replace("$TOKEN", "" + owner.lock("/billing/broken").acquire(TIMEOUT).fencingToken())
         .replace("$DEAD1", mail.deadLetters().get(0).id())
         .replace("$DEAD2", mail.deadLetters().get(1).id())

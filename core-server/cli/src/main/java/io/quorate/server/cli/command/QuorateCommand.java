@@ -34,6 +34,7 @@ import picocli.CommandLine.ScopeType;
       " 0:success",
       " 1:the servers refused the operation, or a problem was found",
       " 2:check or diff cannot read its input",
+      " 3:config --dry-run found a difference",
       "64:invalid arguments",
       "69:no server answered in time, or a server cannot use its port or data directory",
       "70:internal error",

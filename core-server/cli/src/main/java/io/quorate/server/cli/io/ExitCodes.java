@@ -10,6 +10,9 @@ public final class ExitCodes {
   /** {@code check} or {@code diff} cannot read its input. */
   public static final int UNREADABLE = 2;
 
+  /** {@code --dry-run} of a {@code config} command found a difference. */
+  public static final int DIFFERENT = 3;
+
   /** Invalid arguments. */
   public static final int USAGE = 64;
 

@@ -2,8 +2,10 @@ package io.quorate.server.cli.io;
 
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
+import io.quorate.client.RequestTooLargeException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
+import io.quorate.recipes.config.DocumentSyntaxException;
 import io.quorate.server.backup.BackupException;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.storage.StorageException;
@@ -37,6 +39,8 @@ public final class Failures {
       return ExitCodes.UNAVAILABLE;
     }
     if (failure instanceof QuorateException
+        || failure instanceof DocumentSyntaxException
+        || failure.getCause() instanceof RequestTooLargeException
         || failure instanceof ImportException
         || failure instanceof BackupException) {
       return ExitCodes.FAILED;

@@ -1,8 +1,9 @@
 package io.quorate.server.cli.recipe;
 
-import io.quorate.recipes.Codec;
+import io.quorate.client.Consistency;
+import io.quorate.client.Znode;
+import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.ZnodeReader;
-import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.Releases;
 import io.quorate.server.cli.command.DataInput;
 import io.quorate.server.cli.command.KeepsData;
@@ -15,7 +16,9 @@ import io.quorate.server.cli.io.TextTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,14 +30,13 @@ import picocli.CommandLine.Parameters;
     name = "config",
     header = "Read, change, compare and roll back values",
     footer = {
-      "quorate config ls",
+      "quorate config apply config/",
       "quorate config set /config/limit 100",
-      "quorate config history /config/limit"
+      "quorate config history"
     },
     description = "Reads and changes the configuration of an application, with its history.")
 @Traits(group = Traits.Group.RECIPES)
 public record ConfigCommand(QuorateCommand quorate) {
-
   record Value(String path, int version, int bytes, long storedMillis) {
     static Optional<Value> at(ZnodeReader tree, String path) {
       return Optional.ofNullable(tree.stat(path))
@@ -62,7 +64,7 @@ public record ConfigCommand(QuorateCommand quorate) {
       name = "ls",
       header = "List the values",
       footer = {"quorate config ls", "quorate config ls /config/shop"},
-      description = "Lists the znodes with data at or below a path, without their histories.")
+      description = "Lists the znodes with data at or below a path.")
   void ls(
       @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: /config")
           @Nullable String path,
@@ -91,34 +93,159 @@ public record ConfigCommand(QuorateCommand quorate) {
       @Parameters(
               index = "1",
               arity = "0..1",
-              paramLabel = "VERSION",
-              description = "Default: the present version")
-          @Nullable Long version)
+              paramLabel = "RELEASE",
+              description = "Print the value as it was after this release.")
+          @Nullable Long release)
       throws InterruptedException {
-    readable(path);
-    Releases releases = quorate.recipes().releases(path);
-    quorate
-        .context()
-        .out()
-        .writeBytes(
-            version == null
-                ? quorate.client.connect().get(path).data()
-                : releases.valueAt("", version).orElseThrow());
+    byte[] data =
+        release == null
+            ? present(path).data()
+            : releases(path)
+                .valueAt("", release)
+                .orElseThrow(() -> failure(path + " had no value after release " + release));
+    quorate.context().out().writeBytes(Objects.requireNonNull(data));
     quorate.print("");
   }
 
   @Command(
       name = "set",
-      header = "Store a value, and keep the previous one",
+      header = "Store a value as a release",
       footer = {
-        "quorate config set /config/limit 100",
+        "quorate config set /config/limit 100 -m 'For the sale'",
         "quorate config set /config/web --file web.conf"
       },
       description =
-          "Stores a value, keeps the previous one in the history, and prints the version.")
-  void set(@Mixin DataInput input) throws IOException, InterruptedException {
+          "Stores a value and prints the release. Refuses broken JSON, YAML and properties.")
+  int set(@Mixin DataInput input, @Mixin ReleaseOptions options)
+      throws IOException, InterruptedException {
     byte[] data = input.required(quorate.context());
-    quorate.print("version = " + config(input.path()).set(data));
+    Releases releases = releases(input.path());
+    return options.run(quorate, releases, releases.draft().put("", data));
+  }
+
+  @Command(
+      name = "delete",
+      header = "Delete a value as a release",
+      footer = "quorate config delete /config/limit -m 'No longer used'",
+      description = "Deletes one value and prints the release. A rollback restores the value.")
+  int delete(@Parameters(paramLabel = "PATH") String path, @Mixin ReleaseOptions options)
+      throws InterruptedException {
+    Releases releases = releases(path);
+    return options.run(
+        quorate, releases, releases.draft().expect("", present(path).stat()).delete(""));
+  }
+
+  @Command(
+      name = "apply",
+      header = "Store a folder as one release",
+      footer = {
+        "quorate config apply config/ -m 'Smaller pool'",
+        "quorate config apply config/ --dry-run"
+      },
+      description = {
+        "Shows the difference, and stores all files in one release with their Git commit. Deletes"
+            + " the values whose files were removed.",
+        "Refuses to overwrite a change that others made since the last apply. Skips hidden files,"
+            + " documentation and files that Git ignores."
+      })
+  int apply(@Mixin ConfigApply apply) throws InterruptedException {
+    return apply.run(quorate);
+  }
+
+  @Command(
+      name = "export",
+      header = "Write all values into a folder",
+      footer = "quorate config export current/",
+      description =
+          "Writes the values of one moment into a new or empty folder, with the mode 0600. Secrets"
+              + " stay encrypted.")
+  void export(@Mixin ConfigFolder folder) throws IOException, InterruptedException {
+    SortedMap<String, byte[]> values = ConfigFolder.lasting(releases(folder.root()).values());
+    if (values.isEmpty()) {
+      throw failure("There are no values below " + folder.root());
+    }
+    quorate.print("files = " + folder.write(values, ConfigFolder.warnings(quorate)));
+  }
+
+  @KeepsData
+  @Command(
+      name = "history",
+      header = "List the releases",
+      footer = {"quorate config history", "quorate config history /config/limit"},
+      description = "Lists the changes at or below a path with their authors, the newest first.")
+  void history(
+      @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: /config")
+          @Nullable String path,
+      @Mixin Display display)
+      throws InterruptedException {
+    Releases releases = releases(path == null ? "/config" : path);
+    display.show(quorate.context(), () -> new ReleaseView.History(ReleaseView.list(releases)));
+  }
+
+  @KeepsData
+  @Command(
+      name = "show",
+      header = "Show a release with its difference",
+      footer = {"quorate config show /config", "quorate config show /config 7"},
+      description = "Prints a release, and its changes at or below a path as a unified diff.")
+  void show(
+      @Parameters(index = "0", paramLabel = "PATH") String path,
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "RELEASE",
+              description = "Default: the newest")
+          @Nullable Long number,
+      @Mixin Display display)
+      throws InterruptedException {
+    Releases releases = releases(path);
+    display.show(
+        quorate.context(),
+        () -> {
+          ReleaseView release =
+              ReleaseView.list(releases).stream()
+                  .filter(each -> number == null || each.number() == number)
+                  .findFirst()
+                  .orElseThrow(
+                      () ->
+                          failure(
+                              "The history of "
+                                  + path
+                                  + " has no release"
+                                  + (number == null ? "" : " " + number)));
+          return new ReleaseView.Details(
+              release, ConfigDiff.of(releases, releases.changes(release.number())));
+        });
+  }
+
+  @Command(
+      name = "rollback",
+      header = "Restore the values of a release",
+      footer = {"quorate config rollback /config 6", "quorate config rollback /config 7 --undo"},
+      description =
+          "Makes all values at or below a path as they were after a release. It restores deleted"
+              + " values and deletes newer ones, in one new release.")
+  int rollback(
+      @Parameters(index = "0", paramLabel = "PATH") String path,
+      @Parameters(index = "1", paramLabel = "RELEASE") long number,
+      @Option(names = "--undo", description = "Revert only this release, and keep later ones.")
+          boolean undo,
+      @Mixin ReleaseOptions options)
+      throws InterruptedException {
+    Releases releases = releases(path);
+    return options.run(
+        quorate, releases, undo ? releases.undo(number) : releases.rollbackTo(number));
+  }
+
+  @Command(
+      name = "purge",
+      header = "Erase the old data of a value",
+      footer = "quorate config purge /config/db.yml",
+      description =
+          "Erases the earlier data of one value from the history, for example after a leak. Needs"
+              + " the permission ADMIN.")
+  void purge(@Parameters(paramLabel = "PATH") String path) throws InterruptedException {
+    releases(path).purge("");
   }
 
   @KeepsData
@@ -181,23 +308,22 @@ public record ConfigCommand(QuorateCommand quorate) {
     secrets.reencrypt(keys, files, quorate);
   }
 
-  /** A directory of values must not look like an empty value. */
-  private Config<byte[]> readable(String path) throws InterruptedException {
-    boolean isDirectory =
-        quorate
-            .client
-            .connect()
-            .exists(path)
-            .filter(stat -> stat.numChildren() > 0 && stat.dataLength() == 0 && stat.version() == 0)
-            .isPresent();
-    if (isDirectory) {
-      throw new CommandFailure(
-          ExitCodes.FAILED, path + " has no value" + search(path).hint("Values", Value::path));
+  /** A folder must not look like an empty value. */
+  private Znode present(String path) throws InterruptedException {
+    Znode znode = quorate.client.connect().get(path, Consistency.LINEARIZABLE);
+    ZnodeStat stat = znode.stat();
+    if (znode.data() == null
+        || (stat.numChildren() > 0 && stat.dataLength() == 0 && stat.version() == 0)) {
+      throw failure(path + " has no value" + search(path).hint("Values", Value::path));
     }
-    return config(path);
+    return znode;
   }
 
-  private Config<byte[]> config(String path) throws InterruptedException {
-    return quorate.recipes().config(path, Codec.BYTES).withoutDecryption();
+  private Releases releases(String path) throws InterruptedException {
+    return quorate.recipes().releases(path);
+  }
+
+  private static CommandFailure failure(String message) {
+    return new CommandFailure(ExitCodes.FAILED, message);
   }
 }

@@ -155,9 +155,7 @@ class RecipeCommandsTest {
             "/parent/queue",
             "config get /parent",
             "/parent/config",
-            "config history /parent",
-            "/parent/config",
-            "config diff /parent",
+            "config delete /parent",
             "/parent/config")
         .forEach(
             (line, below) -> {
@@ -338,7 +336,7 @@ class RecipeCommandsTest {
                 succeed("who", "/hostile/election"),
                 succeed("leader", "ls", "/hostile"),
                 succeed("queue", "stat", "/hostile/queue"),
-                succeed("config", "diff", "/hostile/config"),
+                succeed("config", "show", "/hostile/config"),
                 succeed("leader", "depose", "/hostile/election")))
         .allSatisfy(out -> assertThat(out).contains("\\u001b[2J").matches("[ -~\n]*"));
   }

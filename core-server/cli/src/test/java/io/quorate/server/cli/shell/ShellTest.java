@@ -74,7 +74,7 @@ class ShellTest {
 
     assertThat(run.out().lines())
         .containsExactly(
-            "/cd/a/b", "/cd/a", "b", "1", "1", "/cd/a/b/0000000000", "version = 0", "5", "/");
+            "/cd/a/b", "/cd/a", "b", "1", "1", "/cd/a/b/0000000000", "release = 1", "5", "/");
     assertThat(run.err()).isEqualTo("quorate cd: znode /missing does not exist\n");
   }
 

@@ -1,0 +1,123 @@
+package io.quorate.server.cli.recipe;
+
+import io.quorate.client.BadVersionException;
+import io.quorate.client.NodeExistsException;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.config.Draft;
+import io.quorate.recipes.config.ReleaseConflictException;
+import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.StoredValue;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.CommandFailure;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code quorate config apply}: compares a folder, the stored values and the last apply. */
+final class ConfigApply {
+  /** A longer subject of a commit may not fit into a release. */
+  private static final int SUBJECT_CHARS_MAX = 200;
+
+  @Mixin private ConfigFolder folder = new ConfigFolder();
+  @Mixin private ReleaseOptions options = new ReleaseOptions();
+
+  @Option(
+      names = "--overwrite",
+      description = "Also replace or delete values that others changed since the last apply.")
+  private boolean overwrite;
+
+  @Option(names = "--prune", description = "Also delete values that did not come from the folder.")
+  private boolean prune;
+
+  int run(QuorateCommand quorate) throws InterruptedException {
+    ConfigFolder.Content content = folder.read(ConfigFolder.warnings(quorate));
+    Releases releases = quorate.recipes().releases(folder.root());
+    QuorateClient client = quorate.client.connect();
+    LastApply last = LastApply.read(client, folder.root());
+    try {
+      return apply(quorate, releases, content, last);
+    } catch (ReleaseConflictException
+        | BadVersionException
+        | NodeExistsException
+        | CommandFailure e) {
+      if (last.equals(LastApply.read(client, folder.root()))) {
+        throw e;
+      }
+      // A retry could replace a newer commit with an older one.
+      throw ConfigFolder.refused("Another apply has changed " + folder.root() + " meanwhile.");
+    }
+  }
+
+  private int apply(
+      QuorateCommand quorate, Releases releases, ConfigFolder.Content content, LastApply last)
+      throws InterruptedException {
+    SortedMap<String, StoredValue> stored = releases.readableValues();
+    SortedSet<String> keys = new TreeSet<>(content.files().keySet());
+    keys.addAll(last.zxids().keySet());
+    keys.removeIf(key -> !folder.includes(key));
+    List<String> others =
+        ConfigFolder.lasting(stored).keySet().stream()
+            .filter(key -> folder.includes(key) && !keys.contains(key))
+            .toList();
+
+    String subject = content.git().subject();
+    Draft draft =
+        releases
+            .draft()
+            .commit(content.git().commit())
+            .message(subject.length() > SUBJECT_CHARS_MAX ? "" : subject);
+    // This condition always holds. It makes the servers record plain creations below any root.
+    draft.after(Long.MAX_VALUE);
+    SortedMap<String, Long> next = new TreeMap<>(last.zxids());
+    List<String> conflicts = new ArrayList<>();
+    for (String key : keys) {
+      StoredValue value = stored.get(key);
+      byte[] data = content.files().get(key);
+      boolean differs = !Arrays.equals(data, value == null ? null : value.data());
+      draft.expect(key, value == null ? null : value.stat());
+      if (data == null) {
+        draft.delete(key);
+        next.remove(key);
+      } else {
+        draft.put(key, data);
+        next.put(key, differs || value == null ? LastApply.NOW : value.stat().mzxid());
+      }
+      if (differs && !last.matches(key, value)) {
+        conflicts.add(pathOf(key));
+      }
+    }
+    if (prune) {
+      others.forEach(
+          key -> draft.delete(key).expect(key, Objects.requireNonNull(stored.get(key)).stat()));
+    }
+
+    Op remember = last.replaceWith(next);
+    List<ConfigDiff> changes = ConfigDiff.of(releases, draft.with(remember).changes());
+    List<String> unmanaged = prune ? List.of() : others.stream().map(this::pathOf).toList();
+    if (!conflicts.isEmpty() && !overwrite && !options.isDryRun()) {
+      options.report(quorate, new ReleaseOptions.Result(null, changes, conflicts, unmanaged));
+      throw ConfigFolder.refused(
+          "This would overwrite changes that did not come from the folder: "
+              + String.join(", ", conflicts)
+              + ". Copy them into the folder, or discard them with --overwrite.");
+    }
+    if (changes.isEmpty() && !options.isDryRun() && !next.equals(last.zxids())) {
+      quorate.client.connect().multi(remember); // the folder has caught up with other changes
+    }
+    return options.report(
+        quorate, new ReleaseOptions.Result(options.publish(draft), changes, conflicts, unmanaged));
+  }
+
+  private String pathOf(String key) {
+    return ZnodePath.child(folder.root(), key);
+  }
+}

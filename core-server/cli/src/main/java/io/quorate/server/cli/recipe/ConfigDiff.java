@@ -1,0 +1,72 @@
+package io.quorate.server.cli.recipe;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.difflib.DiffUtils;
+import com.github.difflib.UnifiedDiffUtils;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.ValueChange;
+import io.quorate.server.cli.io.TextTable;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The change of one value, for people and for scripts.
+ *
+ * @param action create, change or delete
+ * @param diff the lines of a unified diff, without its header
+ */
+record ConfigDiff(String path, String action, List<String> diff) {
+  private static final int CONTEXT_LINES = 3;
+
+  /** A comparison takes quadratic time. */
+  private static final int LINES_MAX = 20_000;
+
+  static List<ConfigDiff> of(Releases releases, List<ValueChange> changes) {
+    return changes.stream()
+        .map(each -> of(pathOf(releases, each.key()), each.before(), each.after()))
+        .toList();
+  }
+
+  private static ConfigDiff of(String path, byte @Nullable [] before, byte @Nullable [] after) {
+    String action = before == null ? "create" : after == null ? "delete" : "change";
+    List<String> old = split(before);
+    List<String> now = split(after);
+    if (old.size() + now.size() > LINES_MAX
+        || Stream.concat(old.stream(), now.stream()).anyMatch(line -> line.contains("\0"))) {
+      return new ConfigDiff(path, action, List.of("The value is binary or too long to show."));
+    }
+    List<String> diff =
+        UnifiedDiffUtils.generateUnifiedDiff("", "", old, DiffUtils.diff(old, now), CONTEXT_LINES);
+    return new ConfigDiff(
+        path,
+        action,
+        diff.isEmpty() && action.equals("change")
+            ? List.of("Only the line ends or the encoding differ.")
+            : diff.stream().skip(2).toList());
+  }
+
+  static String pathOf(Releases releases, String key) {
+    return key.isEmpty() ? releases.root() : ZnodePath.child(releases.root(), key);
+  }
+
+  private static List<String> split(byte @Nullable [] value) {
+    if (value == null) {
+      return List.of();
+    }
+    String text = new String(value, UTF_8);
+    return (text.contains("\uFFFD") ? new String(value, ISO_8859_1) : text).lines().toList();
+  }
+
+  Stream<String> lines() {
+    return Stream.concat(
+            Stream.of(
+                "--- " + (action.equals("create") ? "/dev/null" : path),
+                "+++ " + (action.equals("delete") ? "/dev/null" : path)),
+            diff.stream())
+        .map(line -> TextTable.printable(line.replace("\t", "    ")));
+  }
+}

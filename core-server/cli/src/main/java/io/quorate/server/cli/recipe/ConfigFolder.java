@@ -1,0 +1,225 @@
+package io.quorate.server.cli.recipe;
+
+import io.quorate.recipes.config.StoredValue;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.CommandFailure;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.PrivateFiles;
+import io.quorate.server.cli.io.TextTable;
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The folder of {@code config apply} and {@code config export}, with one file for each value. */
+final class ConfigFolder {
+  /** Far more than fits into a release. It protects the heap from a wrong folder. */
+  private static final int BYTES_MAX = 16 << 20;
+
+  /** Files at the top of a repository that are no configuration. */
+  private static final Pattern PROJECT_FILE =
+      Pattern.compile(
+          "(README|LICENSE|LICENCE|NOTICE|CHANGELOG|CODEOWNERS)(\\.txt|\\.rst)?"
+              + "|Jenkinsfile|Dockerfile|Makefile|pom\\.xml|mvnw|mvnw\\.cmd|__MACOSX");
+
+  @Parameters(index = "0", paramLabel = "DIR")
+  private String directory = "";
+
+  @Option(
+      names = "--root",
+      paramLabel = "PATH",
+      description = "The znode that corresponds to the folder. Default: /config")
+  private String root = "/config";
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "GLOB",
+      description = "Ignore matching files, folders and values, such as 'jobs' or '**.sh'.")
+  private List<String> excludes = new ArrayList<>();
+
+  private long bytes;
+
+  /** The content of each file by its key. */
+  record Content(SortedMap<String, byte[]> files, GitCheckout git) {}
+
+  String root() {
+    return root;
+  }
+
+  /** Whether a key is configuration. The same rule applies to files and to stored values. */
+  boolean includes(String key) {
+    return !isExcluded(key)
+        && !("/" + key).contains("/.")
+        && !PROJECT_FILE.matcher(key.split("/", 2)[0]).matches()
+        && Stream.of(".md", ".adoc", "~").noneMatch(end -> (key + "/").contains(end + "/"));
+  }
+
+  private boolean isExcluded(String key) {
+    for (String glob : excludes) {
+      String name = glob.replaceFirst("^\\.?/", "").replaceFirst("/$", "");
+      if (FileSystems.getDefault()
+          .getPathMatcher("glob:" + name + "{,/**}")
+          .matches(Path.of(key))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  Content read(Consumer<String> warn) throws InterruptedException {
+    try {
+      Path folder = current();
+      if (!Files.isDirectory(folder)) {
+        throw refused(directory + " is not a folder. Use 'quorate config set' for one file.");
+      }
+      Content content = new Content(new TreeMap<>(), GitCheckout.of(folder, warn));
+      read(folder, "", content, new HashSet<>());
+      if (!folder.equals(current())) {
+        throw refused(directory + " was replaced while it was read. Try again.");
+      }
+      if (content.files().isEmpty()) {
+        throw refused(directory + " has no configuration files.");
+      }
+      return content;
+    } catch (IOException e) {
+      throw refused("Cannot read " + Failures.describe(e) + ".");
+    }
+  }
+
+  private void read(Path folder, String prefix, Content content, Set<Path> ancestors)
+      throws IOException {
+    if (!ancestors.add(folder)) {
+      throw refused(prefix + " is a link to a folder that contains it.");
+    }
+    GitCheckout git = content.git();
+    for (Path entry : entries(folder)) {
+      String key = prefix + entry.getFileName();
+      if (!includes(key) || git.ignored().contains(key) || git.ignored().contains(key + "/")) {
+        continue;
+      }
+      // Otherwise a pull request could print the credentials of its CI job.
+      Path file = entry.toRealPath();
+      if (!file.startsWith(git.top()) || file.startsWith(git.top().resolve(".git"))) {
+        throw refused(key + " is a link that leaves the files of " + git.top() + ".");
+      }
+      if (Files.exists(entry.resolveSibling(entry.getFileName() + ".pub"))) {
+        throw refused(key + " looks like a private key. Move it out of the folder.");
+      }
+      bytes += key.length() + (Files.isDirectory(file) ? 0 : Files.size(file));
+      if (bytes > BYTES_MAX) {
+        throw refused(directory + " is too large at " + key + ". Use --exclude for other files.");
+      }
+      if (Files.isDirectory(file)) {
+        read(file, key + "/", content, ancestors);
+      } else if (Files.isRegularFile(file)) {
+        content.files().put(key, Files.readAllBytes(file));
+      } else {
+        throw refused(key + " is not a regular file.");
+      }
+    }
+    ancestors.remove(folder);
+  }
+
+  /** Kubernetes replaces all files of a ConfigMap at once, by changing the link {@code ..data}. */
+  private Path current() throws IOException {
+    Path folder = path().toRealPath();
+    Path link = folder.resolve("..data");
+    Path version = Files.isDirectory(link) ? link.toRealPath() : folder;
+    return folder.equals(version.getParent()) && version.getFileName().toString().startsWith("..")
+        ? version
+        : folder;
+  }
+
+  /** Writes all values or none, because applying a part would delete the others. */
+  int write(SortedMap<String, byte[]> values, Consumer<String> warn) throws IOException {
+    Path folder = Files.createDirectories(path()).toRealPath();
+    if (!entries(folder).isEmpty()) {
+      throw refused(directory + " is not empty. Name a new folder.");
+    }
+    Deque<Path> created = new ArrayDeque<>();
+    int count = 0;
+    try {
+      for (Map.Entry<String, byte[]> value : values.entrySet()) {
+        String key = value.getKey();
+        if (includes(key)) {
+          Files.write(create(folder, key, created), value.getValue());
+          count++;
+        } else if (!isExcluded(key)) {
+          warn.accept("Skipped " + key + ", because 'config apply' ignores such a file.");
+        }
+      }
+      return count;
+    } catch (IOException | InvalidPathException e) {
+      for (Path each : created) {
+        Files.delete(each);
+      }
+      throw refused("Cannot write " + Failures.describe(e) + ". --exclude skips a value.");
+    }
+  }
+
+  private static Path create(Path folder, String key, Deque<Path> created) throws IOException {
+    Path file = folder;
+    for (String name : key.split("/", -1)) {
+      Path parent = file;
+      file = parent.resolve(name);
+      if (name.contains("\\") || !parent.equals(file.getParent())) {
+        throw new InvalidPathException(key, "a file with an unsafe name");
+      }
+      if (!Files.isDirectory(parent)) {
+        created.push(Files.createDirectory(parent));
+      }
+    }
+    created.push(PrivateFiles.create(file));
+    return file;
+  }
+
+  private Path path() {
+    if (directory.isEmpty()) {
+      throw new IllegalArgumentException("DIR is empty. Write . for the current folder.");
+    }
+    return Path.of(directory);
+  }
+
+  private static List<Path> entries(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.sorted().toList();
+    }
+  }
+
+  /** Returns the data without that of the root and of ephemeral znodes, which have no files. */
+  static SortedMap<String, byte[]> lasting(SortedMap<String, StoredValue> values) {
+    SortedMap<String, byte[]> data = new TreeMap<>();
+    values.forEach(
+        (key, value) -> {
+          if (!key.isEmpty() && value.stat().ephemeralOwner() == 0) {
+            data.put(key, value.data());
+          }
+        });
+    return data;
+  }
+
+  static Consumer<String> warnings(QuorateCommand quorate) {
+    return text -> quorate.context().err().println("Warning: " + TextTable.printable(text));
+  }
+
+  static CommandFailure refused(String reason) {
+    return new CommandFailure(
+        ExitCodes.FAILED, TextTable.printable(reason) + " Nothing was changed.");
+  }
+}

@@ -1,0 +1,293 @@
+package io.quorate.server.cli.recipe;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.data.CreateMode;
+import io.quorate.data.DataLimits;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.Release;
+import io.quorate.server.cli.CommandRun;
+import io.quorate.server.cli.ProgramFixture;
+import io.quorate.server.cli.launcher.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: the commands make whole releases and lose no change. Method: folders and one server. */
+@Tag("slow")
+class ConfigCommandTest extends ProgramFixture {
+  /** See breser/git2consul#94 and #184, and bitsofinfo/files-to-consul-kv#1. */
+  @Test
+  @Tag("smoke")
+  void apply_storesChangesAndDeletionsAsOneRelease() throws Exception {
+    write("shop.yml", "a: 1", "shop-dev.yml", "a: 2", "shop,prod/db/url", "x");
+    assertThat(apply(3, "--dry-run")).contains("+++ " + path + "/shop.yml", "+a: 1");
+    assertThat(values()).isEmpty();
+    assertThat(apply(0, "")).endsWith("release = 1\n");
+    ZnodeStat list = LastApply.read(client(), path).stat();
+    assertThat(apply(0, "") + apply(0, "--dry-run")).isEqualTo("Nothing to change.\n".repeat(2));
+    assertThat(LastApply.read(client(), path).stat()).isEqualTo(list);
+    Map<String, String> first = values();
+
+    write("shop.yml", "a: 3", "new.yml", "");
+    Files.delete(file("shop,prod/db/url"));
+    assertThat(apply(0, "--json -m Why")).hasLineCount(1).contains("\"release\":2", "\"delete\"");
+
+    assertThat(values())
+        .isEqualTo(Map.of("shop.yml", "a: 3", "shop-dev.yml", "a: 2", "new.yml", ""));
+    assertThat(run(0, "show @")).contains("3 values", "Why", "-a: 1\n+a: 3\n");
+    assertThat(run(0, "ls @")).doesNotContain("applied");
+    client().create(path + "/plain", new byte[1]);
+    run(0, "rollback @ 1");
+    assertThat(values()).isEqualTo(first);
+  }
+
+  /** See breser/git2consul#145 and #153. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "config set @/a 9",
+        "config set @/removed 9",
+        "config set @/added 9",
+        "config delete @/a",
+        "config rollback @ 0",
+        "config rollback @ 1",
+        "config rollback @ 2 --undo",
+        "set @/a 9",
+        "rm @/a",
+        "create @/added 9"
+      })
+  void emergencyChange_isOverwrittenOnlyOnRequest(String change) throws Exception {
+    write("a", "1", "removed", "1");
+    apply(0, "");
+    write("a", "2");
+    apply(0, "");
+    assertThat(
+            CommandRun.of(ensemble.connectString(), change.replace("@", path).split(" "))
+                .exitCode())
+        .isZero();
+    Map<String, String> emergency = values();
+    Files.move(file("removed"), file("added"));
+
+    assertThat(apply(3, "--dry-run")).contains("Changed outside this folder");
+    assertThat(apply(1, "--prune")).contains("--overwrite");
+    assertThat(values()).isEqualTo(emergency);
+
+    apply(0, "--overwrite");
+    assertThat(values()).isEqualTo(Map.of("a", "2", "added", "1"));
+  }
+
+  @Test
+  void emergencyChange_outlivesTheHistory_untilTheFolderHasIt() throws Exception {
+    write("a", "first");
+    apply(0, "");
+    for (int i = 0; i <= DataLimits.HISTORY_VERSIONS_MAX; i++) {
+      client().set(path + "/a", "urgent".getBytes(UTF_8));
+    }
+    run(1, "show @ 1");
+    apply(1, "");
+
+    write("a", "urgent");
+    assertThat(apply(0, "")).isEqualTo("Nothing to change.\n");
+    write("a", "later");
+    apply(0, "");
+  }
+
+  @Test
+  void valuesOfOthers_stayUnlessPruned_andAreDriftUnlessExcluded() throws Exception {
+    write("a", "1");
+    run(0, "set @/jobs/count 1");
+    assertThat(apply(0, "")).contains("kept without --prune: " + path + "/jobs/count");
+    apply(3, "--dry-run");
+    apply(0, "--dry-run --exclude jobs/");
+    run(0, "set @/urgent.yml 1");
+    client().create(path + "/alive", new byte[1], CreateMode.EPHEMERAL);
+    apply(0, "--overwrite");
+    assertThat(values()).containsKey("urgent.yml");
+
+    apply(0, "--prune --exclude jobs");
+
+    assertThat(client().children(path).names())
+        .contains("a", "jobs", "alive")
+        .doesNotContain("urgent.yml");
+  }
+
+  /** For the files that are no configuration, see alibaba/nacos#4602. */
+  @Test
+  void missingEmptyBrokenOrLargeFolder_storesNothing() throws Exception {
+    apply(1, "");
+    write("README.md", "x", "LICENSE", "x", ".github/ci.yml", "x", ".DS_Store", "x", "a.yml~", "x");
+    assertThat(apply(1, "")).contains("no configuration files");
+    write("a.yml", "a: 1", "b.yml", "a: 1\n b: hunter2");
+    for (String options : List.of("", "--dry-run")) {
+      assertThat(apply(1, options)).contains("b.yml, line 2, column 3").doesNotContain("hunter2");
+    }
+    write("b.yml", "", "c", "x".repeat(600_000), "d", "x".repeat(600_000));
+    for (String options : List.of("", "--dry-run")) {
+      assertThat(apply(1, options)).contains("too large");
+    }
+    write("shop.key", "private", "shop.key.pub", "public");
+    assertThat(apply(1, "")).contains("shop.key looks like a private key");
+    assertThat(client().exists(path)).isEmpty();
+  }
+
+  @Test
+  void fileAndFolder_canReplaceEachOther() throws Exception {
+    for (String key : List.of("db", "db/url", "db", "db/url")) {
+      Directories.delete(file("db"));
+      write(key, "1");
+      apply(0, "");
+      assertThat(values()).containsOnlyKeys(key);
+    }
+  }
+
+  @Test
+  void links_workInAConfigMap_butNeverLeaveTheFolder() throws Exception {
+    write("..2026/a.yml", "a: 1", "../token", "hunter2");
+    Files.createSymbolicLink(file("..data"), Path.of("..2026"));
+    Files.createSymbolicLink(file("a.yml"), Path.of("..data/a.yml"));
+    apply(0, "");
+    for (String target : List.of("../../token", "missing", ".")) {
+      Path link = Files.createSymbolicLink(file("..2026/b.yml"), Path.of(target));
+      assertThat(apply(1, "")).contains("b.yml").doesNotContain("hunter2");
+      Files.delete(link);
+    }
+    assertThat(values()).containsOnlyKeys("a.yml");
+  }
+
+  @Test
+  void release_namesItsCommit_andSkipsIgnoredFiles() throws Exception {
+    write("../shared.yml", "a: 1", "../.gitignore", "*.key\nout/", "shop.key", "x", "out/a", "x");
+    Files.createSymbolicLink(file("a.yml"), Path.of("../shared.yml"));
+    git("init -q");
+    git("add .");
+    git("-c user.name=a -c user.email=a@example.com -c commit.gpgsign=false commit -qm First");
+    String commit = git("rev-parse HEAD");
+    apply(0, "");
+    assertThat(values()).containsOnlyKeys("a.yml");
+    assertThat(run(0, "history @")).contains(commit.substring(0, 10) + " ", "First");
+
+    write("untracked", "1");
+    apply(0, "");
+    Files.delete(file("untracked"));
+    write("../shared.yml", "a: 2");
+    apply(0, "");
+
+    assertThat(quorate.releases(path).list())
+        .map(Release::commit)
+        .containsExactly(commit + "-dirty", commit + "-dirty", commit);
+    Files.createSymbolicLink(file("b"), Path.of("../.git/config"));
+    apply(1, "--dry-run");
+  }
+
+  /** See alibaba/nacos#14785. */
+  @Test
+  void export_canBeAppliedAgain() throws Exception {
+    byte[] binary = {0, -1, '\r'};
+    quorate.releases(path).draft().put("a b/c", binary).put("empty", new byte[0]).publish();
+    client().create(path + "/.gitattributes", binary);
+
+    assertThat(run(0, "export DIR --root @")).isEqualTo("files = 2\n");
+
+    assertThat(file("a b/c")).hasBinaryContent(binary);
+    assertThat(Files.getPosixFilePermissions(file("a b/c")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    apply(0, "--dry-run");
+    assertThat(run(1, "export DIR --root @")).contains("not empty");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a/below", "b\\..\\..\\c"})
+  void export_ofAValueThatCannotBeAFile_leavesNothing(String key) {
+    run(0, "set @/a 1");
+    run(0, "set @/" + key + " 1");
+
+    run(1, "export DIR --root @");
+
+    assertThat(file("")).isEmptyDirectory();
+  }
+
+  @Test
+  void singleValues_shareTheReleasesOfTheApplication() throws Exception {
+    quorate.config(path + "/limits", Codec.TEXT).set("{\"max\":1}");
+    assertThat(run(1, "set @/limits {\"max\":200,}")).contains("line 1, column 12");
+    assertThat(run(0, "set @/limits {\"max\":200} -m Sale")).isEqualTo("release = 2\n");
+    client().set(path + "/limits", "plain".getBytes(UTF_8));
+    run(0, "delete @/limits");
+    run(0, "set @/other 1");
+    for (String line :
+        List.of("get @/limits", "get @/limits 4", "delete @/limits", "delete @", "rollback @ 99")) {
+      run(1, line);
+    }
+
+    assertThat(run(0, "history @/limits"))
+        .hasLineCount(5)
+        .containsSubsequence("outside a release", "unauthenticated", "Sale");
+    assertThat(run(0, "show @ 2 --json")).hasLineCount(1).contains("\"message\":\"Sale\"");
+    assertThat(run(0, "get @/limits 1")).isEqualTo("{\"max\":1}\n");
+    assertThat(run(3, "rollback @/limits 2 --dry-run")).contains("+{\"max\":200}");
+    run(0, "rollback @/limits 2");
+    assertThat(values()).isEqualTo(Map.of("limits", "{\"max\":200}", "other", "1"));
+    run(0, "purge @/limits");
+    run(1, "get @/limits 1");
+  }
+
+  private QuorateClient client() {
+    return quorate.client();
+  }
+
+  private Path file(String key) {
+    return directory.resolve("config").resolve(key).normalize();
+  }
+
+  private void write(String... keysAndTexts) throws IOException {
+    for (int i = 0; i < keysAndTexts.length; i += 2) {
+      Files.createDirectories(file(keysAndTexts[i] + "/.."));
+      Files.writeString(file(keysAndTexts[i]), keysAndTexts[i + 1]);
+    }
+  }
+
+  private Map<String, String> values() throws InterruptedException {
+    Map<String, String> texts = new TreeMap<>();
+    quorate
+        .releases(path)
+        .values()
+        .forEach((key, value) -> texts.put(key, new String(value.data(), UTF_8)));
+    return texts;
+  }
+
+  private String apply(int expected, String options) {
+    return run(expected, "apply DIR --root @ " + options);
+  }
+
+  /** Runs a subcommand in which @ stands for the root, and returns all its output. */
+  private String run(int expected, String line) {
+    String[] words =
+        Stream.of(("config " + line).split(" "))
+            .map(word -> word.replace("@", path).replace("DIR", file("").toString()))
+            .toArray(String[]::new);
+    CommandRun run = CommandRun.of(ensemble.connectString(), words);
+    assertThat(run.exitCode()).as("%s: %s%s", line, run.out(), run.err()).isEqualTo(expected);
+    return run.out() + run.err();
+  }
+
+  private String git(String line) throws IOException, InterruptedException {
+    ProcessBuilder builder = new ProcessBuilder(("git " + line).split(" "));
+    builder.environment().keySet().removeIf(variable -> variable.startsWith("GIT_"));
+    Process git = builder.directory(directory.toFile()).start();
+    assertThat(exitCode(git)).as(line).isZero();
+    return new String(git.getInputStream().readAllBytes(), UTF_8).strip();
+  }
+}
