@@ -26,6 +26,8 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
+import org.jline.terminal.spi.SystemStream;
+import org.jline.terminal.spi.TerminalProvider;
 import picocli.CommandLine.Option;
 
 /** {@code quorate config keygen}, {@code encrypt} and {@code reencrypt}. */
@@ -64,15 +66,18 @@ final class ConfigSecrets {
     quorate.print(readers.encrypt(secret));
   }
 
-  /** Java's console would be missing in $(quorate config encrypt), where the output is a pipe. */
   private static String readSecret(CliContext context) throws IOException {
-    if (context.errIsTerminal().getAsBoolean()) {
+    if (context.terminal()) {
+      char[] typed = System.console().readPassword("Secret: ");
+      return typed == null ? "" : new String(typed);
+    }
+    // Java has no console in $(quorate config encrypt), where the output is a pipe.
+    if (context.errIsTerminal().getAsBoolean()
+        && TerminalProvider.load("exec").isSystemStream(SystemStream.Input)) {
       try (Terminal terminal =
           TerminalBuilder.builder()
               .systemOutput(TerminalBuilder.SystemOutput.SysErr)
               .graphemeCluster(false)
-              .dumb(false)
-              .type("ansi")
               .build()) {
         return LineReaderBuilder.builder()
             .terminal(terminal)
@@ -81,8 +86,6 @@ final class ConfigSecrets {
             .readLine("Secret: ", '\0');
       } catch (UserInterruptException | EndOfFileException e) {
         return "";
-      } catch (IllegalStateException e) {
-        // Standard input is not a terminal.
       }
     }
     return Codec.TEXT.decode(context.in().readAllBytes());
