@@ -8,10 +8,13 @@ import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.config.Draft;
+import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Secrets;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import io.quorate.spring.QuorateAutoConfiguration;
+import io.quorate.spring.SecretMask;
 import io.quorate.spring.config.ConfigImportAutoConfiguration;
 import io.quorate.spring.config.ConfigurationChanged;
 import io.quorate.spring.config.ConfigurationRejected;
@@ -361,6 +364,29 @@ class DifferentialTest {
     assertThatRuntimeException()
         .isThrownBy(() -> view("quorate:" + root, "prod"))
         .withMessageContaining("spring.profiles");
+  }
+
+  /** Spring Cloud Config #1567: a refresh brought the ciphertext back. */
+  @Test
+  void secret_staysDecrypted_andMasked_besideJasyptAndSpringCloud() throws Exception {
+    Secrets.NewKey key = Secrets.newKey();
+    Path file = Files.writeString(directory.resolve("key"), key.privateKey());
+    Recipients readers =
+        Recipients.read(Files.writeString(directory.resolve("pub"), key.publicKey()));
+    Function<String, Map<String, String>> with =
+        secret ->
+            Map.of(
+                "shop.yml",
+                "quorate.secret-keys: %s\np.a: %s".formatted(file, readers.encrypt(secret)));
+    publish(with.apply("first"));
+    try (var application = start("quorate:" + root, "prod")) {
+      publish(with.apply("${p.local}"));
+      application.getBean(Shop.class).next(EnvironmentChangeEvent.class);
+      application.getBean(ContextRefresher.class).refresh();
+
+      assertThat(application.getEnvironment().getProperty("p.a")).isEqualTo("${p.local}");
+      assertThat(application.getBean(SecretMask.class).apply("first")).isEqualTo("******");
+    }
   }
 
   @Test

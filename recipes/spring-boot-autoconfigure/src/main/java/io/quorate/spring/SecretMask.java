@@ -38,16 +38,17 @@ public final class SecretMask {
    */
   public SecretMask add(ConfigurableEnvironment environment) {
     for (PropertySource<?> source : environment.getPropertySources()) {
-      if (source instanceof SecretsPostProcessor.Decrypted decrypted) {
-        decrypted.secrets().stream().filter(secret -> !secret.isBlank()).forEach(this::add);
-      }
+      SecretsPostProcessor.secretsIn(source).stream()
+          .filter(secret -> !secret.isBlank())
+          .forEach(this::add);
     }
     return this;
   }
 
-  /** Converters remove white space, split lists, and quote single placeholders. */
+  /** Converters and messages change white space, split lists, and quote single placeholders. */
   private void add(String secret) {
     texts.add(secret.strip());
+    texts.add(secret.strip().replaceAll("\\s+", " "));
     texts.add(StringUtils.trimAllWhitespace(secret));
     Stream.of(secret.split("[,\\n${}]"))
         .map(String::strip)

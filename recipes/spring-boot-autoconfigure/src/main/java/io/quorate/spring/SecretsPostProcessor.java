@@ -66,9 +66,19 @@ public final class SecretsPostProcessor {
     }
   }
 
-  /** A property source with decrypted values. */
-  interface Decrypted {
-    List<String> secrets();
+  /** Not a record, whose text would show the secrets. */
+  private static final class Plaintexts {
+    /** An unlisted property passes through wrappers, such as Jasypt's, unlike an interface. */
+    static final String PROPERTY = "quorate-decrypted";
+
+    private final List<String> all = new ArrayList<>();
+  }
+
+  static List<String> secretsIn(PropertySource<?> source) {
+    return source instanceof EnumerablePropertySource<?>
+            && source.getProperty(Plaintexts.PROPERTY) instanceof Plaintexts found
+        ? found.all
+        : List.of();
   }
 
   /**
@@ -87,7 +97,7 @@ public final class SecretsPostProcessor {
     List<PropertySource<?>> earlier = new ArrayList<>();
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (source instanceof EnumerablePropertySource<?> listed) {
-        if (!(source instanceof Decrypted)) {
+        if (secretsIn(source).isEmpty()) {
           environment
               .getPropertySources()
               .replace(source.getName(), decrypt(listed, keys, earlier));
@@ -100,7 +110,7 @@ public final class SecretsPostProcessor {
   private static PropertySource<?> decrypt(
       EnumerablePropertySource<?> source, Supplier<Secrets> keys, List<PropertySource<?>> earlier) {
     Map<String, Object> values = new LinkedHashMap<>();
-    List<String> secrets = new ArrayList<>();
+    Plaintexts secrets = new Plaintexts();
     for (String name : source.getPropertyNames()) {
       String text = source.getProperty(name) instanceof CharSequence value ? value.toString() : "";
       // The loaders turn a file with only one word into such a property.
@@ -121,7 +131,7 @@ public final class SecretsPostProcessor {
                 .decrypt(
                     text,
                     secret -> {
-                      secrets.add(secret);
+                      secrets.all.add(secret);
                       // Spring's escape character works only before a complete placeholder.
                       return isLiteral ? secret.replace("${", "$${quorate-empty:}{") : secret;
                     }));
@@ -140,7 +150,8 @@ public final class SecretsPostProcessor {
       variables.getSource().forEach(values::putIfAbsent);
       return new Variables(source.getName(), values, secrets);
     }
-    return new Values(source, values, secrets);
+    values.put(Plaintexts.PROPERTY, secrets);
+    return new Values(source, values);
   }
 
   private static boolean isOverridden(String name, List<PropertySource<?>> earlier) {
@@ -154,20 +165,18 @@ public final class SecretsPostProcessor {
    * An application can give Spring Cloud its own encryptor. Without one, Spring Cloud fails too.
    */
   private static boolean isLeftToSpringCloud(PropertySource<?> source) {
-    return !source.getName().startsWith("quorate:")
+    return !source.getName().contains("'znode /")
         && ClassUtils.isPresent("org.springframework.cloud.bootstrap.encrypt.KeyProperties", null);
   }
 
   /** Reads the other values from the original source, which can change. */
   private static final class Values extends EnumerablePropertySource<Map<String, Object>>
-      implements Decrypted, OriginLookup<String> {
+      implements OriginLookup<String> {
     private final EnumerablePropertySource<?> original;
-    private final List<String> secrets;
 
-    Values(EnumerablePropertySource<?> original, Map<String, Object> values, List<String> secrets) {
+    Values(EnumerablePropertySource<?> original, Map<String, Object> values) {
       super(original.getName(), values);
       this.original = original;
-      this.secrets = secrets;
     }
 
     @Override
@@ -185,11 +194,6 @@ public final class SecretsPostProcessor {
       return OriginLookup.getOrigin(original, key);
     }
 
-    @Override
-    public List<String> secrets() {
-      return secrets;
-    }
-
     /** At the level DEBUG, the inherited method prints the values. */
     @Override
     public String toString() {
@@ -198,18 +202,17 @@ public final class SecretsPostProcessor {
   }
 
   /** Spring Boot maps the names of environment variables only for this type. */
-  private static final class Variables extends SystemEnvironmentPropertySource
-      implements Decrypted {
-    private final List<String> secrets;
+  private static final class Variables extends SystemEnvironmentPropertySource {
+    private final Plaintexts secrets;
 
-    Variables(String name, Map<String, Object> values, List<String> secrets) {
+    Variables(String name, Map<String, Object> values, Plaintexts secrets) {
       super(name, values);
       this.secrets = secrets;
     }
 
     @Override
-    public List<String> secrets() {
-      return secrets;
+    public @Nullable Object getProperty(String key) {
+      return key.equals(Plaintexts.PROPERTY) ? secrets : super.getProperty(key);
     }
 
     @Override

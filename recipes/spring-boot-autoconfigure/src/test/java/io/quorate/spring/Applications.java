@@ -37,7 +37,6 @@ public final class Applications implements AfterEachCallback {
     PropertyPlaceholderAutoConfiguration.class,
     QuorateAutoConfiguration.class,
     AnnotationsAutoConfiguration.class,
-    SecretsAutoConfiguration.class,
     ConfigImportAutoConfiguration.class,
     DiscoveryAutoConfiguration.class
   })

@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.Quorate;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
 import io.quorate.recipes.config.TestKey;
 import io.quorate.recipes.internal.EnsembleFixture;
+import io.quorate.spring.config.ConfigurationChanged;
+import io.quorate.spring.config.ConfigurationRejected;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -95,6 +99,47 @@ class SpringSecretsTest extends EnsembleFixture {
     try (ConfigTree tree = application.getBean(Quorate.class).configTree(path).start()) {
       tree.update(Map.of("a", key.encrypt("s")));
       assertThat(tree.value("a")).contains("s");
+    }
+  }
+
+  @Test
+  void centralSecret_followsChanges_andIsInNoRejectionOrCopy() throws Exception {
+    Config<String> document = Quorate.on(client("author")).config("/config/shop.yml", Codec.TEXT);
+    document.set("db.password: " + key.encrypt("hunter1"));
+    Path copy = directory.resolve("copy");
+    ConfigurableApplicationContext application =
+        applications.start(
+            ensemble,
+            Beans.class,
+            "spring.config.import=quorate:/config/shop.yml",
+            "quorate.secret-keys=" + key.file(),
+            "quorate.local-copy=" + copy);
+    Applications.Events events = application.getBean(Applications.Events.class);
+    assertThat(application.getBean(Database.class).password()).isEqualTo("hunter1");
+    document.set("db.password: " + key.encrypt("hunter2"));
+    events.next(ConfigurationChanged.class);
+
+    Map<String, String> reasons =
+        Map.of(
+            key.encrypt("hunter 3"),
+            "******",
+            "'{cipher}00'",
+            "no key",
+            TestKey.in(directory, "other").encrypt("4"),
+            "another key");
+    for (Map.Entry<String, String> each : reasons.entrySet()) {
+      document.set("db.pool: " + each.getKey());
+      String reason = events.next(ConfigurationRejected.class).reason();
+      String health =
+          application.getBean("quorateConfigReloader", ProblemSource.class).problem().orElseThrow();
+      assertThat(reason + health).contains("db.pool", each.getValue()).doesNotContain("hunter");
+    }
+    assertThat(application.getEnvironment().getProperty("db.password")).isEqualTo("hunter2");
+    assertThat(actuator(application)).contains("release 2").doesNotContain("hunter");
+    try (Stream<Path> files = Files.list(copy)) {
+      assertThat(files.filter(file -> file.getFileName().toString().startsWith("import")))
+          .singleElement()
+          .satisfies(file -> assertThat(file).content().contains("jwe~").doesNotContain("hunter"));
     }
   }
 

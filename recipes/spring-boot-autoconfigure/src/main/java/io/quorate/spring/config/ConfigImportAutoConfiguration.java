@@ -4,6 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.spring.QuorateAutoConfiguration;
 import io.quorate.spring.QuorateEvents;
+import io.quorate.spring.SecretsAutoConfiguration;
 import org.springframework.beans.factory.InjectionPoint;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -13,11 +14,13 @@ import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Applies changes of the configuration that {@code spring.config.import=quorate:} has loaded. */
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
+@Import(SecretsAutoConfiguration.class)
 public class ConfigImportAutoConfiguration {
   /** Called by Spring Boot. */
   public ConfigImportAutoConfiguration() {}

@@ -7,6 +7,7 @@ import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.spring.ProblemSource;
 import io.quorate.spring.QuorateEvents;
+import io.quorate.spring.SecretMask;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +58,7 @@ final class Reloader implements SmartLifecycle, ProblemSource {
   private final QuorateClient client;
   private final ConfigImport imported;
   private final QuorateEvents events;
+  private final SecretMask mask;
 
   private final AtomicBoolean due = new AtomicBoolean();
   private volatile Snapshots snapshots;
@@ -81,6 +83,7 @@ final class Reloader implements SmartLifecycle, ProblemSource {
     this.client = client;
     this.snapshots = new Snapshots(client, this::request);
     this.events = events;
+    this.mask = beans.getBean(SecretMask.class);
   }
 
   @Override
@@ -154,6 +157,7 @@ final class Reloader implements SmartLifecycle, ProblemSource {
    */
   Change check(ConfigImport.Reader candidate) throws InterruptedException {
     Loading.Result next = imported.load(candidate);
+    mask.add(next.environment());
     RuntimeException failure = next.failure();
     if (failure != null) {
       throw failure;
@@ -237,7 +241,7 @@ final class Reloader implements SmartLifecycle, ProblemSource {
   }
 
   private void report(Throwable failure) {
-    String reason = describe(failure);
+    String reason = mask.apply(describe(failure));
     String text = "The configuration was rejected, and the last valid values stay: " + reason;
     if (thread != null && !text.equals(problem)) {
       problem = text;
