@@ -3,6 +3,7 @@ package io.quorate.protocol;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ErrorCode;
+import io.quorate.data.HistoryEntry;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
@@ -51,6 +52,8 @@ public final class ExampleMessages {
                 1,
                 Long.MAX_VALUE),
             new WriteOp.SetAcl("/a", ACL, -1),
+            new WriteOp.Release("/a", "why", "abc", -1, 7),
+            new WriteOp.PurgeHistory("/a"),
             new WriteOp.SetExpiry("/a", 30_000));
     List<ClientMessage> messages = new ArrayList<>();
     for (WriteOp op : ops) {
@@ -73,6 +76,8 @@ public final class ExampleMessages {
     }
     messages.add(new ClientMessage.Read(1, new ReadOp.GetLifetime("/a"), 0, false));
     messages.add(new ClientMessage.Read(1, new ReadOp.ChildrenData("/a", "b", 2), 0, false));
+    messages.add(new ClientMessage.Read(1, new ReadOp.History("/a", "b", 2), 0, false));
+    messages.add(new ClientMessage.Read(1, new ReadOp.ValueAt("/a", 2), 0, false));
     messages.add(new ClientMessage.Write(0, 1, 0, new WriteOp.Multi(inMulti)));
     messages.add(new ClientMessage.OpenSession(10_000, "billing-A@host7 pid 4711"));
     messages.add(new ClientMessage.AttachSession(1L << 32, SECRET, 0));
@@ -120,6 +125,13 @@ public final class ExampleMessages {
                 new OpResult.ChildZnodes.Child("b", new OpResult.Data(null, STAT))),
             true));
     results.add(new OpResult.Lifetime(true, 5, Long.MAX_VALUE, 7));
+    results.add(new OpResult.Released(1, 2, "user:ann"));
+    results.add(
+        new OpResult.HistoryPage(
+            List.of(new HistoryEntry("k", 1, 2, 3, "a", "m", "c", true, 4, null, STAT, "p")),
+            "n",
+            5,
+            6));
     results.add(new OpResult.Count(Long.MAX_VALUE));
     results.add(new OpResult.Paths(List.of("/a", "/b"), true));
     results.add(new OpResult.Identities(List.of(Identity.ANYONE)));

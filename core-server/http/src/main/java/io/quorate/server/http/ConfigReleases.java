@@ -52,7 +52,8 @@ record ConfigReleases(LocalClients clients) {
   private <T> CompletableFuture<T> run(
       ApiRequest request, Parameters in, Function<Releases, CompletableFuture<T>> action) {
     String root = in.recipePath("path");
-    return clients.read(request.user(), client -> action.apply(new Releases(client, root)));
+    return clients.parse(
+        request.user(), (client, parser) -> action.apply(new Releases(client, root, parser)));
   }
 
   CompletableFuture<Listing> list(ApiRequest request, Parameters in) {

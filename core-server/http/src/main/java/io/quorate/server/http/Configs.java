@@ -17,9 +17,11 @@ import io.quorate.recipes.internal.Parents;
 import io.quorate.server.web.HttpProblem;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -187,11 +189,12 @@ final class Configs {
     return write.repeat(
         clients.of(request.user()),
         (inTime, further) ->
-            clients.read(
+            clients.parse(
                 request.user(),
-                limited ->
+                (limited, parser) ->
                     setOnce(
                         limited.withRequestTimeout(inTime.requestTimeout()),
+                        parser,
                         path,
                         data,
                         in,
@@ -201,6 +204,7 @@ final class Configs {
 
   private static CompletableFuture<Write.Written> setOnce(
       QuorateClient client,
+      Executor parser,
       String path,
       byte[] data,
       Parameters in,
@@ -209,9 +213,20 @@ final class Configs {
     return Znodes.find(client, path, Consistency.LINEARIZABLE)
         .thenCompose(
             found -> {
+              CompletableFuture<Optional<Znode>> onParser = new CompletableFuture<>();
+              CompletableFuture<Optional<Znode>> checked =
+                  onParser.thenApply(
+                      old -> {
+                        Documents.check(path, old.map(Znode::data).orElse(null), data);
+                        return old;
+                      });
+              parser.execute(() -> onParser.complete(found));
+              return checked;
+            })
+        .thenCompose(
+            found -> {
               ZnodeStat stat = found.map(Znode::stat).orElse(null);
               write.checkRevision(stat);
-              Documents.check(path, found.map(Znode::data).orElse(null), data);
               List<Op> ops = Parents.replace(path, found.orElse(null), data);
               ops.add(0, Op.release(path, in.text("message")));
               ops.addAll(further.ops(stat));

@@ -9,13 +9,17 @@ import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.SessionDriver;
 import io.quorate.client.connection.SessionRunner;
 import io.quorate.client.session.SessionConfig;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.threads.Threads;
+import io.quorate.server.threads.Worker;
 import io.quorate.server.web.User;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -40,11 +44,14 @@ final class LocalClients {
 
   private final Cache<User, Entry> clients;
 
+  private final Worker parser;
+
   private record Entry(QuorateClient client, ReadLimiter reads) {}
 
   LocalClients(QuorateServer server, FairScheduler scheduler) {
     this.server = server;
     this.scheduler = scheduler;
+    parser = new Worker("quorate-" + server.id() + "-parser");
     clients =
         Caffeine.newBuilder()
             .executor(Runnable::run)
@@ -64,6 +71,22 @@ final class LocalClients {
   <T> CompletableFuture<T> read(User user, Function<QuorateClient, CompletableFuture<T>> read) {
     Entry entry = use(user);
     return entry.reads().run(entry.client(), read);
+  }
+
+  /** Like {@link #read}, with a thread for syntax checks, which would stall the event loop. */
+  <T> CompletableFuture<T> parse(
+      User user, BiFunction<QuorateClient, Executor, CompletableFuture<T>> action) {
+    return read(
+        user,
+        client -> {
+          CompletableFuture<T> onLoop = new CompletableFuture<>();
+          Futures.then(
+              action.apply(client, parser),
+              scheduler.of(user),
+              onLoop::complete,
+              onLoop::completeExceptionally);
+          return onLoop;
+        });
   }
 
   /** Like {@link #read}, after this server has applied all earlier changes. */
@@ -121,6 +144,7 @@ final class LocalClients {
   }
 
   void close() {
+    parser.close();
     clients.invalidateAll();
   }
 }

@@ -71,6 +71,7 @@ class TenantsTest extends HttpFixture {
     usual.putAll(Map.of("path", "/bob/a", "root", "/bob", "service", "a", "id", "i", "owner", "o"));
     usual.putAll(Map.of("host", "h", "port", 1, "value", "data", "fencingToken", "1"));
     usual.putAll(Map.of("ttlMillis", 60_000, "reason", "r"));
+    usual.putAll(Map.of("release", 1, "values", Map.of("", Map.of("value", "new"))));
     newLease();
     return admin;
   }

@@ -40,6 +40,9 @@ public final class StateDiff {
     try (StateView viewA = a.view();
         StateView viewB = b.view()) {
       compareZnodes(viewA.tree().cursor(), viewB.tree().cursor(), lines);
+      if (viewA.history().digest() != viewB.history().digest()) {
+        lines.accept("~ history of releases");
+      }
       TreeSet<Long> ids = new TreeSet<>();
       Stream.concat(a.sessions().stream(), b.sessions().stream())
           .forEach(each -> ids.add(each.id()));

@@ -30,14 +30,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the values that one transaction replaces, and stores them when it has succeeded. The
- * history never makes a plain write fail.
+ * Collects the values that one transaction replaces, and stores them when it has succeeded. Below
+ * the memory ceiling, the history never makes a plain write fail.
  */
 final class HistoryRecorder {
   static final int AUTHOR_CHARS_MAX = 256;
 
   /** The replaced data of one transaction. A larger release fails; a plain write loses the rest. */
   private static final int OLD_BYTES_MAX = 8 << 20;
+
+  /** The memory of a version without its message and its data. */
+  private static final int VERSION_BYTES = 640 + AUTHOR_CHARS_MAX;
+
+  /** The work for one step along a path, see {@link WriteCost}. */
+  private static final int STEP_WORK = 32;
 
   private static final int SEQUENCE_DIGITS = 10;
 
@@ -47,6 +53,7 @@ final class HistoryRecorder {
   private final List<String> purged = new ArrayList<>(0);
   private WriteOp.@Nullable Release release;
   private long oldBytes;
+  private long extraBytes;
 
   /**
    * @param data null if there was no value, or if it is not kept
@@ -165,9 +172,17 @@ final class HistoryRecorder {
       ZnodeStat stat = HistoryReads.statOfValue(found);
       oldBytes += stat == null ? 0 : stat.dataLength();
       boolean fits = oldBytes <= OLD_BYTES_MAX;
+      String folder = HistoryStore.versionsOf(path);
+      long depth = HistoryReads.depth(folder);
+      long missing = depth + 1 - store.tree.sizesAlong(folder).size();
+      extraBytes +=
+          VERSION_BYTES
+              + missing * HistoryStore.ZNODE_BYTES
+              + (stat == null ? 0 : stat.dataLength());
       if (op != null) {
+        extraBytes += op.textBytes();
         unless(fits, ErrorCode.REQUEST_TOO_LARGE, OLD_BYTES_MAX, oldBytes);
-        context.addWork(op.textBytes() + HistoryReads.depth(path) * path.length());
+        context.addWork(op.textBytes() + depth * depth * STEP_WORK);
       }
       old =
           new Replaced(stat, found != null && stat != null && fits ? found.dataView() : null, null);
@@ -212,9 +227,9 @@ final class HistoryRecorder {
     return end < 0 ? path : path.substring(0, end);
   }
 
-  /** The memory that a release needs for the copies of its message, one for each further value. */
+  /** Estimates the memory that {@link #commit} adds. */
   long extraBytes() {
-    return release == null ? 0 : Math.max(0, replaced.size() - 1) * release.textBytes();
+    return extraBytes;
   }
 
   /** Stores the changes of a transaction that has succeeded. */

@@ -53,16 +53,19 @@ final class ExactlyOnce extends Checker {
 
   @Override
   void answered(SimClient client, ClientCall call) {
-    if (call.outcome == ClientCall.Outcome.ANSWERED && call.result instanceof OpResult.DataSet) {
+    if (call.outcome == ClientCall.Outcome.ANSWERED
+        && (call.result instanceof OpResult.DataSet || call.result instanceof OpResult.MultiDone)) {
       count(call, 1);
     }
   }
 
   private void count(ClientCall call, int which) {
-    if (call.write instanceof WriteOp.SetData set
-        && set.path().startsWith(Workload.COUNTERS + "/")
-        && set.expectedVersion() == WriteOp.ANY_VERSION) {
-      sets.computeIfAbsent(set.path(), key -> new long[2])[which]++;
+    for (WriteOp op : call.write == null ? List.<WriteOp>of() : call.write.ops()) {
+      if (op instanceof WriteOp.SetData set
+          && set.path().startsWith(Workload.COUNTERS + "/")
+          && set.expectedVersion() == WriteOp.ANY_VERSION) {
+        sets.computeIfAbsent(set.path(), key -> new long[2])[which]++;
+      }
     }
   }
 

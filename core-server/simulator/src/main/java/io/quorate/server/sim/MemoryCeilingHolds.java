@@ -2,6 +2,7 @@ package io.quorate.server.sim;
 
 import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
+import io.quorate.data.WriteOp;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ final class MemoryCeilingHolds extends Checker {
    * answer.
    */
   private static final long OPERATION_BYTES_MAX = 1 << 10;
+
+  /** The first release of a value also creates its folders in the history. */
+  private static final long RELEASE_OPERATIONS = 3;
 
   private final Simulation simulation;
   private long stateBytes;
@@ -65,7 +69,10 @@ final class MemoryCeilingHolds extends Checker {
       return;
     }
     simulation.scheduler().coverage().hit(CoveragePoint.CEILING_REACHED);
-    long operations = write.op().ops().stream().mapToLong(op -> 1L + op.parents()).sum();
+    long operations =
+        write.op().ops().stream()
+            .mapToLong(op -> op instanceof WriteOp.Release ? RELEASE_OPERATIONS : 1L + op.parents())
+            .sum();
     long growthMax = oracle.model().withheld().bytes() + OPERATION_BYTES_MAX * operations;
     require(
         refusal.expected() == ceiling

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +151,11 @@ final class ReferenceModel {
   private final Map<Long, Session> sessions = new TreeMap<>();
   private final TreeMap<Long, List<AppliedChange>> allChanges = new TreeMap<>();
   private List<AppliedChange> changes = new ArrayList<>();
+
+  /** The workload releases only counters, which are open and are never deleted. */
+  private final Set<String> released = new TreeSet<>();
+
+  private long newestRelease;
   private OpResult withheld = new OpResult.Done();
   private long zxid;
   private long time;
@@ -382,6 +388,15 @@ final class ReferenceModel {
     if (result instanceof OpResult.Failure) {
       tree = before;
       changes.clear();
+    } else {
+      List<WriteOp> ops = write.op().ops();
+      if (ops.get(0) instanceof WriteOp.Release release) {
+        released.add(release.path());
+      }
+      if (ops.stream()
+          .anyMatch(op -> op instanceof WriteOp.SetData && released.contains(op.path()))) {
+        newestRelease++;
+      }
     }
     return result;
   }
@@ -534,6 +549,15 @@ final class ReferenceModel {
           throw new Refusal(failure.code());
         }
         return read;
+      }
+      case RELEASE -> {
+        String names =
+            String.join(", ", session.identities().stream().map(Identity::toString).toList());
+        return new OpResult.Released(newestRelease + 1, time, "unauthenticated " + names);
+      }
+      case PURGE_HISTORY -> {
+        refuseUnless(released.contains(op.path()), ErrorCode.NO_NODE);
+        return new OpResult.Deleted();
       }
       case MULTI -> throw new AssertionError("a multi inside a multi");
     }

@@ -190,7 +190,9 @@ final class Workload {
               random.chance(1, 2) ? WriteOp.ANY_VERSION : random.below(2)));
     } else if (choice < 46) {
       return write(
-          new WriteOp.SetData(COUNTERS + "/" + random.below(SIBLINGS), tag(), WriteOp.ANY_VERSION));
+          sometimesReleased(
+              new WriteOp.SetData(
+                  COUNTERS + "/" + random.below(SIBLINGS), tag(), WriteOp.ANY_VERSION)));
     } else if (choice < 54) {
       int which = random.below(SIBLINGS);
       ClientCall call =
@@ -208,6 +210,18 @@ final class Workload {
     } else {
       return sync();
     }
+  }
+
+  /** Makes every fourth write a release. Some of them also purge the history. */
+  private WriteOp sometimesReleased(WriteOp set) {
+    if (number % 4 != 0) {
+      return set;
+    }
+    WriteOp release = new WriteOp.Release(set.path(), "", "", -1, -1);
+    return new WriteOp.Multi(
+        number % 16 == 0
+            ? List.of(release, set, new WriteOp.PurgeHistory(set.path()))
+            : List.of(release, set));
   }
 
   /** A linearizable read of something that {@link #change} changes. */

@@ -3,6 +3,7 @@ package io.quorate.recipes.torture;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
+import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.history.Entry;
 import io.quorate.recipes.history.Kind;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** Increments one value, writes two keys atomically, and watches both. */
+/** Increments one value, writes and rolls back two keys atomically, and watches both. */
 final class ConfigJob implements Job {
   static final String COUNT = "/config/count";
   private static final String PAIR = "/config/pair";
@@ -67,6 +68,10 @@ final class ConfigJob implements Job {
     String mark = context.name() + "-" + updates++;
     if (dice.nextInt(4) == 0) {
       pair.update(Map.of("a", mark, "b", mark));
+      if (dice.nextInt(3) == 0) {
+        Releases releases = context.recipes().releases(PAIR);
+        releases.rollbackTo(releases.newest() - 1).publish();
+      }
       return;
     }
     context.note(Kind.UPDATING, COUNT, 0, 0, mark);

@@ -41,6 +41,7 @@ final class HttpAttacks {
     this.arena = arena;
     this.crowd = crowd;
     owner = arena.connect(Attacker.Protocol.NATIVE);
+    usual.putAll(Map.of("release", 1, "values", Map.of("a.yml", Map.of("value", "a: 1"))));
     usual.putAll(Map.of("path", TARGET, "root", ROOT, "service", "t", "id", "i", "owner", "o"));
     usual.putAll(Map.of("host", "h", "port", 1, "value", "", "fencingToken", "1", "reason", "r"));
     usual.put("lease", newLease());

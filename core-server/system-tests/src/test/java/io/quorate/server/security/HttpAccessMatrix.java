@@ -36,6 +36,11 @@ final class HttpAccessMatrix {
       setConfig         set          forbidden  forbidden /billing/config
       getConfig         -            ok         forbidden /billing/config
       getHistory        -            ok         forbidden /billing/config
+      publish           release      forbidden  forbidden /billing/config
+      getReleases       -            ok         forbidden /billing/config
+      getChanges        -            ok         forbidden /billing/config
+      rollBack          release      forbidden  forbidden /billing/config
+      purgeHistory      purgeHistory forbidden  forbidden /billing/config
       register          create       forbidden  forbidden /services/billing/http
       getServices       -            ok         ok        -
       getInstances      -            ok         forbidden -
@@ -62,6 +67,7 @@ final class HttpAccessMatrix {
       if (operation.takes("reason")) {
         fields.putAll(Map.of("id", "one", "reason", "test", "weight", 1));
       }
+      fields.putAll(Map.of("release", 2, "values", Map.of("", Map.of("value", "published"))));
       Call plain = operation.with(fields);
       List<Call> calls = new ArrayList<>(List.of(plain));
       if (operation.headers().containsKey(Operation.KEY)) {

@@ -255,7 +255,13 @@ public final class Config<T> extends LocalCopy<T> {
   public CompletableFuture<Long> setAsync(T newValue) {
     return CompletableFuture.completedFuture(newValue)
         .thenApply(this::encoded)
-        .thenCompose(data -> write(isDocument() ? slow() : Runnable::run, current -> data))
+        .thenCompose(
+            data ->
+                write(
+                    isDocument() && Documents.formatOf(path(), data) != Documents.Format.TEXT
+                        ? slow()
+                        : Runnable::run,
+                    current -> data))
         .thenApply(now -> (long) now.stat().version());
   }
 

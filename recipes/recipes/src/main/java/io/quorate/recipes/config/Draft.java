@@ -290,9 +290,7 @@ public final class Draft {
           return RemoteTree.read(inTime, tree -> read(tree, target.keySet()))
               .thenCompose(found -> requireAfter().thenApply(holds -> found))
               // Parsing must not occupy the thread that serves the connection.
-              .thenApplyAsync(
-                  found -> compare(restored, target, found),
-                  client.spi().newSerialExecutor(toString()));
+              .thenApplyAsync(found -> compare(restored, target, found), releases.parser());
         });
   }
 

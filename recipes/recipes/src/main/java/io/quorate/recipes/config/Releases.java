@@ -3,6 +3,7 @@ package io.quorate.recipes.config;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.quorate.client.BadArgumentsException;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class Releases {
   private final QuorateClient client;
   private final String root;
+  private final Executor parser;
 
   /**
    * Use {@code Quorate.releases}.
@@ -53,6 +56,19 @@ public final class Releases {
    * @param root a folder of values, or a single value
    */
   public Releases(QuorateClient client, String root) {
+    this(
+        client, root, task -> client.spi().newSerialExecutor("a release of " + root).execute(task));
+  }
+
+  /**
+   * For a client whose callbacks run on an event loop.
+   *
+   * @param client the client that sends the requests
+   * @param root a folder of values, or a single value
+   * @param parser checks the syntax of new values, and can complete the futures of a draft
+   */
+  public Releases(QuorateClient client, String root, Executor parser) {
+    this.parser = parser;
     this.client = client;
     this.root =
         client.namespace().equals(ZnodePath.ROOT)
@@ -87,6 +103,10 @@ public final class Releases {
       throw new IllegalArgumentException(path + " is not below " + root);
     }
     return path.equals(root) ? "" : path.substring(ZnodePath.child(root, "").length());
+  }
+
+  Executor parser() {
+    return parser;
   }
 
   String pathOf(String key) {
@@ -340,15 +360,17 @@ public final class Releases {
    * @param stat the stat of the version
    */
   public CompletableFuture<Long> numberOfAsync(String key, ZnodeStat stat) {
-    return client
-        .historyAsync(pathOf(key), "", DataLimits.HISTORY_VERSIONS_MAX)
-        .thenApply(
-            page ->
-                page.entries().stream()
-                    .filter(entry -> entry.zxid() == stat.mzxid() && !entry.isOutside())
-                    .map(HistoryEntry::number)
-                    .findFirst()
-                    .orElse(0L));
+    CompletableFuture<Long> number =
+        client
+            .historyAsync(pathOf(key), "", DataLimits.HISTORY_VERSIONS_MAX)
+            .thenApply(
+                page ->
+                    page.entries().stream()
+                        .filter(entry -> entry.zxid() == stat.mzxid() && !entry.isOutside())
+                        .map(HistoryEntry::number)
+                        .findFirst()
+                        .orElse(0L));
+    return Futures.orIf(BadArgumentsException.class, number, 0L); // the path can have no history
   }
 
   /**

@@ -1,0 +1,197 @@
+package io.quorate.server.statemachine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
+import io.quorate.data.DataLimits;
+import io.quorate.data.ErrorCode;
+import io.quorate.data.HistoryEntry;
+import io.quorate.data.Identity;
+import io.quorate.data.OpResult;
+import io.quorate.data.ReadOp;
+import io.quorate.data.WriteOp;
+import io.quorate.server.codec.SnapshotCodec;
+import io.quorate.server.codec.SnapshotLoader;
+import io.quorate.server.tree.AppliedChange;
+import io.quorate.server.tree.TreeView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The bounds of the history, and its place in the replicated state. */
+class HistoryTest {
+  private final Subject subject = new Subject();
+
+  private static WriteOp release(String path) {
+    return new WriteOp.Release(path, "why", "", -1, -1);
+  }
+
+  private WriteOp write(String path, int bytes) {
+    return subject.stat(path) == null
+        ? new WriteOp.Create(path, new byte[bytes], CreateMode.PERSISTENT).withParents(9)
+        : new WriteOp.SetData(path, new byte[bytes], -1);
+  }
+
+  private long publish(String path, int bytes) {
+    OpResult.MultiDone done = (OpResult.MultiDone) subject.multi(release(path), write(path, bytes));
+    return ((OpResult.Released) done.results().get(0)).number();
+  }
+
+  private List<HistoryEntry> entries(String path) {
+    List<HistoryEntry> all = new ArrayList<>();
+    String from = "";
+    do {
+      OpResult.HistoryPage page =
+          (OpResult.HistoryPage) subject.machine.read(new ReadOp.History(path, from, 1_000));
+      all.addAll(page.entries());
+      from = page.nextKey();
+    } while (!from.isEmpty());
+    return all;
+  }
+
+  private void assertSurvivesASnapshot() {
+    SnapshotLoader loader = new SnapshotLoader();
+    try (StateView view = subject.machine.view()) {
+      SnapshotCodec.blocks(view).forEachRemaining(loader::accept);
+    }
+    StateMachine loaded = loader.finish();
+    assertThat(loaded.digestAnew()).isEqualTo(subject.machine.digest());
+    assertThat(loaded.stateBytes()).isEqualTo(subject.machine.stateBytes());
+    assertThat(HistoryStore.weight(loaded.history.tree.at("/")))
+        .isEqualTo(HistoryStore.weight(subject.machine.history.tree.at("/")));
+  }
+
+  /** apolloconfig/apollo#3208 and #5531: the history grows without a limit. */
+  @Test
+  void oneValue_isBoundedInCountAndBytes() {
+    IntStream.range(0, 150).forEach(i -> publish("/c/busy", 1));
+    IntStream.range(0, 6).forEach(i -> publish("/c/large", DataLimits.DATA_BYTES_MAX));
+
+    assertThat(entries("/c/busy")).hasSize(100);
+    assertThat(entries("/c/large")).hasSize(3);
+    assertThat(Subject.code(subject.machine.read(new ReadOp.ValueAt("/c/busy", 49))))
+        .isEqualTo(ErrorCode.NO_NODE);
+    assertThat(subject.machine.read(new ReadOp.ValueAt("/c/busy", 50)).stat().version())
+        .isEqualTo(49);
+    assertSurvivesASnapshot();
+  }
+
+  /** apolloconfig/apollo#5260: frequent releases push the useful ones out. */
+  @Test
+  void floodInOneFolder_isBounded_andSparesTheOthers() {
+    IntStream.range(0, 20).forEach(i -> publish("/c/quiet", 10_000));
+    for (int i = 0; i < 600; i++) {
+      publish("/c/flood/" + i, 100_000);
+      subject.write(new WriteOp.Delete("/c/flood/" + i, -1));
+      assertThat(subject.machine.history.bytes()).isLessThan(HistoryStore.BYTES_MAX);
+    }
+
+    assertThat(entries("/c/quiet")).hasSize(20);
+    for (int i = 0; i < 600; i++) {
+      OpResult old = subject.machine.read(new ReadOp.ValueAt("/c/flood/" + i, 21 + 2L * i));
+      assertThat(old instanceof OpResult.Failure || old.stat().dataLength() == 100_000)
+          .as("a dropped value never looks like a missing one")
+          .isTrue();
+    }
+    assertThat(publish("/c/quiet", 1)).isEqualTo(1_221);
+    assertSurvivesASnapshot();
+  }
+
+  @Test
+  void pages_haveEachChangeOnce() {
+    List<String> keys =
+        IntStream.range(0, 900).mapToObj(i -> i % 7 + (i % 2 == 0 ? "/" : "-") + i).toList();
+    keys.forEach(key -> publish("/c/" + key, 1));
+
+    assertThat(entries("/c").stream().map(HistoryEntry::key).sorted().toList())
+        .isEqualTo(keys.stream().sorted().toList());
+  }
+
+  @Test
+  void refusedWrites_leaveNoTrace() {
+    publish("/c/a", 1);
+    long digest = subject.machine.history.tree.digest();
+    WriteOp set = write("/c/a", 2);
+
+    assertThat(
+            List.of(
+                subject.multi(
+                    release("/c"),
+                    set,
+                    new WriteOp.PurgeHistory("/c/a"),
+                    new WriteOp.Delete("/none", -1)),
+                subject.multi(new WriteOp.Release("/c", "", "", 0, -1), set),
+                subject.writeAboveCeiling(
+                    new WriteOp.Multi(List.of(release("/c"), write("/c/b", 1)))),
+                subject.multi(release("/c")),
+                subject.multi(set, release("/c")),
+                subject.multi(new WriteOp.Release("/c", "x".repeat(1_025), "", -1, -1), set)))
+        .map(Subject::code)
+        .containsExactly(
+            ErrorCode.NO_NODE,
+            ErrorCode.BAD_VERSION,
+            ErrorCode.OVERLOADED,
+            ErrorCode.BAD_ARGUMENTS,
+            ErrorCode.BAD_ARGUMENTS,
+            ErrorCode.BAD_ARGUMENTS);
+    assertThat(subject.machine.history.tree.digest()).isEqualTo(digest);
+  }
+
+  @Test
+  void repeatedRequest_makesOneRelease() {
+    long session = subject.open();
+    WriteOp op = new WriteOp.Multi(List.of(release("/c"), write("/c/a", 1)));
+
+    assertThat(subject.writeAs(session, 1, op)).isEqualTo(subject.writeAs(session, 1, op));
+    assertThat(entries("/c")).hasSize(1);
+  }
+
+  @Test
+  void watchesQuotasAndOtherRecipes_doNotNoticeTheHistory() {
+    publish("/config/a", 1);
+    publish("/config/a", 1);
+    assertThat(subject.events()).map(AppliedChange::path).containsExactly("/config/a");
+    assertThat(subject.machine.tree.sizesAlong("/config")).endsWith(new TreeView.Size(2, 1, 0));
+
+    subject.create("/config/lock", CreateMode.EPHEMERAL);
+    subject.create("/config/item-", CreateMode.PERSISTENT_SEQUENTIAL);
+    subject.create("/config/.reports");
+    publish("/app/a", 1);
+    subject.create("/app/counter");
+    assertThat(entries("/config")).hasSize(2);
+    assertThat(entries("/app")).hasSize(1);
+  }
+
+  @Test
+  void author_separatesVerifiedNamesFromClaims() {
+    Identity claim = Identity.digest("boss", "secret");
+    publish("/c", 1);
+    subject.write(List.of(claim, new Identity(Identity.USER, "ann")), write("/c", 1));
+    subject.write(List.of(claim, Identity.digest("password".getBytes(UTF_8))), write("/c", 1));
+
+    assertThat(entries("/c"))
+        .map(HistoryEntry::author)
+        .containsExactly("unauthenticated digest:boss:x", "user:ann", "unauthenticated");
+  }
+
+  @Test
+  void journal_learnsWhichCopiesToHide() {
+    publish("/c/restricted", 1);
+    long first = subject.zxid();
+    publish("/c/purged", 1);
+    subject.multi(
+        new WriteOp.SetAcl("/c/restricted", Acl.CLOSED, -1),
+        new WriteOp.Delete("/c/restricted", -1),
+        new WriteOp.PurgeHistory("/c/purged"));
+
+    try (StateView view = subject.machine.view()) {
+      assertThat(view.withholds("/c/restricted", first, Acl.OPEN::equals)).isTrue();
+      assertThat(view.withholds("/c/restricted", first, acl -> true)).isFalse();
+      assertThat(view.withholds("/c/purged", first + 1, acl -> true)).isTrue();
+    }
+    assertSurvivesASnapshot();
+  }
+}
