@@ -9,6 +9,7 @@ import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
@@ -23,10 +24,10 @@ import org.yaml.snakeyaml.resolver.Resolver;
  */
 final class YamlSyntax extends SafeConstructor {
   /** The number of nodes after all aliases are expanded. */
-  private static final int BUDGET = 1_000_000;
+  private static final int BUDGET = 250_000;
 
   /** Keys other than texts can make a hash table slow, so they cost more. */
-  private static final int OTHER_KEY_COST = 100;
+  private static final int OTHER_KEY_COST = 25;
 
   private static final int DEPTH_MAX = 100;
 
@@ -57,7 +58,8 @@ final class YamlSyntax extends SafeConstructor {
   private void load(StreamReader reader, LoaderOptions options) {
     setAllowDuplicateKeys(false);
     try {
-      Composer documents = new Composer(new ParserImpl(reader, options), new Resolver(), options);
+      Composer documents =
+          new Composer(new ParserImpl(reader, options), new CountingResolver(), options);
       while (documents.checkNode()) {
         Node document = documents.getNode();
         visit(document, 0);
@@ -102,6 +104,19 @@ final class YamlSyntax extends SafeConstructor {
     } else if (node.getTag().equals(Tag.INT)
         && ((ScalarNode) node).getValue().length() > DIGITS_MAX) {
       throw invalid(node.getStartMark(), "This number is too long.");
+    }
+  }
+
+  /** Stops the parser early, because a node of two bytes needs about 200 bytes of memory. */
+  private static final class CountingResolver extends Resolver {
+    private int nodes;
+
+    @Override
+    public Tag resolve(NodeId kind, String value, boolean implicit) {
+      if (++nodes > BUDGET) {
+        throw new IllegalArgumentException("too many nodes");
+      }
+      return super.resolve(kind, value, implicit);
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -61,6 +62,12 @@ class DocumentsTest {
     refused("a.yml", "[".repeat(50_000), "too deeply");
     refused("a.yml", "- ".repeat(50_000), "too deeply");
     refused("a.json", "[".repeat(50_000), "too deeply");
+  }
+
+  @Test
+  @Tag("slow")
+  void floodOfNodes_isNotParsedToItsEnd() {
+    refused("a.yml", "[" + "a,".repeat(300_000) + "@", "too large");
   }
 
   private static void refused(String key, String text, String expected) {
