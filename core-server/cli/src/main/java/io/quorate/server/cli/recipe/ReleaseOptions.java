@@ -50,9 +50,10 @@ final class ReleaseOptions {
     return dryRun ? null : draft.publish().map(Release::number).orElse(null);
   }
 
-  /** Publishes a draft and returns the exit code. Only a dry run prints data. */
+  /** Publishes a draft and returns the exit code. Only a dry run and JSON show the data. */
   int run(QuorateCommand quorate, Releases releases, Draft draft) throws InterruptedException {
-    List<ConfigDiff> changes = dryRun ? ConfigDiff.of(releases, draft.changes()) : List.of();
+    List<ConfigDiff> changes =
+        dryRun || json ? ConfigDiff.of(releases, draft.changes()) : List.of();
     return report(quorate, new Result(publish(draft), changes, List.of(), List.of()));
   }
 

@@ -225,7 +225,7 @@ class ConfigCommandTest extends ProgramFixture {
     assertThat(run(1, "set @/limits {\"max\":200,}")).contains("line 1, column 12");
     assertThat(run(0, "set @/limits {\"max\":200} -m Sale")).isEqualTo("release = 2\n");
     client().set(path + "/limits", "plain".getBytes(UTF_8));
-    run(0, "delete @/limits");
+    assertThat(run(0, "delete @/limits --json")).contains("\"release\":4", "-plain");
     run(0, "set @/other 1");
     for (String line :
         List.of("get @/limits", "get @/limits 4", "delete @/limits", "delete @", "rollback @ 99")) {
