@@ -580,6 +580,7 @@ class AccessMatrixTest {
         .filteredOn(
             command -> command.subcommands().isEmpty() && command.findOption("--auth") != null)
         .map(CommandTree::nameOf)
+        .filteredOn(name -> !name.matches("config (keygen|encrypt|reencrypt)")) // need no server
         .isNotEmpty()
         .allSatisfy(name -> assertThat(COMMANDS).containsPattern("(?m)^.{11}" + name + "( |$)"));
 
