@@ -102,7 +102,16 @@ class SecretLeakTest {
   void plainSecret_isFound() throws Exception {
     assertThat(leaksOf(SECRET))
         .containsExactlyInAnyOrder(
-            "data", "archive", "backup", "copy", "log", "errors", "commands", "http", "console");
+            "data",
+            "archive",
+            "backup",
+            "export",
+            "copy",
+            "log",
+            "errors",
+            "commands",
+            "http",
+            "console");
   }
 
   private List<String> leaksOf(String stored) throws Exception {
@@ -147,13 +156,16 @@ class SecretLeakTest {
           }
         }
         run("config", "get", DOCUMENT);
+        run("config", "history");
+        run("config", "show", "/config", "1");
+        run("config", "export", file("export"));
         run("export", "/config");
         run("backup", admin, file("backup"), "--token-file", file("token"));
         Await.until("the archive", () -> contentOf("archive").contains(stored));
       }
       note("log", log.text());
     }
-    for (String place : List.of("data", "archive", "backup", "copy", "audit")) {
+    for (String place : List.of("data", "archive", "backup", "export", "copy", "audit")) {
       assertThat(contentOf(place)).as(place).contains("password");
       note(place, contentOf(place));
     }
@@ -192,7 +204,7 @@ class SecretLeakTest {
 
     run("config", "set", VALUE, "other");
     Await.until("the change", () -> tree.value("password").equals(Optional.of("other")));
-    quorate.releases("/config").rollbackTo(2).publish();
+    run("config", "rollback", "/config", "2");
     Await.until("the rollback", () -> tree.value("password").equals(Optional.of(SECRET)));
   }
 
