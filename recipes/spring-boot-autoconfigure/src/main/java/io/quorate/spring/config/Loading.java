@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.event.ApplicationPreparedEvent;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MapPropertySource;
@@ -25,7 +27,7 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Repeats Spring Boot's loading on a scratch environment: all files, imports and {@code
- * EnvironmentPostProcessor}s. It calls no other listener, so logging stays untouched.
+ * EnvironmentPostProcessor}s. Logging stays untouched.
  */
 final class Loading {
   private final ApplicationEnvironmentPreparedEvent start;
@@ -156,6 +158,17 @@ final class Loading {
             .findFirst()
             .orElseThrow();
     call(listener, "onApplicationEvent", event);
+    // These translate renamed properties, such as spring.cloud.gateway.routes.
+    for (Object migrator : application.getListeners()) {
+      if (migrator.getClass().getName().endsWith("PropertiesMigrationListener")) {
+        GenericApplicationContext context = new GenericApplicationContext();
+        context.setEnvironment(scratch);
+        call(
+            migrator,
+            "onApplicationEvent",
+            new ApplicationPreparedEvent(application, start.getArgs(), context));
+      }
+    }
   }
 
   /** Calls a method that we cannot link against. */

@@ -403,16 +403,16 @@ class TrafficTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"webflux", "webmvc"})
-  void centralRoute_isAdded_changed_andRemoved(String kind) throws Exception {
-    String url = url(kind.equals("webflux") ? gateway : servlet) + "/central";
+  @ValueSource(strings = {"server.webflux.routes", "server.webmvc.routes", "routes"})
+  void centralRoute_isAdded_changed_andRemoved(String key) throws Exception {
+    String url = url(key.contains("mvc") ? servlet : gateway) + "/central";
     String route =
 """
-spring.cloud.gateway.server.%s.routes:
+spring.cloud.gateway.%s:
 - {id: a, uri: '%s', predicates: [Path=/central], filters: [SetPath=/actuator, SetStatus=%d]}
 """;
     for (int status : List.of(201, 202, 404)) {
-      String text = status == 404 ? "a: b" : route.formatted(kind, url(servlet), status);
+      String text = status == 404 ? "a: b" : route.formatted(key, url(servlet), status);
       Quorate.on(client).configTree("/config").update(Map.of("application.yml", text));
 
       ensemble.await(
