@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,7 @@ final class Loading {
       Lookup lookup,
       ConfigurableEnvironment environment,
       List<PropertySource<?>> added,
-      Map<Object, @Nullable Object> systemProperties,
+      Map<String, @Nullable Object> systemProperties,
       @Nullable RuntimeException failure) {
     /** Returns the names of the properties that differ in any source. */
     Set<String> difference(Result other) {
@@ -102,7 +101,7 @@ final class Loading {
     scratch.setActiveProfiles(activeProfiles);
     scratch.setDefaultProfiles(defaultProfiles);
     scratch.setConversionService(start.getEnvironment().getConversionService());
-    Map<Object, Object> system = new HashMap<>(System.getProperties());
+    Map<String, Object> system = new HashMap<>(scratch.getSystemProperties());
     RuntimeException failure = null;
     try {
       postProcess(scratch);
@@ -111,13 +110,14 @@ final class Loading {
     }
     List<PropertySource<?>> added = Sources.of(scratch);
     added.removeAll(given);
-    return new Result(lookup, scratch, added, restore(system), failure);
+    return new Result(
+        lookup, scratch, added, restore(scratch.getSystemProperties(), system), failure);
   }
 
   /** Undoes the changes of the system properties, and returns them. */
-  private static Map<Object, @Nullable Object> restore(Map<Object, Object> before) {
-    Properties system = System.getProperties();
-    Map<Object, @Nullable Object> changed = new HashMap<>();
+  private static Map<String, @Nullable Object> restore(
+      Map<String, Object> system, Map<String, Object> before) {
+    Map<String, @Nullable Object> changed = new HashMap<>();
     before.keySet().forEach(key -> changed.put(key, null));
     changed.putAll(system);
     changed.entrySet().removeIf(it -> Objects.equals(it.getValue(), before.get(it.getKey())));

@@ -189,7 +189,8 @@ final class Reloader implements SmartLifecycle, ProblemSource {
     change
         .loaded()
         .systemProperties()
-        .forEach((key, value) -> System.getProperties().compute(key, (same, old) -> value));
+        .forEach(
+            (key, value) -> environment.getSystemProperties().compute(key, (same, old) -> value));
     imported.accept(change.loaded());
     propertiesBeans.replace(change.created());
     Set<String> keys = change.keys();
