@@ -19,6 +19,7 @@ final class Api {
   private final LocalNode node;
   private final Reports reports;
   private final Edits edits;
+  private final SignIns signIns;
 
   /** What a browser learns before it signs in. */
   record Me(int server, List<String> identities, boolean mayView, boolean mayEdit) {}
@@ -27,16 +28,23 @@ final class Api {
     this.server = server;
     this.node = node;
     this.reports = reports;
+    signIns = new SignIns(server);
     edits = new Edits(server, http);
   }
 
   /** Returns the data of the response, or throws an {@link HttpProblem}. */
   Object call(String method, WebConsole.Request request, Budget budget) {
-    User user = userOf(request);
+    User user = signIns.userOf(request);
     budget.checkTime(); // the request may have waited for a thread
     if (method.equals("me")) {
       List<String> names = user.verified().stream().map(Identity::text).toList();
       return new Me(server.id(), names, mayView(user), mayEdit(user));
+    }
+    if (request.method().equals("POST") && method.equals("sign-in")) {
+      return signIns.begin(request);
+    }
+    if (request.method().equals("POST") && method.equals("sign-out")) {
+      return signIns.end(request);
     }
     if (!mayView(user)) {
       throw user.lacks(UserRole.VIEWER);
@@ -76,14 +84,9 @@ final class Api {
 
   /** Passes a change on to the HTTP API, or throws an {@link HttpProblem}. Does not block. */
   CompletableFuture<Response> edit(String method, WebConsole.Request request) {
-    User user = userOf(request);
+    User user = signIns.userOf(request);
     requireEditor(request, user);
     return edits.forward(method, request, user);
-  }
-
-  private static User userOf(WebConsole.Request request) {
-    User.requireSameSite(request.headers());
-    return request.user();
   }
 
   private boolean mayView(User user) {

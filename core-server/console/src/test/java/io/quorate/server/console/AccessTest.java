@@ -14,6 +14,7 @@ import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.server.access.AclText;
 import io.quorate.server.faults.CapturedLog;
 import io.quorate.server.security.Users;
+import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +64,41 @@ class AccessTest extends ConsoleFixture {
 
   private static CreateOptions acl(CreateMode mode, String acl) {
     return CreateOptions.of(mode).withAcl(AclText.parse(acl));
+  }
+
+  /** Continues like a browser, which has only the token. */
+  private void useTokenOf(String user) {
+    signIn(user, "secret");
+    headers =
+        "Host: quorate.example\r\nQuorate-Sign-In: " + post("sign-in", Map.of()).asText() + "\r\n";
+    assertThat(each(get("me").path("identities"), "")).containsExactly("user:" + user);
+  }
+
+  /** In alibaba/nacos#4714, the token stayed valid after the user had signed out. */
+  @Test
+  void signIn_opensOnlyTheConsole_untilSignOutOrExpiryOrRemoval() throws IOException {
+    startWithUsers();
+    useTokenOf("ada");
+    assertThat(edit("CREATE", "/a", "")).isEmpty();
+    assertThat(send("GET /backup", "", "").status()).isEqualTo(401);
+    assertThat(request("sign-in", Map.of()).status()).isEqualTo(401);
+    assertThat(send("POST /console/api/sign-out", "Origin: http://other\r\n", "").status())
+        .isEqualTo(403);
+    assertThat(post("sign-out", Map.of()).asBoolean()).isTrue();
+    assertThat(request("me", null).status()).isEqualTo(401);
+
+    useTokenOf("vera");
+    assertThat(request("editing", Map.of()).status()).isEqualTo(403);
+    skippedNanos.set(TimeUnit.HOURS.toNanos(8));
+    assertThat(request("me", null).status()).isEqualTo(401);
+
+    useTokenOf("otto");
+    String removed = headers;
+    useTokenOf("ada");
+    Files.writeString(directory.resolve("users"), Users.passwordLine("ada", "new", 1_000));
+    Await.until("the old password to lapse", () -> request("me", null).status() == 401);
+    headers = removed;
+    assertThat(request("me", null).status()).isEqualTo(401);
   }
 
   @Test

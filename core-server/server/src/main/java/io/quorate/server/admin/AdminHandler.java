@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.quorate.data.Identity;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.UserRole;
+import io.quorate.server.security.Proof;
 import io.quorate.server.security.Security;
 import io.quorate.server.transport.Channels;
 import io.quorate.server.web.HttpLogin;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -102,7 +104,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       if (AdminPages.roleFor(path) == UserRole.OPERATOR) {
         User.requireSameSite(HttpLogin.headersOf(request));
       }
-      logIn(channel, request, user -> authorize(channel, path, user));
+      logIn(channel, request, (user, proof) -> authorize(channel, path, user));
     }
   }
 
@@ -113,18 +115,20 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         : monitorPage.admits(List.of());
   }
 
-  private void logIn(Channel channel, HttpRequest request, Consumer<User> accepted) {
-    new HttpLogin(security, channel, "console")
-        .check(
-            request,
-            user -> {
-              try {
-                accepted.accept(user);
-              } catch (RuntimeException e) { // after a login, this runs outside the pipeline
-                fail(channel, e);
-              }
-            },
-            problem -> fail(channel, problem));
+  private void logIn(
+      Channel channel, HttpRequest request, BiConsumer<User, @Nullable Proof> accepted) {
+    HttpLogin login = new HttpLogin(security, channel, "console");
+    String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
+    login.check(
+        request,
+        user -> {
+          try {
+            accepted.accept(user, login.proofOf(authorization));
+          } catch (RuntimeException e) { // after a login, this runs outside the pipeline
+            fail(channel, e);
+          }
+        },
+        problem -> fail(channel, problem));
   }
 
   private void askConsole(Channel channel, WebConsole target, FullHttpRequest request) {
@@ -142,12 +146,12 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     logIn(
         channel,
         request,
-        user -> {
+        (user, proof) -> {
           var unused =
               target
                   .answer(
                       new WebConsole.Request(
-                          method, uri.rawPath(), parameters, headers, body, user))
+                          method, uri.rawPath(), parameters, headers, body, user, proof))
                   .whenComplete(
                       (response, failure) -> {
                         if (failure == null) {

@@ -1,10 +1,12 @@
 package io.quorate.server.admin;
 
+import io.quorate.server.security.Proof;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import io.quorate.server.web.User;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The console, as a server sees it. It lives in a module above the recipes. The server calls it on
@@ -16,6 +18,7 @@ public interface WebConsole extends AutoCloseable {
    *
    * @param parameters of the query, decoded
    * @param headers by their names in lower case
+   * @param login what the header {@code Authorization} has proved; null without that header
    */
   record Request(
       String method,
@@ -23,7 +26,8 @@ public interface WebConsole extends AutoCloseable {
       Map<String, String> parameters,
       Map<String, String> headers,
       byte[] body,
-      User user) {}
+      User user,
+      @Nullable Proof login) {}
 
   /**
    * Answers a browser. The console checks roles and permissions itself. It refuses a request with

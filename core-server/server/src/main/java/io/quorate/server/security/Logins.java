@@ -99,11 +99,20 @@ public final class Logins {
       byte[] credential,
       Consumer<Identity> accepted,
       Consumer<String> refused) {
+    prove(channel, scheme, credential, proof -> accepted.accept(proof.identity()), refused);
+  }
+
+  private void prove(
+      Channel channel,
+      String scheme,
+      byte[] credential,
+      Consumer<Proof> accepted,
+      Consumer<String> refused) {
     Check<Proof> check = () -> identify(scheme, new String(credential, UTF_8));
     Consumer<Proof> watched =
         proof -> {
           revocations.watch(channel, proof);
-          accepted.accept(proof.identity());
+          accepted.accept(proof);
         };
     if (!scheme.equals(Credential.TOKEN)) {
       check(channel, check, watched, refused);
@@ -148,13 +157,13 @@ public final class Logins {
 
   /** Checks the password or the token in HTTP's header {@code Authorization}. */
   public void checkHeader(
-      Channel channel, String header, Consumer<Identity> accepted, Consumer<String> refused) {
+      Channel channel, String header, Consumer<Proof> accepted, Consumer<String> refused) {
     String[] parts = header.strip().split("\\s+", 2);
     String credential = parts[parts.length - 1];
     if (parts[0].equalsIgnoreCase("Basic")) {
-      check(channel, Credential.PASSWORD, decodeBase64(credential), accepted, refused);
+      prove(channel, Credential.PASSWORD, decodeBase64(credential), accepted, refused);
     } else {
-      check(channel, Credential.TOKEN, credential.getBytes(UTF_8), accepted, refused);
+      prove(channel, Credential.TOKEN, credential.getBytes(UTF_8), accepted, refused);
     }
   }
 

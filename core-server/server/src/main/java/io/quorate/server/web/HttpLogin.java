@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.quorate.data.Identity;
+import io.quorate.server.security.Proof;
 import io.quorate.server.security.Remote;
 import io.quorate.server.security.Security;
 import java.security.MessageDigest;
@@ -39,7 +40,7 @@ public final class HttpLogin {
    * By the hash of the header, which can be long. The server closes the connection if one of them
    * is revoked.
    */
-  private final Map<String, Identity> logins = new HashMap<>();
+  private final Map<String, Proof> logins = new HashMap<>();
 
   /**
    * @param via names the sessions of the user
@@ -76,13 +77,18 @@ public final class HttpLogin {
         .checkHeader(
             channel,
             authorization,
-            identity -> {
-              logins.put(hash, identity);
-              accepted.accept(userOf(request, identity));
+            proof -> {
+              logins.put(hash, proof);
+              accepted.accept(userOf(request, proof));
             },
             reason ->
                 refused.accept(
                     HttpProblem.Code.LOGIN_REQUIRED.because("The login has failed: %s.", reason)));
+  }
+
+  /** Returns what an accepted header {@code Authorization} has proved; null without a header. */
+  public @Nullable Proof proofOf(@Nullable String authorization) {
+    return authorization == null ? null : logins.get(hashOf(authorization));
   }
 
   /** Returns whether the connection has had so many logins that it must be closed. */
@@ -90,9 +96,10 @@ public final class HttpLogin {
     return logins.size() >= LOGINS_MAX;
   }
 
-  private User userOf(HttpRequest request, @Nullable Identity login) {
+  private User userOf(HttpRequest request, @Nullable Proof login) {
     List<Identity> claimed =
-        Stream.concat(ofConnection.stream(), Stream.ofNullable(login)).toList();
+        Stream.concat(ofConnection.stream(), Stream.ofNullable(login).map(Proof::identity))
+            .toList();
     return User.of(headersOf(request), claimed, security.config(), via);
   }
 
