@@ -11,7 +11,9 @@ import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import io.quorate.server.web.User;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Checks the role of the user, and calls the method that a request names. Thread-safe. */
 final class Api {
@@ -19,6 +21,7 @@ final class Api {
   private final LocalNode node;
   private final Reports reports;
   private final Edits edits;
+  private final HttpApi http;
   private final SignIns signIns;
 
   /** What a browser learns before it signs in. */
@@ -29,6 +32,7 @@ final class Api {
     this.node = node;
     this.reports = reports;
     signIns = new SignIns(server);
+    this.http = http;
     edits = new Edits(server, http);
   }
 
@@ -55,9 +59,21 @@ final class Api {
     if (method.equals("overview")) {
       return Overview.of(server.id(), reports.ofServers());
     }
-    try (ReadableTree tree = node.tree(user, budget)) {
-      return read(method, new Query(request.parameters()), tree);
+    Query query = new Query(request.parameters());
+    if (method.equals("releases")) {
+      return new ConfigReleases(http, node, user, budget).all(query.root());
     }
+    if (method.equals("release")) {
+      return new ConfigReleases(http, node, user, budget)
+          .one(query.root(), query.number("number", 0));
+    }
+    try (ReadableTree tree = node.tree(user, budget)) {
+      return read(method, query, tree);
+    }
+  }
+
+  static boolean needsQuorum(String method) {
+    return Set.of("releases", "release", "review", "publish").contains(method);
   }
 
   private Object read(String method, Query query, ReadableTree tree) {
@@ -66,6 +82,9 @@ final class Api {
       case "summary" -> Summary.of(tree);
       case "recipes" -> new Recipes(tree, journal).all(query);
       case "recipe" -> new Recipes(tree, journal).at(query);
+      case "configuration" -> new ConfigValues(tree).all(query.root());
+      case "value" -> new ConfigValues(tree).one(query.path());
+      case "effective" -> new ConfigValues(tree).effective(query);
       case "sessions" -> new Sessions(tree, node, reports).all(query);
       case "session" -> new Sessions(tree, node, reports).one(query.number("id", 0));
       case "watchers" -> new Sessions(tree, node, reports).watching(query.path());
@@ -82,11 +101,14 @@ final class Api {
     };
   }
 
-  /** Passes a change on to the HTTP API, or throws an {@link HttpProblem}. Does not block. */
-  CompletableFuture<Response> edit(String method, WebConsole.Request request) {
+  /** Passes a change on to the HTTP API, or throws an {@link HttpProblem}. */
+  CompletableFuture<Response> edit(String method, WebConsole.Request request, Budget budget) {
     User user = signIns.userOf(request);
     requireEditor(request, user);
-    return edits.forward(method, request, user);
+    budget.checkTime();
+    try (ReadableTree tree = node.tree(user, budget)) {
+      return edits.forward(method, request, tree);
+    }
   }
 
   private boolean mayView(User user) {
@@ -115,12 +137,25 @@ final class Api {
     if (method.equals("editing")) {
       return edits.enable(user);
     }
-    if (!method.equals("preview")) {
-      throw HttpProblem.Code.NO_SUCH_ENDPOINT.because("The console has no method " + method + ".");
+    if (method.equals("review") || method.equals("publish")) {
+      ConfigReleases releases = new ConfigReleases(http, node, user, budget);
+      var proposal = ConsoleJson.parse(request.body(), ConfigReleases.Proposal.class);
+      if (method.equals("review")) {
+        return releases.review(proposal);
+      }
+      edits.requirePermit(request, user);
+      return releases.publish(proposal);
     }
-    Edits.Edit edit = Edits.Edit.parse(request.body());
+    Supplier<Edits.Edit> edit = () -> ConsoleJson.parse(request.body(), Edits.Edit.class);
     try (ReadableTree tree = node.tree(user, budget)) {
-      return edits.preview(edit, tree);
+      return switch (method) {
+        case "preview" -> edits.preview(edit.get(), tree);
+        case "check" -> new ConfigValues(tree).errorsIn(edit.get());
+        case "merge" -> new ConfigValues(tree).merge(edit.get());
+        default ->
+            throw HttpProblem.Code.NO_SUCH_ENDPOINT.because(
+                "The console has no method " + method + ".");
+      };
     }
   }
 }

@@ -9,7 +9,7 @@ import java.time.Duration;
  */
 final class Budget {
   /** The admin port closes the connection a second later. */
-  private static final Duration TIME = Duration.ofSeconds(4);
+  static final Duration TIME = Duration.ofSeconds(4);
 
   private static final long BYTES = 8 << 20;
 

@@ -174,7 +174,7 @@ record Changes(ReadableTree tree, Journal journal) {
             .withholds(entry.path(), entry.zxid(), acl -> tree.user().may(Acl.READ, acl));
   }
 
-  static Row row(JournalEntry entry) {
+  private static Row row(JournalEntry entry) {
     Actor actor = entry.actor();
     JournalEntry.Change change = entry.change();
     byte[] before = change == null ? null : change.before();

@@ -31,6 +31,9 @@ public final class Console implements WebConsole {
   /** A separate pool, or two consoles could each wait for the answer of the other. */
   private final Worker peers;
 
+  /** For requests that need a quorum. They must not hold up the views that explain its loss. */
+  private final Worker releases;
+
   private final Worker sampler;
   private final Reports reports;
   private final Lazy<Api> api;
@@ -46,6 +49,7 @@ public final class Console implements WebConsole {
 
     String name = "quorate-" + server.id() + "-console";
     browsers = new Worker(name, 2);
+    releases = new Worker(name, 2);
     peers = new Worker(name);
     sampler = new Worker(name, 2);
     LocalNode node = new LocalNode(server);
@@ -78,13 +82,22 @@ public final class Console implements WebConsole {
         return CompletableFuture.completedFuture(ConsoleFiles.page(request.path()));
       }
       String method = request.path().substring(API.length());
-      if (request.method().equals("POST") && Edits.isEndpoint(method)) {
-        return api.get().edit(method, request);
-      }
       Budget budget = new Budget();
-      return submit(browsers, () -> call(method, request, budget));
+      if (request.method().equals("POST") && Edits.isEndpoint(method)) {
+        return submit(browsers, () -> edit(method, request, budget)).thenCompose(answer -> answer);
+      }
+      return submit(
+          Api.needsQuorum(method) ? releases : browsers, () -> call(method, request, budget));
     } catch (RejectedExecutionException e) {
       throw HttpProblem.Code.UNAVAILABLE.because("The console of this server is busy. Try again.");
+    }
+  }
+
+  private CompletableFuture<Response> edit(String method, Request request, Budget budget) {
+    try {
+      return api.get().edit(method, request, budget);
+    } catch (HttpProblem problem) {
+      return CompletableFuture.failedFuture(problem);
     }
   }
 
@@ -113,6 +126,6 @@ public final class Console implements WebConsole {
 
   @Override
   public void close() {
-    List.of(browsers, peers, sampler).forEach(Worker::close);
+    List.of(browsers, releases, peers, sampler).forEach(Worker::close);
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.server.console;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.server.web.HttpProblem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -19,6 +20,19 @@ final class ConsoleJson {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Reads the body of a request, or throws an {@link HttpProblem}. */
+  static <T> T parse(byte[] json, Class<T> type) {
+    try {
+      T value = MAPPER.readValue(json, type);
+      if (value != null) {
+        return value;
+      }
+    } catch (IOException e) {
+      // The message of the parser could quote the data.
+    }
+    throw HttpProblem.Code.INVALID_REQUEST.because("Expected JSON with the fields of this method.");
   }
 
   /** Reads JSON that a server has written. */

@@ -2,10 +2,16 @@ package io.quorate.server.console;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
+import com.github.difflib.patch.AbstractDelta;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Compares two values line by line. */
 final class Difference {
@@ -13,6 +19,9 @@ final class Difference {
 
   /** The time of a comparison grows with the square of this number. */
   private static final int LINES_MAX = 500;
+
+  /** The limit for values that differ in few lines. */
+  private static final int SIMILAR_LINES_MAX = 5_000;
 
   private Difference() {}
 
@@ -29,14 +38,15 @@ final class Difference {
     int mismatch = Arrays.mismatch(old.toArray(), now.toArray());
     int commonLines = mismatch < 0 ? old.size() : mismatch;
     int start = Math.max(0, commonLines - CONTEXT_LINES);
-    List<String> oldPart = old.subList(start, Math.min(old.size(), start + LINES_MAX));
-    List<String> nowPart = now.subList(start, Math.min(now.size(), start + LINES_MAX));
+    int linesMax = deltas(old, now) == null ? LINES_MAX : SIMILAR_LINES_MAX;
+    List<String> oldPart = old.subList(start, Math.min(old.size(), start + linesMax));
+    List<String> nowPart = now.subList(start, Math.min(now.size(), start + linesMax));
     List<String> diff =
         UnifiedDiffUtils.generateUnifiedDiff(
             "", "", oldPart, DiffUtils.diff(oldPart, nowPart), CONTEXT_LINES);
     List<String> lines = new ArrayList<>(diff.subList(Math.min(2, diff.size()), diff.size()));
     if (Math.max(before.length, after.length) > Value.SHOWN_BYTES_MAX
-        || Math.max(old.size(), now.size()) > start + LINES_MAX) {
+        || Math.max(old.size(), now.size()) > start + linesMax) {
       lines.add("@ The values are too long to compare in full. They may differ further.");
     } else if (lines.isEmpty()) {
       lines.add("@ The values differ only in their layout, such as the white space of JSON.");
@@ -57,6 +67,53 @@ final class Difference {
             .filter(line -> line.startsWith(sign))
             .map(line -> line.substring(1).strip())
             .collect(Collectors.joining(" ")));
+  }
+
+  /** Applies two changes of one text. Returns null if they overlap or are too large. */
+  static @Nullable String merge(String base, String mine, String theirs) {
+    List<String> lines = new ArrayList<>(List.of(base.split("\n", -1)));
+    List<AbstractDelta<String>> own = deltas(lines, List.of(mine.split("\n", -1)));
+    List<AbstractDelta<String>> other = deltas(lines, List.of(theirs.split("\n", -1)));
+    if (own == null || other == null) {
+      return null;
+    }
+    int next = Integer.MAX_VALUE;
+    for (AbstractDelta<String> delta :
+        Stream.concat(own.stream(), other.stream())
+            .sorted(Comparator.comparingInt(it -> -it.getSource().getPosition()))
+            .toList()) {
+      int start = delta.getSource().getPosition();
+      int end = start + delta.getSource().size();
+      if (start == next || end > next) {
+        return null;
+      }
+      lines.subList(start, end).clear();
+      lines.addAll(start, delta.getTarget().getLines());
+      next = start;
+    }
+    return String.join("\n", lines);
+  }
+
+  /** Returns null if the comparison would take too long. */
+  private static @Nullable List<AbstractDelta<String>> deltas(List<String> old, List<String> now) {
+    if (Math.max(old.size(), now.size()) > SIMILAR_LINES_MAX) {
+      return null;
+    }
+    AtomicInteger left = new AtomicInteger(LINES_MAX * LINES_MAX / 4);
+    try {
+      return DiffUtils.diff(
+              old,
+              now,
+              (one, other) -> {
+                if (left.decrementAndGet() < 0) {
+                  throw new CancellationException();
+                }
+                return one.equals(other);
+              })
+          .getDeltas();
+    } catch (CancellationException e) {
+      return null;
+    }
   }
 
   /** Keeps carriage returns and a last empty line, so that their changes show. */

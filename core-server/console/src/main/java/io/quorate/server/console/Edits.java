@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.access.Access;
@@ -16,7 +15,6 @@ import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import io.quorate.server.web.User;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -42,7 +40,6 @@ final class Edits {
           "v1/znodes/create",
           "v1/znodes/set",
           "v1/znodes/delete",
-          "v1/config/set",
           "v1/locks/recall",
           "v1/locks/break",
           "v1/services/traffic/drain",
@@ -65,20 +62,13 @@ final class Edits {
   /**
    * @param path of the znode, or of the dead letter
    * @param data for {@code CREATE} and {@code SET}
+   * @param base for a merge: the data from which the user started
    */
-  record Edit(@Nullable Action action, @Nullable String path, byte @Nullable [] data) {
-    static Edit parse(byte[] json) {
-      try {
-        Edit edit = ConsoleJson.MAPPER.readValue(json, Edit.class);
-        if (edit != null) {
-          return edit;
-        }
-      } catch (IOException e) {
-        // The message of the parser could quote the data.
-      }
-      throw HttpProblem.Code.INVALID_REQUEST.because("Expected JSON with an action and a path.");
-    }
-
+  record Edit(
+      @Nullable Action action,
+      @Nullable String path,
+      byte @Nullable [] data,
+      byte @Nullable [] base) {
     String validPath() {
       return Query.valid(Objects.requireNonNullElse(path, ""));
     }
@@ -99,11 +89,11 @@ final class Edits {
 
   /**
    * @param revision of the znode; empty for a new one
-   * @param hasHistory whether it is a configuration, whose history a write must continue
+   * @param needsRelease whether it is configuration
    * @param inheritedAcl the access control list of a new znode; empty for other changes
    */
   record Preview(
-      List<String> difference, String revision, boolean hasHistory, String inheritedAcl) {}
+      List<String> difference, String revision, boolean needsRelease, String inheritedAcl) {}
 
   Edits(QuorateServer server, HttpApi http) {
     this.http = http;
@@ -123,13 +113,15 @@ final class Edits {
   }
 
   Preview preview(Edit edit, ReadableTree tree) {
+    boolean needsRelease =
+        new ConfigValues(tree).needsRelease(edit.validPath(), edit.action() == Action.DELETE);
     if (edit.validAction() == Action.CREATE) {
       FoundZnode parent = parentOf(edit, tree);
       String acl =
           Access.masked(parent.acl()).stream().map(AclText::of).collect(Collectors.joining(","));
       String title = "+znode " + edit.validPath() + " with the ACL of its parent, " + acl;
       return new Preview(
-          withTitle(title, Difference.of(new byte[0], edit.newData())), "", false, acl);
+          withTitle(title, Difference.of(new byte[0], edit.newData())), "", needsRelease, acl);
     }
     FoundZnode znode = tree.require(edit.validPath());
     byte[] data = ReadableTree.dataOf(znode);
@@ -145,7 +137,7 @@ final class Edits {
             ? withTitle("-znode " + edit.validPath(), difference)
             : difference,
         revision,
-        Releases.rootOf(edit.validPath()).endsWith("/config"),
+        needsRelease,
         "");
   }
 
@@ -165,12 +157,24 @@ final class Edits {
   }
 
   /** Returns the answer of the HTTP API. */
-  CompletableFuture<Response> forward(String method, WebConsole.Request request, User user) {
+  CompletableFuture<Response> forward(
+      String method, WebConsole.Request request, ReadableTree tree) {
+    requirePermit(request, tree.user());
+    if (method.startsWith("v1/znodes/")) {
+      String path = ConsoleJson.parse(request.body(), Edit.class).validPath();
+      if (new ConfigValues(tree).needsRelease(path, method.endsWith("delete"))) {
+        throw HttpProblem.Code.CONFLICT.because(
+            "%s is configuration. The console changes it only in a release.", path);
+      }
+    }
+    return http.post("/" + method, request.body(), tree.user());
+  }
+
+  void requirePermit(WebConsole.Request request, User user) {
     String permit = request.headers().getOrDefault("quorate-permit", "");
     if (!user.identities().equals(permits.getIfPresent(permit))) {
       throw HttpProblem.Code.FORBIDDEN.because(
           "Editing is not enabled, or its time is over. Enable it again.");
     }
-    return http.post("/" + method, request.body(), user);
   }
 }

@@ -4,12 +4,15 @@ import io.quorate.data.ZnodePath;
 import io.quorate.server.web.HttpProblem;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The parameters of a request. An invalid one is an {@link HttpProblem}. */
 record Query(Map<String, String> parameters) {
   /** A search takes time in proportion to this length times that of the searched text. */
   private static final int SEARCH_CHARS_MAX = 256;
+
+  private static final int NAMES_MAX = 20;
 
   /** Returns an empty text for a missing parameter. */
   String text(String name) {
@@ -30,6 +33,25 @@ record Query(Map<String, String> parameters) {
   /** Returns the parameter {@code path}, or the root. */
   String path() {
     return valid(parameters.getOrDefault("path", ZnodePath.ROOT));
+  }
+
+  /** Returns the root of a configuration. */
+  String root() {
+    return ConfigValues.valid(parameters.getOrDefault("root", "/config"));
+  }
+
+  /** Reads a short list with commas. */
+  List<String> names(String name) {
+    List<String> names =
+        Stream.of(text(name).split(",", -1))
+            .map(String::strip)
+            .filter(it -> !it.isEmpty())
+            .toList();
+    if (names.size() > NAMES_MAX) {
+      throw HttpProblem.Code.INVALID_REQUEST.because(
+          "Expected at most %d names for %s.", NAMES_MAX, name);
+    }
+    return names;
   }
 
   /** Returns the parameter {@code kind}; null if it is missing. */

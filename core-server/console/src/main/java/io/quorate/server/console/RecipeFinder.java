@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 record RecipeFinder(ReadableTree tree) {
   static final String UNREADABLE = "Znodes that you may not read were skipped.";
 
-  private static final String CONFIG_ROOT = "/config";
   private static final int CONFIGS_PER_FOLDER_MAX = 1_000;
   private static final int INTERNAL_NAMES_MAX = 3;
 
@@ -31,7 +30,7 @@ record RecipeFinder(ReadableTree tree) {
    */
   Set<String> find(Predicate<String> wanted, BiConsumer<RecipeKind, String> found) {
     Set<String> gaps = new LinkedHashSet<>();
-    Set<String> configs = new HashSet<>();
+    ConfigValues configs = new ConfigValues(tree);
     Set<String> services = new HashSet<>();
     BiConsumer<RecipeKind, String> report =
         (kind, path) -> {
@@ -60,12 +59,10 @@ record RecipeFinder(ReadableTree tree) {
                 });
             return false;
           }
-          if (ZnodePath.isInSubtree(path, CONFIG_ROOT)) {
+          if (configs.mayBeIn(path)) {
             tree.page(path, "", CONFIGS_PER_FOLDER_MAX).stream()
                 .map(name -> ZnodePath.child(path, name))
-                .filter(this::isConfig)
-                .filter(config -> config.length() <= ReadableTree.PATH_CHARS_MAX)
-                .filter(config -> wanted.test(config) && configs.add(config))
+                .filter(wanted.and(configs::isAt))
                 .forEach(config -> report.accept(RecipeKind.CONFIG, config));
             if (znode.childCount() > CONFIGS_PER_FOLDER_MAX) {
               gaps.add(
@@ -118,12 +115,7 @@ record RecipeFinder(ReadableTree tree) {
     }
     boolean isCalled = !path.equals(ZnodePath.ROOT) && mayShow(path) && Callers.exist(tree, path);
     RecipeKind kind = isCalled || isEmptyService(path) ? RecipeKind.SERVICE : ofFolder(path);
-    return kind == null && isConfig(path) ? RecipeKind.CONFIG : kind;
-  }
-
-  boolean isConfig(String path) {
-    ZnodeStat stat = tree.stat(path);
-    return stat != null && path.startsWith(CONFIG_ROOT + "/") && stat.dataLength() > 0;
+    return kind == null && new ConfigValues(tree).isAt(path) ? RecipeKind.CONFIG : kind;
   }
 
   static RecipeKind kindOf(LockQueue.Kind kind) {

@@ -21,7 +21,6 @@ import io.quorate.recipes.queue.QueueSizes;
 import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.recipes.queue.ReadyItem;
 import io.quorate.server.audit.Journal;
-import io.quorate.server.tree.FoundZnode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,14 +36,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Describes locks, elections, services, queues and configurations. */
+/** Describes locks, elections, services and queues. */
 record Recipes(ReadableTree tree, Journal journal) {
   /** The longest list of recipes of one kind, and of the parts of one recipe. */
   private static final int LIST_MAX = 100;
 
   private static final int INSTANCES_NAMED_MAX = 4;
-  private static final int VERSIONS_MAX = 1_001;
-  private static final int DIFFERENCES_MAX = 20;
   private static final Duration LONG_WAIT = Duration.ofSeconds(15);
 
   /**
@@ -122,33 +119,12 @@ record Recipes(ReadableTree tree, Journal journal) {
       List<Item> deadLetters) {}
 
   /**
-   * @param timeMillis 0 if it is unknown
-   * @param change that wrote it; null if the journal does not have it
-   * @param difference to the version before; null if that is unknown
-   */
-  record Version(
-      long version,
-      long timeMillis,
-      Changes.@Nullable Row change,
-      @Nullable List<String> difference,
-      byte @Nullable [] data) {}
-
-  record Config(
-      String path,
-      int version,
-      long modifiedMillis,
-      String preview,
-      boolean isBroken,
-      List<Version> versions) {}
-
-  /**
    * @param gaps says where recipes may be missing
    */
   record Listing(
       List<Lock> locks,
       List<Service> services,
       List<Queue> queues,
-      List<Config> configs,
       Timeline.Chart timeline,
       Set<String> gaps) {}
 
@@ -179,12 +155,7 @@ record Recipes(ReadableTree tree, Journal journal) {
   /** Returns the recipe at {@code path}, if there is one, with all details. */
   Listing at(Query query) {
     String path = query.path();
-    RecipeFinder finder = new RecipeFinder(tree);
-    // A configuration can have children that make it another recipe as well.
-    RecipeKind kind =
-        query.kind() == RecipeKind.CONFIG && finder.isConfig(path)
-            ? RecipeKind.CONFIG
-            : finder.kindAt(path);
+    RecipeKind kind = new RecipeFinder(tree).kindAt(path);
     return listing(
         kind == null ? Map.of() : Map.of(kind, List.of(path)), path::equals, query, Set.of(), true);
   }
@@ -217,7 +188,6 @@ record Recipes(ReadableTree tree, Journal journal) {
             .map(path -> service(path, inDetail ? LIST_MAX : INSTANCES_NAMED_MAX))
             .toList(),
         first.apply(RecipeKind.QUEUE).map(path -> queue(path, inDetail)).toList(),
-        first.apply(RecipeKind.CONFIG).map(path -> config(path, inDetail)).toList(),
         timeline.chart(
             row ->
                 only == null
@@ -226,10 +196,7 @@ record Recipes(ReadableTree tree, Journal journal) {
         gaps);
   }
 
-  /**
-   * Whether a znode is a request for a lock or its alias, a part of a queue, a report, or in a
-   * history.
-   */
+  /** Whether a znode is a request for a lock or its alias, a part of a queue, or a report. */
   static boolean isTraffic(ReadableTree tree, String path) {
     int slash = path.lastIndexOf('/');
     String name = path.substring(slash + 1);
@@ -418,19 +385,5 @@ record Recipes(ReadableTree tree, Journal journal) {
     ReadyItem item = entry.item();
     String preview = Value.preview(item.payload());
     return new Item(entry.path(), item.sinceMillis(), item.attempts(), entry.reason(), preview);
-  }
-
-  // ---- configurations
-
-  private Config config(String path, boolean withVersions) {
-    FoundZnode znode = tree.require(path);
-    ZnodeStat stat = znode.stat();
-    return new Config(
-        path,
-        stat.version(),
-        stat.mtimeMillis(),
-        Value.preview(ReadableTree.dataOf(znode)),
-        Value.isBrokenJson(ReadableTree.dataOf(znode)),
-        List.of());
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.server.console;
 
+import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.internal.lock.LockQueue;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Counts the recipes, and finds those that need attention. Used for one request. */
@@ -27,6 +29,7 @@ final class Summary {
   private final Map<RecipeKind, Tally> tallies = new EnumMap<>(RecipeKind.class);
   private final List<Finding> findings = new ArrayList<>();
   private final Set<String> gaps = new LinkedHashSet<>();
+  private final Set<String> configRoots = new TreeSet<>();
 
   /**
    * @param severe whether something has failed or is unsafe
@@ -49,7 +52,11 @@ final class Summary {
    * @param findings the severe ones first
    * @param gaps says what was not checked; empty if everything was
    */
-  record Result(Map<RecipeKind, Tally> tallies, List<Finding> findings, Set<String> gaps) {}
+  record Result(
+      Map<RecipeKind, Tally> tallies,
+      List<Finding> findings,
+      Set<String> gaps,
+      Set<String> configRoots) {}
 
   private Summary(ReadableTree tree) {
     this.tree = tree;
@@ -65,7 +72,7 @@ final class Summary {
     } catch (HttpProblem e) {
       summary.gaps.add("The check ended early, because the tree is too large or too busy.");
     }
-    return new Result(summary.tallies, summary.findings, summary.gaps);
+    return new Result(summary.tallies, summary.findings, summary.gaps, summary.configRoots);
   }
 
   private void check(RecipeKind kind, String path) {
@@ -164,9 +171,10 @@ final class Summary {
   }
 
   private void checkConfig(String path) {
-    if (Value.isBrokenJson(ReadableTree.dataOf(tree.require(path)))) {
+    configRoots.add(Releases.rootOf(path));
+    if (ConfigValues.errorIn(path, null, ReadableTree.dataOf(tree.require(path))) != null) {
       String next = "Correct it, or roll it back.";
-      add(new Finding(RecipeKind.CONFIG, path, true, "is not valid JSON", next, 0));
+      add(new Finding(RecipeKind.CONFIG, path, true, "has a syntax error", next, 0));
     }
   }
 

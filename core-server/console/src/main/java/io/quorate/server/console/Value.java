@@ -35,7 +35,6 @@ record Value(
   /** Deep JSON grows a lot when it is indented. Beyond this length, it counts as text. */
   private static final int INDENTED_CHARS_MAX = 4 * SHOWN_BYTES_MAX;
 
-  private static final Pattern JSON_OBJECT = Pattern.compile("\\s*+\\{\\s*+\"");
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,30}(\\.[0-9]{1,30})?");
 
   static Value of(byte[] data) {
@@ -69,20 +68,6 @@ record Value(
   /** Returns the beginning of a long text. */
   static String shortened(String text) {
     return text.length() > PREVIEW_CHARS_MAX ? text.substring(0, PREVIEW_CHARS_MAX) + "…" : text;
-  }
-
-  /** Whether data begins like a JSON object with a field, but is not valid JSON. */
-  static boolean isBrokenJson(byte[] data) {
-    String start = textOf(data, PREVIEW_CHARS_MAX);
-    if (start == null || !JSON_OBJECT.matcher(start).lookingAt()) {
-      return false;
-    }
-    try (JsonParser parser = ConsoleJson.MAPPER.createParser(data)) {
-      parser.nextToken();
-      return parser.skipChildren().nextToken() != null;
-    } catch (IOException e) {
-      return true;
-    }
   }
 
   /** Returns one short line. */

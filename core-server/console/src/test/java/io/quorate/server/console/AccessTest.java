@@ -2,6 +2,7 @@ package io.quorate.server.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
@@ -98,7 +99,39 @@ class AccessTest extends ConsoleFixture {
     Files.writeString(directory.resolve("users"), Users.passwordLine("ada", "new", 1_000));
     Await.until("the old password to lapse", () -> request("me", null).status() == 401);
     headers = removed;
+    assertThat(request("me", null).head())
+        .as("opens a dialog of the browser")
+        .doesNotContain("Basic");
     assertThat(request("me", null).status()).isEqualTo(401);
+  }
+
+  @Test
+  void configuration_obeysThePermissionsOfTheUser() throws Exception {
+    startWithUsers();
+    QuorateClient admin = admin();
+    Quorate.on(admin)
+        .releases("/config")
+        .draft()
+        .message("hush")
+        .put("hush.yml", bytes("a: hush"))
+        .publish();
+    admin.setAcl("/config/hush.yml", AclText.parse("user:otto:r"), -1);
+    List<String> views =
+        List.of("configuration", "effective?application=hush", "releases", "release?number=1");
+
+    useTokenOf("vera");
+    assertThat(views).noneMatch(view -> request(view, null).body().contains("hush"));
+    assertThat(get(views.get(1)).path("warnings").toString()).contains("may not read");
+    assertThat(request("value?path=/config/hush.yml", null).status()).isEqualTo(403);
+    useTokenOf("otto");
+    assertThat(views).allMatch(view -> get(view).toString().contains("hush"));
+    assertThat(previewed("SET", "/config/hush.yml", "a: 1").get().status()).isEqualTo(403);
+    assertThat(edit("CREATE", "/config/b", "1")).isEmpty();
+    assertThat(each(get("releases"), "/author")).containsExactly("user:otto", "user:ada");
+    admin.setAcl("/config/hush.yml", AclText.parse("user:otto:w"), -1);
+    assertThat(request("merge", Map.of("path", "/config/hush.yml")).status()).isEqualTo(403);
+    assertThat(request("review", Map.of("root", "/config", "rollbackTo", 0)).body())
+        .doesNotContain("hush");
   }
 
   @Test

@@ -183,7 +183,14 @@ abstract class ConsoleFixture {
   /** Returns the request that a browser sends after the preview. */
   Supplier<Reply> previewed(String action, String path, String data) {
     JsonNode preview = post("preview", Map.of("action", action, "path", path, "data", bytes(data)));
-    String permit = post("editing", Map.of()).path("permit").asText();
+    if (preview.path("needsRelease").asBoolean()) {
+      var edit =
+          new ConfigReleases.Edit(
+              path,
+              preview.path("revision").asText(),
+              action.equals("DELETE") ? null : bytes(data));
+      return permitted("publish", Map.of("edits", List.of(edit)));
+    }
     Map<String, Object> body = new HashMap<>(Map.of("path", path));
     if (action.equals("SET") || action.equals("CREATE")) {
       body.put("value", data);
@@ -191,15 +198,19 @@ abstract class ConsoleFixture {
     if (action.equals("SET") || action.equals("DELETE")) {
       body.put("ifRevision", preview.path("revision").asText());
     }
-    String endpoint =
-        switch (action) {
-          case "REQUEUE" -> "queues/requeue";
-          case "SET" -> preview.path("hasHistory").asBoolean() ? "config/set" : "znodes/set";
-          default -> "znodes/" + action.toLowerCase(Locale.ROOT);
-        };
+    return permitted(
+        action.equals("REQUEUE")
+            ? "v1/queues/requeue"
+            : "v1/znodes/" + action.toLowerCase(Locale.ROOT),
+        body);
+  }
+
+  /** Enables editing, and returns a request with the permit. */
+  Supplier<Reply> permitted(String method, Map<String, ?> body) {
+    String permit = post("editing", Map.of()).path("permit").asText();
     return () ->
         send(
-            "POST /console/api/v1/" + endpoint,
+            "POST /console/api/" + method,
             "Content-Type: application/json\r\nQuorate-Permit: " + permit + "\r\n",
             new String(ConsoleJson.write(body), UTF_8));
   }

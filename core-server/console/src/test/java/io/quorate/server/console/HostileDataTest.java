@@ -77,7 +77,7 @@ class HostileDataTest extends ConsoleFixture {
       client.create(parent + "/" + i, bytes("x"));
     }
 
-    assertThat(get("recipes").path("configs")).isEmpty();
+    assertThat(get("configuration").path("values")).isEmpty();
   }
 
   @Test
@@ -88,7 +88,7 @@ class HostileDataTest extends ConsoleFixture {
       config.set(bytes("[".repeat(30) + (version + ",").repeat(32_000) + "0" + "]".repeat(30)));
     }
 
-    assertThat(get("recipe?path=/deep").toString()).hasSizeLessThan(ANSWER_CHARS_MAX);
+    assertThat(get("release?root=/deep&number=10").toString()).hasSizeLessThan(ANSWER_CHARS_MAX);
     assertThat(get("changes").toString()).hasSizeLessThan(ANSWER_CHARS_MAX);
     assertThat(get("znode?path=/deep").at("/value/format").asText()).isEqualTo("text");
   }

@@ -127,6 +127,16 @@ class HttpRulesTest extends ConsoleFixture {
         }
       }
     }
+    for (String query :
+        List.of(
+            "configuration?root=",
+            "value?path=",
+            "effective?application=",
+            "effective?profiles=",
+            "releases?root=",
+            "release?number=")) {
+      assertThat(values).as(query).allMatch(value -> request(query + value, null).status() < 500);
+    }
     for (String action : List.of("CREATE", "SET", "DELETE", "REQUEUE", "other")) {
       for (String path : values) {
         assertThat(request("preview", Map.of("action", action, "path", path)).status())

@@ -67,7 +67,7 @@ class SummaryTest extends ConsoleFixture {
     app.client().create("/e/x-7-", null, CreateMode.EPHEMERAL_SEQUENTIAL);
 
     assertThat(findings())
-        .startsWith("/config/a is not valid JSON", "/e can have two holders at once")
+        .startsWith("/config/a has a syntax error", "/e can have two holders at once")
         .contains(
             "/l keeps a client waiting",
             "/services/pay has 1 unhealthy instance",
@@ -111,9 +111,10 @@ class SummaryTest extends ConsoleFixture {
     QuorateClient client = app.client();
     client.create("/services", null);
     client.multi(IntStream.range(0, 150).mapToObj(i -> Op.create("/services/" + i, null)).toList());
-    app.config("/z", Codec.TEXT).set("{\"a\"");
+    app.config("/z", Codec.TEXT).set("{}");
+    client.set("/z", bytes("{\"a\""));
 
-    assertThat(findings()).hasSize(100).startsWith("/z is not valid JSON");
+    assertThat(findings()).hasSize(100).startsWith("/z has a syntax error");
     assertThat(get("summary").path("gaps").toString()).contains("first 100 findings");
     assertThat(get("recipes?kind=SERVICE").path("gaps").toString()).contains("100 of 150");
   }

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.ReferenceCountUtil;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.data.Identity;
 import io.quorate.server.Frontends;
@@ -41,6 +42,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +121,18 @@ public final class HttpApi implements HttpProtocol {
     CompletableFuture<Response> response = turn.thenCompose(begun -> answer(request, () -> {}));
     scheduler.of(user).execute(() -> turn.complete(null));
     return response;
+  }
+
+  /**
+   * Runs requests with the client of a user. The action must not block. The future fails only with
+   * an {@link HttpProblem}.
+   */
+  public <T> CompletableFuture<T> withClient(
+      User user, Function<QuorateClient, CompletableFuture<T>> action) {
+    return completedFuture(user)
+        .thenComposeAsync(same -> clients.get().read(user, action), scheduler.of(user))
+        .exceptionallyCompose(
+            failure -> CompletableFuture.failedFuture(ClientFailures.toProblem(failure)));
   }
 
   // ---- connections -----------------------------------------------------------------------------

@@ -155,7 +155,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                   .whenComplete(
                       (response, failure) -> {
                         if (failure == null) {
-                          answer(channel, response);
+                          reply(channel, response);
                         } else {
                           fail(channel, failure);
                         }
@@ -192,9 +192,13 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   }
 
   private void fail(Channel channel, Throwable failure) {
+    reply(channel, HttpProblem.of(failure).response());
+  }
+
+  private void reply(Channel channel, Response response) {
     answer(
         channel,
-        HttpProblem.of(failure).response(),
+        response,
         headers -> {
           // For the scheme Basic, a browser would open its own dialog in front of the console's
           // form.

@@ -17,6 +17,7 @@ import io.quorate.server.statemachine.HistoryStore.Summary;
 import io.quorate.server.statemachine.HistoryStore.Version;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.PackedAcl;
+import io.quorate.server.tree.TreeView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,7 +165,8 @@ final class HistoryRecorder {
    */
   void changing(String path, @Nullable FoundZnode found, boolean deletes) {
     WriteOp.Release op = releaseOf(path);
-    if ((op == null && !isFollowed(path)) || !HistoryReads.isPossible(path)) {
+    if ((op == null && (store.bytes() == 0 || !isFollowed(store.tree, path)))
+        || !HistoryReads.isPossible(path)) {
       return;
     }
     Replaced old = replaced.get(path);
@@ -197,15 +199,15 @@ final class HistoryRecorder {
   }
 
   /** Whether a plain write is recorded. */
-  private boolean isFollowed(String path) {
-    if (store.bytes() == 0 || !store.tree.exists(HistoryStore.TOP + topOf(path))) {
+  static boolean isFollowed(TreeView history, String path) {
+    if (!history.exists(HistoryStore.TOP + topOf(path))) {
       return false;
     }
-    if (store.tree.exists(HistoryStore.versionsOf(path))) {
+    if (history.exists(HistoryStore.versionsOf(path))) {
       return true;
     }
     for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
-      FoundZnode folder = store.tree.at(HistoryStore.TOP + path.substring(0, end));
+      FoundZnode folder = history.at(HistoryStore.TOP + path.substring(0, end));
       if (folder == null) {
         return false;
       }

@@ -3,13 +3,16 @@ package io.quorate.server.statemachine;
 import io.quorate.data.Acl;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
+import io.quorate.data.ZnodePath;
 import io.quorate.server.base.Generations;
 import io.quorate.server.session.EphemeralIndex;
 import io.quorate.server.session.SessionsView;
+import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.TreeView;
 import io.quorate.server.tree.ZnodeCursor;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state as of one zxid. Any thread may read and close it. Until it is closed, it keeps a copy
@@ -52,6 +55,26 @@ public record StateView(
       sum += cursor.digestPart();
     }
     return sum - HistoryStore.EMPTY_DIGEST;
+  }
+
+  /** Whether a path is valid for a value or a root of releases. */
+  public static boolean canHaveHistory(String path) {
+    return HistoryReads.isPossible(path);
+  }
+
+  /** Whether a znode exists, and is neither ephemeral nor a folder. */
+  public static boolean isValue(@Nullable FoundZnode znode) {
+    return HistoryReads.statOfValue(znode) != null;
+  }
+
+  /** Whether the history records a plain write to a path. */
+  public boolean isFollowed(String path) {
+    return HistoryRecorder.isFollowed(history, path);
+  }
+
+  /** Whether the history has a value at or below a path. */
+  public boolean hasHistory(String path) {
+    return path.equals(ZnodePath.ROOT) ? hasHistory() : history.exists(HistoryStore.TOP + path);
   }
 
   /** Whether there has ever been a release. */

@@ -70,6 +70,17 @@ public final class Browser implements AutoCloseable {
     driver.get(url);
   }
 
+  public void reload() {
+    driver.navigate().refresh();
+  }
+
+  /** Returns the cookies and all values in the web storage of the page. */
+  public String storage() {
+    return String.valueOf(
+        driver.executeScript(
+            "return document.cookie + [localStorage, sessionStorage].flatMap(Object.values)"));
+  }
+
   public String url() {
     return String.valueOf(driver.getCurrentUrl());
   }
@@ -105,9 +116,7 @@ public final class Browser implements AutoCloseable {
   /** Clicks the first visible link or button with this text, as soon as there is one. */
   public void click(String text) {
     act(
-        "//*[self::a or self::button or self::summary][starts-with(normalize-space(), '"
-            + text
-            + "')]",
+        "//*[self::a or self::button][starts-with(normalize-space(), '" + text + "')]",
         // A click at a position could hit another link, because live data moves the rows.
         element -> driver.executeScript("arguments[0].click()", element));
   }

@@ -57,6 +57,7 @@ class BrowserTest {
           browser,
           "All 3 servers agree\\. Server \\d has led for \\d+ (s|min)\\.",
           "/queues/orders has \\d+ dead letter",
+          "Configuration\\s+6",
           "Writes per second");
       if (Boolean.getBoolean("quorate.rewrite")) {
         takePictures(browser);
@@ -101,6 +102,11 @@ class BrowserTest {
     browser.click("Locks");
     browser.awaitText("long wait", "/locks/stock\\s+held\\s+packer-\\d[^§]*packer-");
     browser.saveScreenshot(PICTURES.resolve("locks.png"));
+    browser.resize(1280, 800);
+    browser.open(
+        browser.url().replace("/locks", "/effective?application=storefront&profiles=prod,eu"));
+    browser.awaitText("encrypted");
+    browser.saveScreenshot(PICTURES.resolve("configuration.png"));
   }
 
   private static void visitLocksAndLeaders(Browser browser) throws IOException {
@@ -143,21 +149,15 @@ class BrowserTest {
     browser.press("/", "PAYMENTS");
     check(browser, "/services/payments\\s+Services", "payments-\\d\\s+Clients", "payments\\s+Tree");
     browser.press(Keys.ESCAPE, "storefr");
-    browser.awaitText("storefront\\s+Clients\\s+1 result");
-    browser.press(Keys.ENTER);
+    browser.awaitText("storefront\\s+Clients[^§]*5 results");
+    browser.press(Keys.ARROW_DOWN, Keys.ARROW_DOWN, Keys.ENTER);
     browser.awaitText("Watches\\s+Path[^§]*/config/checkout");
     browser.press("/", "checkout");
     browser.awaitText("/config/checkout\\s+Configuration");
     browser.press(Keys.ARROW_DOWN, Keys.ARROW_UP, Keys.ENTER);
-    check(
-        browser,
-        "Data: JSON",
-        "Version \\d+ \\(current\\)",
-        "(timeoutMillis|expressDelivery)\": \\w+.* → .*\\1\": \\w+",
-        "Watched by storefront",
-        "Choose “Enable editing”");
+    check(browser, "timeoutMillis", "Releases of this value\\s+Release", "Watched by storefront");
     browser.click("Configuration");
-    check(browser, "/config/checkout\\s+\\d+");
+    check(browser, "storefront\\s+prod\\s+storefront-prod.yml");
   }
 
   private static void takeAway(Browser browser, DemoProcess.Server server) throws Exception {
@@ -322,8 +322,11 @@ class BrowserTest {
     views.put("leader?path=/big-election", "Next in line\\s+199");
     views.put("services", "1–8 of 100");
     views.put("service?path=/services/big", "200 down[^§]*1–4 of 100");
-    views.put("configuration", "1–8 of 100");
-    views.put("config?path=/config/big", "1–5 of 20");
+    views.put("configuration", "1–6 of 2\\d\\d");
+    views.put("effective?application=storefront&profiles=prod", "encrypted[^§]*1–6 of");
+    views.put("releases", "1–5 of");
+    views.put("release?number=1", "1–3 of");
+    views.put("config?path=/config/big", "1–3 of 20");
     views.put("queues", "1–8 of 100");
     views.put("queue?path=/big", "1–5 of 100");
     views.put("clients", "1–5 of");
@@ -427,7 +430,7 @@ class BrowserTest {
   }
 
   /** Waits for the patterns, and checks the layout and the accessibility. */
-  private static void check(Browser browser, String... patterns) throws IOException {
+  static void check(Browser browser, String... patterns) throws IOException {
     browser.awaitText(patterns);
     assertThat(browser.accessibilityProblems()).as(browser.url()).isEmpty();
     assertThat(browser.scrollsSideways()).as("scrolls sideways: " + browser.url()).isFalse();

@@ -842,7 +842,6 @@ class AccessMatrixTest {
             "createZnode",
             "setZnode",
             "deleteZnode",
-            "setConfig",
             "requeue",
             "recallLock",
             "breakLock",
@@ -924,7 +923,20 @@ class AccessMatrixTest {
     views.put("largest", List.of("path=/", "\"/billing"));
     views.put("changes", List.of("path=/billing/config", SECRET));
     views.put("change", List.of("path=/billing/config&zxid=" + changed, SECRET));
-    List<String> edits = List.of("editing", "preview");
+    views.put("configuration", List.of("root=/billing/config", "modifiedMillis"));
+    views.put("value", List.of("path=/billing/config", SECRET));
+    views.put("releases", List.of("root=/billing/config", "timeMillis"));
+    long release =
+        owner
+            .releases("/billing")
+            .draft()
+            .put("shown.yml", ("a: " + SECRET).getBytes(UTF_8))
+            .publish()
+            .orElseThrow()
+            .number();
+    views.put("release", List.of("root=/billing&number=" + release, SECRET));
+    views.put("effective", List.of("root=/billing&application=shown", SECRET));
+    List<String> edits = List.of("editing", "preview", "check", "merge", "review", "publish");
     String api =
         Files.readString(Path.of("../console/src/main/java/io/quorate/server/console/Api.java"));
     assertThat(

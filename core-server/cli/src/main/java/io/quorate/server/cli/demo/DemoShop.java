@@ -1,5 +1,7 @@
 package io.quorate.server.cli.demo;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -7,6 +9,9 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.Recipients;
+import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Secrets;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
@@ -15,7 +20,11 @@ import io.quorate.recipes.queue.DeadLetter;
 import io.quorate.recipes.queue.Item;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.cli.io.CliContext;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -106,6 +115,10 @@ final class DemoShop implements AutoCloseable {
   // ---- the applications
 
   private void configure(Quorate quorate, String name) throws InterruptedException {
+    Releases releases = quorate.releases("/config");
+    if (releases.values().isEmpty()) { // real applications would read application.yml
+      publishFiles(releases);
+    }
     Config<Checkout> config = checkout(quorate);
     config.set(new Checkout(20, 3000, true, "EUR"));
     while (true) {
@@ -120,6 +133,53 @@ final class DemoShop implements AutoCloseable {
                       old.expressDelivery(),
                       old.currency()));
       pause(40, 80);
+    }
+  }
+
+  private static void publishFiles(Releases releases) throws InterruptedException {
+    String storefront =
+        """
+        server.port: 8080
+        shop:
+          currency: USD
+          payment-methods: [card, invoice, voucher]
+        ---
+        spring.config.activate.on-profile: prod & eu
+        shop:
+          currency: EUR
+          payment-methods: [card, sepa]
+        """;
+    releases
+        .draft()
+        .message("Import the configuration of the shop")
+        .put("application.yml", "db:\n  pool-size: 5\nlogging.level.root: debug\n".getBytes(UTF_8))
+        .put("application-prod.yml", "logging.level.root: warn\n".getBytes(UTF_8))
+        .put("billing.properties", "invoice.due-days=30\n".getBytes(UTF_8))
+        .put("storefront.yml", storefront.getBytes(UTF_8))
+        .publish();
+    String database = "db:\n  pool-size: 40\n  password: '" + encrypted("demo") + "'\n";
+    releases
+        .draft()
+        .message("Give the storefront its own database")
+        .put("storefront-prod.yml", database.getBytes(UTF_8))
+        .publish();
+    releases
+        .draft()
+        .message("Invoices are due after two weeks")
+        .put("billing.properties", "invoice.due-days=14\n".getBytes(UTF_8))
+        .publish();
+  }
+
+  private static String encrypted(String secret) {
+    try {
+      Path key =
+          Files.writeString(
+              Files.createTempFile("quorate-demo", ".pub"), Secrets.newKey().publicKey());
+      Recipients recipients = Recipients.read(key);
+      Files.delete(key);
+      return recipients.encrypt(secret);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -11,9 +11,14 @@ const RETRY_MILLIS_MAX = 8000;
 /** An update must not take away a link that the user is about to follow. See also .held in style.css. */
 const IN_USE = 'main table a:focus-visible, .journal:hover';
 
+/** The key of the sign-in token in the browser's storage. A proxy can serve several consoles at one origin. */
+const TOKEN = `quorate-sign-in:${location.pathname}`;
+
 export const shared = {
   me: null,
-  authorization: null, // only in memory, so a reload signs out
+  token: withStorage((storage) => storage.getItem(TOKEN)),
+  signInEnded: false, // whether the server has refused the last token
+  drafts: {}, // only in memory, because a text can contain secrets; see drafts.js
   editing: null, // { permit, untilMillis }
   edit: null, // the edit whose dialog is open
   paused: false,
@@ -30,6 +35,25 @@ export function update(changes) {
   Object.assign(shared, changes);
   for (const notify of subscribers) notify();
 }
+
+function withStorage(action) {
+  try {
+    return action(localStorage);
+  } catch {
+    return null; // the user has blocked it, so a reload signs out
+  }
+}
+
+/** Continues with another sign-in, or with none if the token is null. */
+export function setToken(token, signInEnded = false) {
+  withStorage((storage) => (token ? storage.setItem(TOKEN, token) : storage.removeItem(TOKEN)));
+  update({ token, signInEnded, me: null, editing: null, edit: null });
+}
+
+// Another tab has signed in or out.
+addEventListener('storage', ({ key, newValue }) => {
+  if (key === TOKEN) update({ token: newValue, signInEnded: false, me: null, editing: null, edit: null });
+});
 
 export function useShared() {
   const [, notify] = useReducer((count) => count + 1, 0);
@@ -73,9 +97,11 @@ async function problemOf(response, isProbe) {
 }
 
 /** Resolves to { data, problem, pauseMillis, transient }. Never rejects. */
-export async function call(method, body, authorization = shared.authorization) {
+export async function call(method, body, authorization) {
+  const token = !authorization && shared.token;
   const headers = {
     ...(authorization && { Authorization: authorization }),
+    ...(token && { 'Quorate-Sign-In': token }),
     ...(shared.editing && { 'Quorate-Permit': shared.editing.permit }),
   };
   const options = body
@@ -85,6 +111,7 @@ export async function call(method, body, authorization = shared.authorization) {
   const isProbe = method === 'me' || method === 'overview';
   try {
     const response = await fetch(`console/api/${method}`, { ...options, signal: AbortSignal.timeout(TIMEOUT_MILLIS) });
+    if (response.status === 401 && token && token === shared.token) setToken(null, true);
     if (!response.ok) return await problemOf(response, isProbe);
     const result = await response.json();
     if (method.startsWith('v1/')) return { data: result };
@@ -93,7 +120,7 @@ export async function call(method, body, authorization = shared.authorization) {
     return result;
   } catch {
     if (isProbe) setOffline(true);
-    const unknown = method.startsWith('v1/') ? ' It may have made the change.' : '';
+    const unknown = method.startsWith('v1/') || method === 'publish' ? ' It may have made the change.' : '';
     return { problem: `This server does not answer.${unknown}`, transient: true };
   }
 }

@@ -1,13 +1,15 @@
 // The frame of the page: navigation, sign-in, and the view that the address names.
-import { backoffMillis, call, shared, toBase64, update, useApi, useShared } from './api.js';
+import { backoffMillis, call, setToken, shared, toBase64, update, useApi, useShared } from './api.js';
 import { Change, Changes } from './changes.js';
 import { Client, Clients } from './clients.js';
-import { Config, Configs } from './configs.js';
+import { Configs, Effective, Release, Releases } from './configs.js';
 import { Age, Outage, isOld } from './connection.js';
+import { hasDrafts } from './drafts.js';
 import { EditDialog, EditingSwitch } from './edit.js';
+import { Config } from './editor.js';
 import { Leaders, Lock, Locks } from './locks.js';
 import { Overview } from './overview.js';
-import { Heading, Icon, RECIPES, html, number, to } from './parts.js';
+import { Heading, Icon, Notice, RECIPES, html, number, to } from './parts.js';
 import { Queue, Queues } from './queues.js';
 import { SearchBox } from './search.js';
 import { Service, Services } from './services.js';
@@ -37,6 +39,9 @@ const VIEWS = new Map([
   ['service', [Service, 'services']],
   ['configuration', [Configs, 'configuration']],
   ['config', [Config, 'configuration']],
+  ['effective', [Effective, 'configuration']],
+  ['releases', [Releases, 'configuration']],
+  ['release', [Release, 'configuration']],
   ['queues', [Queues, 'queues']],
   ['queue', [Queue, 'queues']],
   ['clients', [Clients, 'clients']],
@@ -67,7 +72,7 @@ function useAddress() {
 
 /** Asks who the user is until the server answers. Returns the last problem. */
 function useIdentity() {
-  const { me, offline, revision } = useShared();
+  const { me, token, offline, revision } = useShared();
   const [problem, setProblem] = useState();
   useEffect(() => {
     let timer;
@@ -84,7 +89,7 @@ function useIdentity() {
       ended = true;
       clearTimeout(timer);
     };
-  }, [me, offline && me, revision]);
+  }, [me, token, offline && me, revision]);
   return problem;
 }
 
@@ -95,11 +100,17 @@ function SignIn({ me }) {
     const { user, secret } = Object.fromEntries(new FormData(event.currentTarget));
     // Only this request may carry an unchecked password, because each failure delays further logins.
     const authorization = user ? `Basic ${toBase64(`${user}:${secret}`)}` : `Bearer ${secret}`;
-    const { data, problem } = await call('me', null, authorization);
-    if (data) update({ me: data, authorization, editing: null });
+    const { data, problem } = await call('sign-in', {}, authorization);
+    if (data) setToken(data);
     setProblem(problem);
   }
   return html`<${Heading} title="Sign in" />
+    ${
+      shared.signInEnded &&
+      html`<${Notice}>
+      Your sign-in has ended. ${hasDrafts() && 'Sign in again to continue with your unpublished changes.'}
+    <//>`
+    }
     <section class="narrow">
       <form class="stacked" onSubmit=${submit}>
         <p>${
@@ -112,8 +123,22 @@ function SignIn({ me }) {
           autocomplete="current-password" required /></label>
         ${problem && html`<p class="problem" role="alert">${problem}</p>`}
         <button class="primary">Sign in</button>
+        ${
+          shared.signInEnded &&
+          me.mayView &&
+          html`<button type="button" onClick=${() => setToken(null)}>
+            Continue without signing in
+          </button>`
+        }
       </form>
     </section>`;
+}
+
+async function signOut() {
+  if (hasDrafts() && !confirm('Sign out and discard your unpublished changes?')) return;
+  await call('sign-out', {});
+  update({ drafts: {} });
+  setToken(null);
 }
 
 function Navigation({ tab, overview, summary }) {
@@ -142,7 +167,7 @@ function Navigation({ tab, overview, summary }) {
 }
 
 function App() {
-  const { me, authorization, paused, edit, revision, announcement } = useShared();
+  const { me, token, signInEnded, paused, edit, revision, announcement } = useShared();
   const { name, parameters } = useAddress();
   const [View, tab] = VIEWS.get(name);
   const problem = useIdentity();
@@ -186,8 +211,8 @@ function App() {
         }
         <${EditingSwitch} />
         ${
-          authorization
-            ? html`<button onClick=${() => update({ me: null, authorization: null, editing: null })}>Sign out</button>`
+          token
+            ? html`<button onClick=${signOut}>Sign out</button>`
             : me.mayView && !me.mayEdit && html`<button onClick=${() => setSignsIn(true)}>Sign in</button>`
         }
       </div>`
@@ -199,7 +224,7 @@ function App() {
       ${!me && !problem && html`<p class="note loading">Loading…</p>`}
       ${
         me &&
-        (me.mayView && !signsIn
+        (me.mayView && !signsIn && !signInEnded
           ? html`<${View} key=${page} parameters=${parameters} view=${name} overview=${overview} summary=${summary} />`
           : html`<${SignIn} me=${me} />`)
       }

@@ -101,14 +101,14 @@ function Rows({ rows, pageSizes }) {
     ]} /></div>`;
 }
 
-export function Actor({ row: { session, name, identities } }) {
+function Actor({ row: { session, name, identities } }) {
   const names = identities.filter((identity) => identity !== 'super:'); // the servers' own mark for an admin
   return html`<${ClientLink} id=${session} name=${session ? name : 'the servers'} />
   ${names.length > 0 && ` (${names.join(', ')})`}`;
 }
 
 /** Shows the lines that a write has removed and added. Either side can be empty. */
-export const Replaced = ({ before, after }) => html`<span class="highlight">
+const Replaced = ({ before, after }) => html`<span class="highlight">
   ${before && html`<del>${before}</del>`}${before && after && ' → '}${after && html`<ins>${after}</ins>`}
 </span>`;
 

@@ -1,104 +1,285 @@
-import { useApi } from './api.js';
-import { Actor, Replaced } from './changes.js';
+// The configuration below one root: its values, what an application gets, and its releases.
+import { call, queryOf, useApi, useShared } from './api.js';
+import { Differences, DraftBars, ReleaseButton, ValueLink, ValueLinks, drafts, pathIn, setDraft } from './drafts.js';
 import {
   Ago,
   Badge,
-  Difference,
-  EditButton,
-  EditHint,
   Empty,
+  Facts,
+  Filters,
+  Gaps,
+  Heading,
   Loaded,
   Note,
+  Notice,
   Section,
   Table,
   clock,
+  count,
   html,
+  to,
+  toRecipe,
   usePages,
 } from './parts.js';
-import { Missing, RecipeDetail, RecipeList, pathColumn, pathOf } from './recipes.js';
-import { Data, Watchers } from './tree.js';
 
-const Broken = ({ config }) => config?.isBroken && html`<${Badge} tone="bad">invalid JSON<//>`;
+const { useEffect, useRef, useState } = preactHooks;
 
-export const Configs = ({ parameters }) => html`<${RecipeList} kind="CONFIG" parameters=${parameters}>
-  ${({ configs }, noMatch) => html`<${Section}>
-    <${Table} rows=${configs.toSorted((one, other) => other.isBroken - one.isBroken)} id=${pathOf} pageSizes=${[20, 8]}
+const TABS = { configuration: 'Values', effective: 'What an application gets', releases: 'Releases' };
+const KEYS_NAMED_MAX = 4;
+const HISTORY_EVERY_MILLIS = 5000;
+const SHARED = 'application';
+
+const contains = (text, part = '') => text.toLowerCase().includes(part.trim().toLowerCase());
+
+const Suggestions = ({ id, values }) =>
+  html`<datalist id=${id}>${[...new Set(values)].filter(Boolean).map((it) => html`<option value=${it} />`)}</datalist>`;
+
+const Names = ({ values }) => html`<${Suggestions} id="applications" values=${values.map((it) => it.application)} />
+  <${Suggestions} id="profiles" values=${values.map((it) => it.profile)} />`;
+
+/** The child is a function of the root and its values. */
+function Frame({ view, parameters, summary, children: show }) {
+  const { me } = useShared();
+  const roots = summary.data?.configRoots ?? [];
+  const root = parameters.root ?? (roots.length === 0 || roots.includes('/config') ? '/config' : roots[0]);
+  const result = useApi('configuration', { root });
+  const [adds, setAdds] = useState(false);
+  function choose({ target }) {
+    const chosen = target.value || prompt('The path of the root, such as /billing/config');
+    target.value = root;
+    if (chosen) location.hash = to(view, { root: chosen });
+  }
+  return html`<${Heading} title="Configuration">
+      <label class="choice root">Root <select value=${root} onChange=${choose}>
+        ${[...new Set([root, ...roots])].sort().map((each) => html`<option value=${each}>${each}</option>`)}
+        <option value="">Another root…</option>
+      </select></label>
+      ${me?.mayEdit && result.data && html`<button class="primary" onClick=${() => setAdds(true)}>New value</button>`}
+    <//>
+    <div class="tabs">${Object.entries(TABS).map(
+      ([name, title]) =>
+        html`<a href=${to(name, { root })} aria-current=${name === view ? 'page' : undefined}>${title}</a>`,
+    )}</div>
+    <${DraftBars} />
+    <${Names} values=${result.data?.values ?? []} />
+    ${adds && html`<${NewValue} root=${root} onClose=${() => setAdds(false)} />`}
+    <${Loaded} result=${result}>${show}<//>`;
+}
+
+function NewValue({ root, onClose }) {
+  const dialog = useRef();
+  const [form, setForm] = useState({ application: '', profile: '' });
+  const [problem, setProblem] = useState();
+  useEffect(() => dialog.current.showModal(), []);
+  const name = form.name ?? `${form.application || SHARED}${form.profile && `-${form.profile}`}.yml`;
+  async function submit(event) {
+    event.preventDefault();
+    const path = pathIn(root, name);
+    const { data, problem } = await call(`value${queryOf({ path })}`);
+    if (problem || data.exists || drafts()[path]) return setProblem(problem ?? `${path} exists already.`);
+    setDraft(path, { root: data.root, key: data.key, revision: data.revision, base: null, text: '' });
+    location.hash = toRecipe('CONFIG', path);
+  }
+  const typed = (field) => (event) => setForm({ ...form, [field]: event.target.value.trim() });
+  return html`<dialog ref=${dialog} class="small" aria-labelledby="new-title" onClose=${onClose}>
+    <h2 id="new-title">New value <span class="path note">${root}</span></h2>
+    ${problem && html`<p class="problem" role="alert">${problem}</p>`}
+    <form class="stacked" onSubmit=${submit}>
+      <label>Application <input list="applications" placeholder="All" onInput=${typed('application')} /></label>
+      <label>Profile <input list="profiles" placeholder="All" onInput=${typed('profile')} /></label>
+      <label>Name <input required value=${name} onInput=${typed('name')} /></label>
+      <${Note}>The extension sets the format: .yml, .properties or .json. A name such as shop/db/url is one value.<//>
+      <p class="buttons">
+        <button type="button" onClick=${() => dialog.current.close()}>Cancel</button>
+        <button class="primary">Open the editor</button>
+      </p>
+    </form>
+  </dialog>`;
+}
+
+// ---- values
+
+export const Configs = ({ parameters, ...rest }) => html`<${Frame} ...${rest} parameters=${parameters}>
+  ${({ root, values, gaps }) => html`<${Gaps} gaps=${gaps} />
+    <div class="beside">
+      <${Values} root=${root} values=${values} parameters=${parameters} /><${Latest} root=${root} />
+    </div>`}
+<//>`;
+
+function Values({ root, values, parameters }) {
+  const rank = ({ application }) => (application === SHARED ? 0 : application ? 1 : 2);
+  const rows = values
+    .filter((value) => contains(value.key, parameters.q))
+    .sort(
+      (a, b) => rank(a) - rank(b) || a.application.localeCompare(b.application) || a.profile.localeCompare(b.profile),
+    );
+  const link = (application, profiles, text) =>
+    html`<a href=${to('effective', { root, application, profiles })}>${text}</a>`;
+  return html`<${Section} title=${count(rows.length, 'value')}
+    tools=${html`<${Filters} view="configuration" parameters=${parameters} kept=${{ root }}
+      fields=${[['q', 'Filter by name']]} />`}>
+    <${Table} rows=${rows} id=${(row) => row.key} pageSizes=${[25, 6]}
       empty=${
-        noMatch ||
-        html`<${Empty} icon="configuration" title="There is no configuration."
-          code=${'quorate.config("/config/greeting", Codec.TEXT).set("hello");'}>
-        This view lists the znodes below /config, and every znode with a history:
+        values.length > 0
+          ? `No name contains “${parameters.q}”.`
+          : html`<${Empty} icon="configuration" title=${`${root} has no values.`} code="quorate config apply DIR">
+        Choose “New value”, or store the files of a folder:
       <//>`
       }
       columns=${[
-        pathColumn('Configuration', 'CONFIG'),
-        ['Version', (config) => config.version, 'number'],
-        ['Changed', (config) => html`<${Ago} millis=${config.modifiedMillis} />`],
-        ['Value', (config) => html`<${Broken} config=${config} /> ${config.preview}`, 'data wide'],
+        [
+          'Application',
+          ({ application: name }) => name && link(name, '', name === SHARED ? 'All applications' : name),
+          'name',
+        ],
+        ['Profile', ({ application, profile }) => profile && link(application, profile, profile)],
+        [
+          'Value',
+          ({ key, isBroken }) => html`<${ValueLink} root=${root} name=${key} />${' '}
+          ${isBroken && html`<${Badge} tone="bad">syntax error<//>`}
+          ${drafts()[pathIn(root, key)] && html`<${Badge} tone="changed">unpublished<//>`}`,
+          'wide',
+        ],
+        ['Changed', (row) => html`<${Ago} millis=${row.modifiedMillis} />`],
       ]} />
-  <//>`}
-<//>`;
-
-export const Config = ({ parameters }) => html`<${RecipeDetail} kind="CONFIG" parameters=${parameters}
-  badge=${({ configs: [config] }) =>
-    config && html`<${Badge}>version ${config.version}<//><${Broken} config=${config} />`}>
-  ${({ configs: [config] }) =>
-    config
-      ? html`<div class="halves"><${Current} path=${config.path} /><${Versions} config=${config} /></div>`
-      : html`<${Missing} kind="CONFIG" noun="configuration" />`}
-<//>`;
-
-const Current = ({ path }) =>
-  html`<div><${Loaded} result=${useApi('znode', { path })}>${({ value }) => html`
-  <${Data} path=${path} value=${value}><${Note}>Watched by <${Watchers} path=${path} />.${' '}
-    An application that rejects this value keeps its last good one, which the servers cannot see.<//><//>`}<//></div>`;
-
-const hasPreview = (change) =>
-  change?.operation === 'set' && change.before != null && change.after != null && change.before !== change.after;
-
-function Versions({ config: { path, version: current, versions } }) {
-  const [shown, pager] = usePages(versions, [10, 5]);
-  return html`<${Section} title="Versions">
-    ${shown.map(
-      ({
-        version,
-        timeMillis,
-        change,
-        difference,
-        data,
-      }) => html`<details key=${version} open=${version === current || undefined}>
-      <summary>
-        <strong>Version ${version}${version === current && ' (current)'}</strong>
-        <span class="note">${
-          timeMillis > 0 && html` <${Ago} millis=${timeMillis} />`
-        }${change?.name && `, by ${change.name}`}</span>
-        ${hasPreview(change) && html`<div class="data"><${Replaced} ...${change} /></div>`}
-      </summary>
-      ${(difference || !hasPreview(change)) && html`<${Difference} lines=${difference} />`}
-      ${
-        change &&
-        html`<${Note}>Written at ${clock(timeMillis)} by <${Actor} row=${change} /> from ${change.address}.<//>`
-      }
-      ${
-        version !== current &&
-        data != null &&
-        html`<p>
-        <${EditButton} edit=${{ title: `Roll back to version ${version}`, action: 'SET', path, data }}>
-          Roll back to version ${version}
-        <//>
-      </p>`
-      }
-    </details>`,
-    )}
-    ${pager}
     ${
-      versions.length === 1 &&
-      current > 0 &&
+      rows.some((row) => row.key.includes('-')) &&
       html`<${Note}>
-      Earlier versions were written without a history, so you cannot roll back. <code>
-        quorate config set</code> keeps one.
-    <//>`
+        The first two columns are a guess, because a hyphen can be part of an application’s name.
+      <//>`
     }
-    ${versions.length > 1 && html`<${EditHint}>roll back to an earlier version<//>`}
   <//>`;
+}
+
+// ---- what an application gets
+
+export const Effective = ({ parameters, ...rest }) => html`<${Frame} ...${rest} parameters=${parameters}>
+  ${({ root }) => html`<${Properties} key=${queryOf(parameters)} root=${root} parameters=${parameters} />`}
+<//>`;
+
+function Properties({ root, parameters: { application = SHARED, profiles = '' } }) {
+  const result = useApi('effective', { root, application, profiles });
+  const [filter, setFilter] = useState('');
+  function submit(event) {
+    event.preventDefault();
+    location.hash = to('effective', { root, ...Object.fromEntries(new FormData(event.currentTarget)) });
+  }
+  const origin = ({ key, document }) => html`<${ValueLink} root=${root} name=${key} />
+    ${document > 1 && html`<span class="note">, document ${document}</span>`}`;
+  return html`<form class="filters question" onSubmit=${submit}>
+      <label>Application <input name="application" list="applications" placeholder="Any" autocomplete="off"
+        defaultValue=${application === SHARED ? '' : application} /></label>
+      <label>Profiles, with commas <input name="profiles" list="profiles" placeholder="default" autocomplete="off"
+        defaultValue=${profiles} /></label>
+      <button>Show</button>
+    </form>
+    <${Loaded} result=${result}>${({ properties, sources, warnings }) => html`
+      ${warnings.slice(0, 5).map((warning) => html`<${Notice} tone="weak">${warning}<//>`)}
+      <${Section} title="Properties" tools=${html`<input aria-label="Filter by property"
+        placeholder="Filter by property" onInput=${(event) => setFilter(event.target.value)} />`}>
+        <${Table} rows=${properties.filter((row) => contains(row.setting.name, filter))} id=${(row) => row.setting.name}
+          pageSizes=${[50, 6]} empty="No property matches." columns=${[
+            ['Property', (row) => row.setting.name, 'data'],
+            [
+              'Value',
+              ({ setting: { value }, isEncrypted }) =>
+                isEncrypted
+                  ? html`<${Badge}>encrypted<//> ${value.slice(0, 16)}…`
+                  : html`<span title=${value}>${value}</span>`,
+              'data wide',
+            ],
+            ['Comes from', (row) => origin(row.setting), 'wide'],
+            [
+              'Overrides',
+              (row) =>
+                row.overridden.map(
+                  (it) => html`<div><del class="data" title=${it.value}>
+              ${it.value.slice(0, 24)}${it.value.length > 24 && '…'}</del> ${origin(it)}</div>`,
+                ),
+              'wide',
+            ],
+          ]} />
+      <//>
+      ${
+        sources.length > 0 &&
+        html`<p class="note clamped">
+          Highest priority first: <${ValueLinks} root=${root} keys=${sources} />
+        </p>`
+      }
+      <${Notice}><strong>The console knows only this root.</strong> It cannot see local files, environment${' '}
+        variables, arguments or other imports, nor whether a process has accepted a change. It does not resolve${' '}
+        placeholders or decrypt values. Enter all active profiles, including the members of groups.<//>`}<//>`;
+}
+
+// ---- releases
+
+const ReleaseLink = ({ root, release: { number, isOutside } }) =>
+  html`<a href=${to('release', { root, number })}>${isOutside ? 'Change' : 'Release'} ${number}</a>`;
+
+const messageOf = ({ isOutside, message }) => (isOutside ? html`<${Badge} tone="weak">outside a release<//>` : message);
+
+const Touched = ({ root, keys }) => html`<${ValueLinks} root=${root} keys=${keys.slice(0, KEYS_NAMED_MAX)} />
+  ${keys.length > KEYS_NAMED_MAX && ` and ${keys.length - KEYS_NAMED_MAX} more`}`;
+
+/** The releases of a root, or only those of the value with a name. */
+export function Latest({ root, name }) {
+  const path = pathIn(root, name);
+  const result = useApi('releases', { root: path }, HISTORY_EVERY_MILLIS);
+  const all = result.data ?? [];
+  const [shown, pager] = usePages(all, [6, 3]);
+  return html`<${Section} title=${name === undefined ? 'Latest releases' : 'Releases of this value'}>
+    <${Loaded} result=${result}>${() =>
+      html`<ul class="latest">${shown.map(
+        (release) => html`<li key=${release.number}>
+      <div class="bar">
+        <strong><${ReleaseLink} root=${root} release=${release} /></strong>
+        <span class="note"><${Ago} millis=${release.timeMillis} /></span>
+      </div>
+      <p class="clamped">${messageOf(release) || html`<${Touched} root=${path} keys=${release.keys} />`}</p>
+      <p class="note clamped">${release.author}</p>
+      ${
+        name !== undefined &&
+        release !== all[0] &&
+        html`<${ReleaseButton} look="quiet" title=${`Restore the value of release ${release.number}`}
+          request=${() => ({ root: path, rollbackTo: release.number })} />`
+      }
+    </li>`,
+      )}</ul>${pager}${all.length === 0 && html`<${Note}>The history has none.<//>`}`}<//>
+  <//>`;
+}
+
+export const Releases = ({ parameters, ...rest }) => html`<${Frame} ...${rest} parameters=${parameters}>
+  ${({ root }) => html`<${ReleaseTable} root=${root} />`}
+<//>`;
+
+const ReleaseTable = ({ root }) => html`<${Loaded}
+  result=${useApi('releases', { root }, HISTORY_EVERY_MILLIS)}>${(rows) => html`<section>
+  <${Table} rows=${rows} empty="There is no release yet." columns=${[
+    ['Release', (row) => html`<${ReleaseLink} root=${root} release=${row} />`, 'short'],
+    ['Message', (row) => html`${messageOf(row)} <span class="data note">${row.commit.slice(0, 8)}</span>`, 'wide'],
+    ['Author', (row) => row.author, 'name'],
+    ['Time', (row) => html`<${Ago} millis=${row.timeMillis} />`],
+    ['Values', (row) => html`<${Touched} root=${root} keys=${row.keys} />`, 'wide'],
+  ]} />
+</section>`}<//>`;
+
+export function Release({ parameters: { root = '/config', number } }) {
+  const result = useApi('release', { root, number }, 0);
+  const [shown, pager] = usePages(result.data?.changes ?? [], [10, 3]);
+  const title = `${result.data?.release.isOutside ? 'Change' : 'Release'} ${number}`;
+  return html`<${Heading} title=${title} parent=${[to('releases', { root }), `Releases of ${root}`]}>
+      <${ReleaseButton} title=${`Undo ${title.toLowerCase()}`} next=${to('releases', { root })}
+        request=${() => ({ root, undo: number })} />
+      <${ReleaseButton} title=${`Roll back to ${title.toLowerCase()}`} next=${to('releases', { root })}
+        request=${() => ({ root, rollbackTo: number })} />
+    <//>
+    <${Loaded} result=${result}>${({ release }) => html`
+      <${Section} title=${messageOf(release)}><${Facts} facts=${[
+        ['Author', release.author],
+        ['Time', clock(release.timeMillis)],
+        ['Git commit', release.commit],
+      ]} /><//>
+      <${Section} title="Changes"><${Differences} root=${root} changes=${shown} />${pager}<//>
+      <${Note}>“Undo” reverts only these changes. “Roll back” restores all values as they were after this release.${' '}
+        Both show their difference first, and make a new release.<//>`}<//>`;
 }

@@ -6,7 +6,7 @@ const { useEffect, useRef, useState } = preactHooks;
 
 const ANNOUNCEMENT_MILLIS = 6000;
 
-function announce(announcement) {
+export function announce(announcement) {
   update({ announcement });
   setTimeout(() => shared.announcement === announcement && update({ announcement: '' }), ANNOUNCEMENT_MILLIS);
 }
@@ -22,7 +22,7 @@ export function EditingSwitch() {
     if (problem) announce(problem);
     else update({ editing: { permit: data.permit, untilMillis: Date.now() + data.seconds * 1000 } });
   }
-  if (!me.mayEdit) return null;
+  if (!me?.mayEdit) return null;
   return editing
     ? html`<button class="editing" onClick=${() => update({ editing: null })}>
       Stop editing (until ${clock(editing.untilMillis).slice(-8, -3)})
@@ -30,18 +30,22 @@ export function EditingSwitch() {
     : html`<button onClick=${enable}>Enable editing</button>`;
 }
 
-/** Makes a previewed change through the HTTP API. */
-async function send({ action, path, data, inheritedAcl, revision, hasHistory }) {
+/** Makes a previewed change through the HTTP API, or as a release. */
+async function send({ action, path, data, inheritedAcl, revision, needsRelease }, message) {
   if (action === 'REQUEUE') return call('v1/queues/requeue', { path });
-  if (action === 'DELETE') return call('v1/znodes/delete', { path, ifRevision: revision });
+  const write = (method, body) =>
+    needsRelease
+      ? call('publish', { message, edits: [{ path, revision, data: body.valueBase64 }] })
+      : call(`v1/znodes/${method}`, body);
+  if (action === 'DELETE') return write('delete', { path, ifRevision: revision });
   const value = { path, valueBase64: data ?? '' };
-  if (action === 'SET') return call(hasHistory ? 'v1/config/set' : 'v1/znodes/set', { ...value, ifRevision: revision });
+  if (action === 'SET') return write('set', { ...value, ifRevision: revision });
 
   // The user has agreed to the access control list in the preview.
   const again = await call('preview', { action, path, data });
   if (again.problem) return again;
   return again.data.inheritedAcl === inheritedAcl
-    ? call('v1/znodes/create', value)
+    ? write('create', value)
     : { problem: 'The access control list of the parent has changed since the preview. Look at the difference again.' };
 }
 
@@ -175,7 +179,7 @@ function DataDialog({ edit }) {
 
   async function apply() {
     setBusy(true);
-    const { problem } = await send(previewed);
+    const { problem } = await send(previewed, draft.message);
     setBusy(false);
     setProblem(problem);
     if (problem) return setPreviewed(null);
@@ -199,6 +203,11 @@ function DataDialog({ edit }) {
     ${
       previewed
         ? html`<${Difference} lines=${previewed.difference} />
+          ${
+            previewed.needsRelease &&
+            html`<label>Message of the release
+            <input maxlength="200" value=${draft.message} onInput=${typed('message')} /></label>`
+          }
           <p class="buttons">
             ${cancel}
             ${edit.asks && html`<button onClick=${() => setPreviewed(null)}>Back</button>`}

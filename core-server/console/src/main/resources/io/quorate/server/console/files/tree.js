@@ -166,16 +166,11 @@ function Branch({ path, level, tree }) {
     ${data.more && line('Next page', (event) => turnTo(event, [...starts, nameOf(data.rows.at(-1).path)]))}`;
 }
 
-export const Data = ({
-  path,
-  value,
-  children,
-}) => html`<${Section} title=${`Data: ${value.format}, ${bytes(value.bytes)}`}
+const Data = ({ path, value }) => html`<${Section} title=${`Data: ${value.format}, ${bytes(value.bytes)}`}
   tools=${html`<${EditData} path=${path} value=${value} />`}>
   ${value.summary && html`<p class="clamped">${value.summary}</p>`}
   <pre tabindex="0">${value.text}</pre>
   ${value.data == null && html`<${Note}>These are the first 64 KiB. The command quorate get prints all data.<//>`}
-  ${children}
 <//>`;
 
 const EditData = ({ path, value: { isText, data } }) =>

@@ -1,0 +1,234 @@
+package io.quorate.server.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import io.quorate.data.DataLimits;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.config.Draft;
+import io.quorate.recipes.config.Release;
+import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.ValueChange;
+import io.quorate.server.http.HttpApi;
+import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.User;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists, reviews and publishes releases with a client of the user. The methods wait for the
+ * ensemble.
+ */
+record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
+  private static final int LIST_MAX = 500;
+
+  record Row(
+      long number,
+      long timeMillis,
+      String author,
+      String message,
+      String commit,
+      List<String> keys,
+      boolean isOutside) {
+    static Row of(Release it) {
+      return new Row(
+          it.number(),
+          it.time().toEpochMilli(),
+          it.author(),
+          it.message(),
+          it.commit(),
+          it.keys(),
+          it.isOutside());
+    }
+  }
+
+  record Change(String key, String kind, List<String> difference) {}
+
+  record Detail(Row release, List<Change> changes) {}
+
+  /**
+   * @param revision from which the user started; empty for a new znode
+   * @param data null for a deletion
+   */
+  record Edit(
+      @JsonSetter(nulls = Nulls.FAIL) String path,
+      @JsonSetter(nulls = Nulls.FAIL) String revision,
+      byte @Nullable [] data) {}
+
+  /**
+   * Has either edits, or a root with the number of a release.
+   *
+   * @param newest from the review; a rollback must not revert a release that the user has not seen
+   */
+  record Proposal(
+      @JsonSetter(nulls = Nulls.AS_EMPTY, contentNulls = Nulls.FAIL) List<Edit> edits,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) String root,
+      @Nullable Long rollbackTo,
+      @Nullable Long undo,
+      long newest,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) String message) {}
+
+  record Obstacle(String path, String text) {}
+
+  /**
+   * @param root the path to which the keys of the changes are relative
+   */
+  record Review(String root, List<Change> changes, List<Obstacle> obstacles, long newest) {}
+
+  private record Plan(String root, Function<Releases, Draft> draft, List<Obstacle> obstacles) {}
+
+  List<Row> all(String root) {
+    return ask(root, Releases::listAsync).stream().limit(LIST_MAX).map(Row::of).toList();
+  }
+
+  Detail one(String root, long number) {
+    Release release =
+        ask(root, Releases::listAsync).stream()
+            .filter(it -> it.number() == number)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    HttpProblem.Code.NOT_FOUND.because(
+                        "The history of %s has no release %d that you may read.", root, number));
+    return new Detail(Row.of(release), describe(ask(root, it -> it.changesAsync(number))));
+  }
+
+  Review review(Proposal proposal) {
+    Plan plan = plan(proposal);
+    long newest = proposal.rollbackTo() == null ? 0 : ask(plan.root(), Releases::newestAsync);
+    List<ValueChange> changes =
+        plan.obstacles().isEmpty()
+            ? ask(plan.root(), plan.draft().andThen(Draft::changesAsync))
+            : List.of();
+    return new Review(plan.root(), describe(changes), plan.obstacles(), newest);
+  }
+
+  /** Returns the number of the new release; 0 if no value differs. */
+  long publish(Proposal proposal) {
+    if (proposal.message().getBytes(UTF_8).length > DataLimits.RELEASE_TEXT_BYTES_MAX) {
+      throw HttpProblem.Code.TOO_LARGE.because(
+          "Expected a message of at most %d bytes.", DataLimits.RELEASE_TEXT_BYTES_MAX);
+    }
+    Plan plan = plan(proposal);
+    if (!plan.obstacles().isEmpty()) {
+      throw HttpProblem.Code.CONFLICT.because(
+          "Nothing was published. " + plan.obstacles().get(0).text());
+    }
+    return ask(
+            plan.root(),
+            releases -> {
+              Draft draft = plan.draft().apply(releases).message(proposal.message());
+              return (proposal.rollbackTo() == null
+                      ? draft
+                      : draft.after(Math.max(0, proposal.newest())))
+                  .publishAsync();
+            })
+        .map(Release::number)
+        .orElse(0L);
+  }
+
+  private Plan plan(Proposal proposal) {
+    Long rollbackTo = proposal.rollbackTo();
+    Long undo = proposal.undo();
+    if (rollbackTo != null) {
+      return new Plan(proposal.root(), releases -> releases.rollbackTo(rollbackTo), List.of());
+    }
+    if (undo != null) {
+      return new Plan(proposal.root(), releases -> releases.undo(undo), List.of());
+    }
+    // The narrowest root needs the fewest permissions.
+    String root =
+        proposal.edits().stream()
+            .map(edit -> ConfigValues.valid(edit.path()))
+            .reduce(ConfigReleases::commonAncestor)
+            .orElseThrow(
+                () ->
+                    HttpProblem.Code.INVALID_REQUEST.because(
+                        "Expected edits, rollbackTo or undo."));
+    List<Obstacle> obstacles = new ArrayList<>();
+    Map<String, ZnodeStat> stats = new HashMap<>();
+    try (ReadableTree tree = node.tree(user, budget)) {
+      ConfigValues values = new ConfigValues(tree);
+      for (Edit edit : proposal.edits()) {
+        FoundZnode znode = values.find(edit.path());
+        ConfigValues.SyntaxError error = values.check(edit.path(), edit.data());
+        if (!ConfigValues.revisionOf(znode).equals(edit.revision())) {
+          obstacles.add(
+              new Obstacle(
+                  edit.path(),
+                  "Somebody has changed %s since you began. Your text is kept."
+                      .formatted(edit.path())));
+        } else if (error != null) {
+          obstacles.add(new Obstacle(edit.path(), error.message()));
+        } else if (znode != null) {
+          stats.put(edit.path(), znode.stat());
+        }
+      }
+    }
+    return new Plan(root, releases -> draft(releases, proposal.edits(), stats), obstacles);
+  }
+
+  private static String commonAncestor(String one, String other) {
+    return ZnodePath.isInSubtree(other, one) ? one : commonAncestor(ZnodePath.parent(one), other);
+  }
+
+  private static Draft draft(Releases releases, List<Edit> edits, Map<String, ZnodeStat> stats) {
+    Draft draft = releases.draft();
+    for (Edit edit : edits) {
+      String key = releases.keyOf(edit.path());
+      byte[] data = edit.data();
+      draft =
+          (data == null ? draft.delete(key) : draft.put(key, data))
+              .expect(key, stats.get(edit.path()));
+    }
+    return draft;
+  }
+
+  private List<Change> describe(List<ValueChange> changes) {
+    List<Change> described = new ArrayList<>();
+    for (ValueChange it : changes) {
+      budget.checkTime();
+      List<String> lines =
+          Difference.of(
+              Objects.requireNonNullElse(it.before(), new byte[0]),
+              Objects.requireNonNullElse(it.after(), new byte[0]));
+      lines.forEach(line -> budget.spend(line.length()));
+      described.add(
+          new Change(
+              it.key(),
+              it.before() == null ? "new" : it.after() == null ? "deleted" : "edited",
+              lines));
+    }
+    return described;
+  }
+
+  private <T> T ask(String root, Function<Releases, CompletableFuture<T>> request) {
+    String valid = ConfigValues.valid(root);
+    budget.checkTime();
+    try {
+      return http.withClient(user, client -> request.apply(new Releases(client, valid)))
+          .get(Budget.TIME.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw HttpProblem.of(Objects.requireNonNull(e.getCause()));
+    } catch (TimeoutException e) {
+      throw HttpProblem.Code.OUTCOME_UNKNOWN.because(
+          "The ensemble does not answer. If you were publishing, check the list of releases"
+              + " later.");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw HttpProblem.Code.UNAVAILABLE.because("This server is shutting down.");
+    }
+  }
+}
