@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Builds valid and damaged requests from the OpenAPI description, and sends them to a real server.
@@ -95,7 +96,7 @@ final class HttpTarget implements FuzzTarget {
           known.get("path").add(deadLetter(root + "-queue-" + i));
         }
         boolean prepares =
-            (operation.takes("lease") || operation.takes("fencingToken"))
+            Stream.of("lease", "fencingToken", "id", "release").anyMatch(operation::takes)
                 && damage.random().nextBoolean();
         SchemaValues values =
             new SchemaValues(damage, prepares ? withLeaseFor(operation, known) : known, oddOneIn);
@@ -153,11 +154,13 @@ final class HttpTarget implements FuzzTarget {
             "h",
             "port",
             1));
+    fields.put("value", "1");
     String before =
         switch (operation.id()) {
           case "renewLock", "releaseLock", "recallLock", "breakLock" -> "acquireLock";
           case "renewLeadership", "releaseLeadership" -> "acquireLeadership";
           case "drain", "deregister", "drainTraffic", "resumeTraffic", "setWeight" -> "register";
+          case "getChanges", "rollBack" -> "setConfig";
           default -> "";
         };
     Map<String, List<String>> fitting = new HashMap<>(known);

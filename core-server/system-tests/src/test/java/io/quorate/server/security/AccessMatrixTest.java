@@ -149,6 +149,7 @@ class AccessMatrixTest {
     owner = clients.get(Actor.OWNER);
     owner.config("/billing/config", Codec.TEXT).set(SECRET + "-old");
     owner.config("/billing/config", Codec.TEXT).set(SECRET);
+    owner.config("/billing/leaked", Codec.TEXT).set(SECRET);
     owner
         .config("/billing/" + SECRET + "-watched", Codec.TEXT)
         .initially("")
@@ -369,8 +370,14 @@ class AccessMatrixTest {
             "config",
             write((q, path, time) -> q.config(path, Codec.TEXT).set("one")),
             write((q, path, time) -> q.config(path, Codec.TEXT).set("two")),
-            read((q, path, time) -> load(q.config(path, Codec.TEXT).start(), time)),
+            read((q, path, time) -> load(q.config(path, Codec.TEXT).start(), time))),
+        recipe(
+            "releases",
+            write(
+                (q, path, time) ->
+                    q.releases(path).draft().put("a", SECRET.getBytes(UTF_8)).publish()),
             read((q, path, time) -> q.releases(path).list()),
+            read((q, path, time) -> q.releases(path).values()),
             write((q, path, time) -> q.releases(path).undo(q.releases(path).newest()).publish())),
         recipe(
             "configTree",
@@ -456,7 +463,8 @@ class AccessMatrixTest {
 
   @TestFactory
   Stream<DynamicTest> everyRecipe() {
-    Set<String> local = Set.of("client", "close", "grants", "keepLocalCopy", "onGrantLost");
+    Set<String> local =
+        Set.of("client", "close", "decryptWith", "grants", "keepLocalCopy", "onGrantLost");
     assertThat(recipes())
         .extracting(Recipe::name)
         .hasSameElementsAs(

@@ -40,7 +40,7 @@ final class HttpAccessMatrix {
       getReleases       -            ok         forbidden /billing/config
       getChanges        -            ok         forbidden /billing/config
       rollBack          release      forbidden  forbidden /billing/config
-      purgeHistory      purgeHistory forbidden  forbidden /billing/config
+      purgeHistory      purgeHistory forbidden  forbidden /billing/leaked
       register          create       forbidden  forbidden /services/billing/http
       getServices       -            ok         ok        -
       getInstances      -            ok         forbidden -

@@ -2,6 +2,7 @@ package io.quorate.recipes.traps;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.UnavailableException;
 import io.quorate.recipes.config.ConfigSnapshot;
 import io.quorate.recipes.config.ConfigTree;
 import java.time.Duration;
@@ -31,7 +32,7 @@ class ConfigTreeContractTest extends StoredDataContract {
     tree.onProblem(problem -> heard.run());
     return new Use(
         tree.updateAsync(Map.of("a", "1", "b", "2")).thenCompose(done -> told),
-        () -> tree.age().compareTo(client.sessionTimeout()) < 0 && tree.value("a").isPresent(),
+        () -> tree.age().compareTo(client.sessionTimeout()) < 0 && hasValue(tree),
         () -> {
           tree.close();
           told.cancel(false);
@@ -53,5 +54,13 @@ class ConfigTreeContractTest extends StoredDataContract {
   @Override
   Map<CommonTrap, String> instead() {
     return reasons(CONFIG, Map.of());
+  }
+
+  private static boolean hasValue(ConfigTree tree) {
+    try {
+      return tree.value("a").isPresent();
+    } catch (UnavailableException notLoaded) {
+      return false; // the first read can wait behind the update
+    }
   }
 }
