@@ -45,7 +45,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
     static Row of(Release it) {
       return new Row(
           it.number(),
-          it.time().toEpochMilli(),
+          it.timeMillis(),
           it.author(),
           it.message(),
           it.commit(),

@@ -25,7 +25,7 @@ record ConfigReleases(LocalClients clients) {
     static Entry of(Release release) {
       return new Entry(
           release.number(),
-          release.time().toEpochMilli(),
+          release.timeMillis(),
           release.author(),
           release.message(),
           release.commit(),

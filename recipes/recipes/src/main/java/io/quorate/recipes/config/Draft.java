@@ -21,7 +21,6 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Waits;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -252,13 +251,12 @@ public final class Draft {
         .thenApply(
             done -> {
               OpResult.Released made = (OpResult.Released) done.results().get(0);
-              Instant time = Instant.ofEpochMilli(made.timeMillis());
               return new Outcome(
                   Optional.of(
                       new Release(
                           made.number(),
                           done.zxid(),
-                          time,
+                          made.timeMillis(),
                           made.author(),
                           message,
                           commit,

@@ -1,6 +1,5 @@
 package io.quorate.recipes.config;
 
-import java.time.Instant;
 import java.util.List;
 
 /**
@@ -8,7 +7,7 @@ import java.util.List;
  *
  * @param number rises with each change below the same top-level znode, so a folder can have gaps
  * @param zxid the id of the transaction
- * @param time when the leader accepted it
+ * @param timeMillis when the leader accepted it, in milliseconds since 1970
  * @param author the identities that the servers verified, such as {@code user:ann}. It begins with
  *     {@code unauthenticated} if there were none
  * @param message the reason for the change, or empty
@@ -19,7 +18,7 @@ import java.util.List;
 public record Release(
     long number,
     long zxid,
-    Instant time,
+    long timeMillis,
     String author,
     String message,
     String commit,

@@ -20,7 +20,6 @@ import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Waits;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -269,7 +268,7 @@ public final class Releases {
     return new Release(
         first.number(),
         first.zxid(),
-        Instant.ofEpochMilli(first.timeMillis()),
+        first.timeMillis(),
         first.author(),
         first.message(),
         first.commit(),

@@ -31,7 +31,7 @@ record ReleaseView(
                 new ReleaseView(
                     each.number(),
                     Zxid.format(each.zxid()),
-                    each.time().toEpochMilli(),
+                    each.timeMillis(),
                     each.author(),
                     each.message(),
                     each.commit(),

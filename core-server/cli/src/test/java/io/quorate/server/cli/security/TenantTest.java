@@ -67,6 +67,14 @@ class TenantTest {
           entry("semaphore", (q, path) -> q.semaphore(path, 2).acquire(LONG)),
           entry("leader", (q, path) -> ready(q.leader(path, "a").lockDelay(LONG).start()::await)),
           entry("config", (q, path) -> setTwice(q.config(path, Codec.TEXT))),
+          entry(
+              "releases",
+              (q, path) -> {
+                Releases releases = q.releases(path);
+                releases.draft().after(0).put("a/b", new byte[1]).publish();
+                releases.draft().delete("a/b").publish();
+                releases.undo(releases.newest()).publish();
+              }),
           entry("configTree", (q, path) -> q.configTree(path).update(Map.of("a/b", "1"))),
           entry("queue", TenantTest::putAndTake),
           entry(
