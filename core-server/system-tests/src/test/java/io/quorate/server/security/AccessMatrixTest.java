@@ -19,6 +19,7 @@ import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.queue.WorkQueue;
@@ -194,10 +195,8 @@ class AccessMatrixTest {
     List<String> paths = new ArrayList<>(List.of(ZnodePath.ROOT));
     for (int i = 0; i < paths.size(); i++) {
       String parent = paths.get(i);
-      admin
-          .childrenAsync(parent)
+      Futures.names(admin.childrenAsync(parent))
           .join()
-          .names()
           .forEach(name -> paths.add(ZnodePath.child(parent, name)));
     }
     return paths;
