@@ -48,6 +48,7 @@ public final class SecretMask {
   /** Converters and messages change white space, split lists, and quote single placeholders. */
   private void add(String secret) {
     texts.add(secret.strip());
+    texts.add(SecretsPostProcessor.escape(secret.strip()));
     texts.add(secret.strip().replaceAll("\\s+", " "));
     texts.add(StringUtils.trimAllWhitespace(secret));
     Stream.of(secret.split("[,\\n${}]"))

@@ -3,21 +3,44 @@ package io.quorate.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.regex.Pattern;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.ContextAnnotationAutowireCandidateResolver;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertiesPropertySource;
 
 /** Keeps secrets and their keys out of the actuator, also if it shows all other values. */
 @AutoConfiguration
 public class SecretsAutoConfiguration {
   /** Called by Spring Boot. */
   public SecretsAutoConfiguration() {}
+
+  /** Runs after Spring has read the files of {@code @PropertySource}, and before it uses them. */
+  @Bean
+  static BeanDefinitionRegistryPostProcessor quorateSecretInjection(
+      ConfigurableEnvironment environment) {
+    return registry -> {
+      SecretsPostProcessor.decrypt(
+          environment,
+          it ->
+              it instanceof PropertiesPropertySource
+                  || it instanceof OriginTrackedMapPropertySource);
+      if (registry instanceof DefaultListableBeanFactory beans
+          && beans.getAutowireCandidateResolver().getClass()
+              == ContextAnnotationAutowireCandidateResolver.class) {
+        beans.setAutowireCandidateResolver(new SecretInjection(beans, environment));
+      }
+    };
+  }
 
   @Bean
   @Lazy(false)

@@ -1,5 +1,7 @@
 package io.quorate.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.recipes.config.DecryptionException;
 import io.quorate.recipes.config.Secrets;
 import java.nio.file.Path;
@@ -7,6 +9,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +49,7 @@ public final class SecretsPostProcessor {
     @Override
     public void postProcessEnvironment(
         ConfigurableEnvironment environment, SpringApplication application) {
-      decrypt(environment);
+      decrypt(environment, any -> true);
     }
   }
 
@@ -62,7 +66,7 @@ public final class SecretsPostProcessor {
     @Override
     public void postProcessEnvironment(
         ConfigurableEnvironment environment, SpringApplication application) {
-      decrypt(environment);
+      decrypt(environment, any -> true);
     }
   }
 
@@ -92,12 +96,12 @@ public final class SecretsPostProcessor {
         .withConfigServerKey(name -> binder.bind(name, String.class).orElse(null));
   }
 
-  private static void decrypt(ConfigurableEnvironment environment) {
+  static void decrypt(ConfigurableEnvironment environment, Predicate<PropertySource<?>> selected) {
     Supplier<Secrets> keys = SingletonSupplier.of(() -> keys(Binder.get(environment)));
     List<PropertySource<?>> earlier = new ArrayList<>();
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (source instanceof EnumerablePropertySource<?> listed) {
-        if (secretsIn(source).isEmpty()) {
+        if (selected.test(source) && secretsIn(source).isEmpty()) {
           environment
               .getPropertySources()
               .replace(source.getName(), decrypt(listed, keys, earlier));
@@ -132,8 +136,16 @@ public final class SecretsPostProcessor {
                     text,
                     secret -> {
                       secrets.all.add(secret);
-                      // Spring's escape character works only before a complete placeholder.
-                      return isLiteral ? secret.replace("${", "$${quorate-empty:}{") : secret;
+                      String escaped = isLiteral ? escape(secret) : secret;
+                      if (!text.contains("${")) {
+                        return escaped;
+                      }
+                      // A brace of the secret would end the placeholder around it.
+                      String alias =
+                          "quorate-secret-"
+                              + UUID.nameUUIDFromBytes((text + values.size()).getBytes(UTF_8));
+                      values.put(alias, escaped);
+                      return "${" + alias + "}";
                     }));
       } catch (DecryptionException e) {
         if (!isOverridden(name, earlier) && (isLiteral || !isLeftToSpringCloud(source))) {
@@ -152,6 +164,11 @@ public final class SecretsPostProcessor {
     }
     values.put(Plaintexts.PROPERTY, secrets);
     return new Values(source, values);
+  }
+
+  /** Spring's escape character works only before a complete placeholder. */
+  static String escape(String secret) {
+    return secret.replace("${", "$${quorate-empty:}{");
   }
 
   private static boolean isOverridden(String name, List<PropertySource<?>> earlier) {

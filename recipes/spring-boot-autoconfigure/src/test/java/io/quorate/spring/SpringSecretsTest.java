@@ -25,6 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.actuate.context.properties.ConfigurationPropertiesReportEndpoint;
@@ -35,6 +38,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.security.crypto.encrypt.Encryptors;
@@ -52,7 +57,7 @@ class SpringSecretsTest extends EnsembleFixture {
   public record Database(String password, String url, List<String> tokens, int pool) {}
 
   @EnableConfigurationProperties(Database.class)
-  record Beans(@Value("${db.password:}") String password) {}
+  record Beans(@Value("${db.password:}") String password, @Value("${db.port:0}") int port) {}
 
   @BeforeEach
   void createKey() throws IOException {
@@ -116,7 +121,7 @@ class SpringSecretsTest extends EnsembleFixture {
             "quorate.local-copy=" + copy);
     Applications.Events events = application.getBean(Applications.Events.class);
     assertThat(application.getBean(Database.class).password()).isEqualTo("hunter1");
-    document.set("db.password: " + key.encrypt("hunter2"));
+    document.set("db.password: " + key.encrypt("hunter#{2"));
     events.next(ConfigurationChanged.class);
 
     Map<String, String> reasons =
@@ -134,7 +139,7 @@ class SpringSecretsTest extends EnsembleFixture {
           application.getBean("quorateConfigReloader", ProblemSource.class).problem().orElseThrow();
       assertThat(reason + health).contains("db.pool", each.getValue()).doesNotContain("hunter");
     }
-    assertThat(application.getEnvironment().getProperty("db.password")).isEqualTo("hunter2");
+    assertThat(application.getEnvironment().getProperty("db.password")).isEqualTo("hunter#{2");
     assertThat(actuator(application)).contains("release 2").doesNotContain("hunter");
     try (Stream<Path> files = Files.list(copy)) {
       assertThat(files.filter(file -> file.getFileName().toString().startsWith("import")))
@@ -165,8 +170,36 @@ class SpringSecretsTest extends EnsembleFixture {
     assertThat(applications.refusal(ensemble, with(key.encrypt("a: b")))).contains("as a whole");
   }
 
+  @ParameterizedTest
+  @CsvSource({"%s, a#{1+1}${b}#{", "${missing:%s}, a}b${c", "%s, zq${xj"})
+  void secretWithSpringsSyntax_arrivesUnchanged_andStaysHidden(String template, String secret)
+      throws IOException {
+    ConfigurableApplicationContext application =
+        applications.start(
+            ensemble, with("db.password: " + template.formatted(key.encrypt(secret))));
+    assertThat(application.getBean(Database.class).password()).isEqualTo(secret);
+    assertThat(application.getBean(Beans.class).password()).isEqualTo(secret);
+    assertThat(actuator(application)).doesNotContain(secret.substring(0, 3));
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @PropertySource("${more}")
+  static class MoreProperties {}
+
   @Test
-  void failedStart_doesNotPrintTheSecret() throws IOException {
+  void fileOfAPropertySourceAnnotation_isDecrypted() throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("more.properties"), "db.password=" + key.encrypt("hunter2"));
+    ConfigurableApplicationContext application =
+        applications.start(ensemble, with("more: " + file.toUri(), MoreProperties.class));
+    assertThat(application.getBean(Beans.class).password()).isEqualTo("hunter2");
+    assertThat(actuator(application)).doesNotContain("hunter");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"db.pool", "db.port"})
+  void failedStart_doesNotPrintTheSecret(String property) throws IOException {
     Path log = directory.resolve("log");
     PrintStream out = System.out;
     PrintStream err = System.err;
@@ -177,14 +210,14 @@ class SpringSecretsTest extends EnsembleFixture {
               () ->
                   applications.start(
                       ensemble,
-                      with("db.pool: " + key.encrypt("hunter 2"), "logging.level.root=WARN")))
+                      with(property + ": " + key.encrypt("hunter 2"), "logging.level.root=WARN")))
           .isNotNull();
     } finally {
       System.setOut(out);
       System.setErr(err);
     }
     assertThat(Files.readString(log))
-        .contains("db.pool", "NumberFormatException")
+        .contains(property, "NumberFormatException")
         .doesNotContain("hunter");
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.spring.config;
 
+import io.quorate.spring.SecretMask;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
@@ -136,7 +137,7 @@ final class ValueInjections {
     String place = "@%s(\"%s\") in the bean %s".formatted(annotation, template, bean);
     try {
       String text = trial.environment().resolveRequiredPlaceholders(template);
-      if (text.contains("#{")) {
+      if (beans.getBean(SecretMask.class).apply(text).contains("#{")) {
         new SpelExpressionParser().parseExpression(text, new TemplateParserContext());
       } else {
         parser.accept(text);
