@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
@@ -43,6 +44,7 @@ import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.actuate.env.EnvironmentEndpoint;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -228,6 +230,12 @@ class DifferentialTest {
                 "q: {list: [a], max-size: 2}"),
             "list=[a], maxSize=2"),
         new Case(
+            "an element moves to the list that overrides",
+            "@/",
+            Map.of("shop.yml", "q.list: [a, b]", "shop-prod.yml", "q.list: [a]"),
+            Map.of("shop.yml", "q.list: [a]", "shop-prod.yml", "q.list: [a, b]"),
+            "list=[a, b]"),
+        new Case(
             "encodings and formats",
             "@/",
             Map.of(
@@ -390,6 +398,71 @@ class DifferentialTest {
   }
 
   @Test
+  void orderOfAMap_andPlaceholderBesideARandomValue_followAChange() throws Exception {
+    String random = "q.list: ${zone},${random.uuid}\n";
+    publish(Map.of("shop.yml", random + "zone: eu\np: {a: 1, b: 2}"));
+    try (var application = start("quorate:" + root, "prod")) {
+      Shop shop = application.getBean(Shop.class);
+      publish(Map.of("shop.yml", random + "zone: us\np: {a: 1, b: 2}"));
+      shop.next(EnvironmentChangeEvent.class);
+      shop.next(ConfigurationChanged.class);
+      List<String> list = shop.typed.get().list();
+
+      publish(Map.of("shop.yml", random + "zone: us\np: {b: 2, a: 1}"));
+      shop.next(EnvironmentChangeEvent.class);
+      assertThat(shop.values.get().p().keySet()).containsSubsequence("b", "a");
+      assertThat(shop.typed.get().list()).startsWith("us").isEqualTo(list);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"application.yml", "bootstrap.yml"})
+  void bootstrapContext_followsChanges_butNoRejectedOne(String file) throws Exception {
+    publish(Map.of("shop.yml", "p.a: '%s'".formatted(cipher("one"))));
+    String folder = write(Map.of(file, "spring.config.import: quorate:" + root)) + "/";
+    try (var application =
+        SpringApplication.run(
+            Shop.class,
+            "--spring.cloud.bootstrap.enabled=true",
+            "--spring.cloud.config.enabled=false",
+            "--spring.application.name=shop",
+            "--encrypt.key=cloud",
+            "--spring.config.additional-location=" + folder,
+            "--quorate.connect=" + ensemble.connectString())) {
+      Shop shop = application.getBean(Shop.class);
+      assertThat(shop.values.get().p()).containsEntry("a", "one");
+      publish(Map.of("shop.yml", "p.a: '%s'".formatted(cipher("two"))));
+      shop.next(EnvironmentChangeEvent.class);
+      shop.next(ConfigurationChanged.class);
+      assertThat(shop.values.get().p()).containsEntry("a", "two");
+
+      publish(Map.of("shop.yml", "{p.a: three, q.max-size: many}"));
+      shop.next(ConfigurationRejected.class);
+      application.getBean(ContextRefresher.class).refresh();
+      assertThat(shop.environment.getProperty("p.a")).isEqualTo("two");
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ImportAutoConfiguration({QuorateAutoConfiguration.class, ConfigImportAutoConfiguration.class})
+  static class Child {}
+
+  @Test
+  void childContext_takesNoChangeAwayFromItsParent() throws Exception {
+    publish(Map.of("shop.yml", "p.a: 0"));
+    try (var parent = start("quorate:" + root, "prod");
+        var child = new SpringApplicationBuilder(Child.class).parent(parent).run()) {
+      Shop shop = parent.getBean(Shop.class);
+      for (int i = 1; i <= 5; i++) {
+        publish(Map.of("shop.yml", "p.a: " + i));
+        shop.next(EnvironmentChangeEvent.class);
+        shop.next(ConfigurationChanged.class);
+        assertThat(shop.values.get().p()).containsEntry("a", i);
+      }
+    }
+  }
+
+  @Test
   void loggingIsCentral_andTheActuatorNamesZnodeAndRelease() throws Exception {
     Path log = directory.resolve("shop.log");
     String document = "logging.file.name: " + log;
@@ -416,6 +489,34 @@ class DifferentialTest {
   @EnableAutoConfiguration
   @EnableConfigServer
   static class ConfigServer {}
+
+  /** The file of a local profile competes with each central document for one key. */
+  private Map<String, Object> besideLocalFiles(String location, int documents) throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < documents; i++) {
+      text.append("p.k%1$dx%1$d: local\n".formatted(i));
+    }
+    String folder =
+        write(
+            Map.of(
+                "application.yml",
+                "spring.config.import: " + location,
+                "application-prod.yml",
+                text.toString()));
+    try (var application =
+        SpringApplication.run(
+            Shop.class,
+            "--spring.config.additional-location=" + folder + "/",
+            "--spring.application.name=shop",
+            "--spring.profiles.active=prod,eu",
+            "--spring.cloud.config.enabled=" + location.startsWith("configserver:"),
+            "--quorate.enabled=" + location.startsWith("quorate:"),
+            "--quorate.connect=" + ensemble.connectString())) {
+      Map<String, Object> values = new HashMap<>(application.getBean(Shop.class).values.get().p());
+      values.keySet().removeIf(key -> !text.toString().contains(key + ":"));
+      return values;
+    }
+  }
 
   /** Each pair of documents shares one key, so equal values prove an equal order. */
   @Test
@@ -481,6 +582,9 @@ class DifferentialTest {
             .hasSizeGreaterThan(50)
             .containsExactlyInAnyOrderEntriesOf(expected);
       }
+      assertThat(besideLocalFiles("quorate:" + root, names.size()))
+          .containsExactlyInAnyOrderEntriesOf(
+              besideLocalFiles("configserver:" + url, names.size()));
     }
   }
 }

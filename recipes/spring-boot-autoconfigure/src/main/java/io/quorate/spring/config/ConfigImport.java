@@ -38,6 +38,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /** The imports of one application, and the snapshot that is in effect. */
@@ -77,10 +78,16 @@ final class ConfigImport implements Lookup.Provider {
     @Override
     public void onApplicationEvent(SpringApplicationEvent event) {
       if (event instanceof ApplicationEnvironmentPreparedEvent start) {
-        start
-            .getEnvironment()
-            .getPropertySources()
-            .addFirst(Lookup.source(binder -> Objects.requireNonNull(imported).get(binder)));
+        MutablePropertySources sources = start.getEnvironment().getPropertySources();
+        // Each refresh of Spring Cloud creates a bootstrap context, which would read unchecked
+        // values. The application repeats the imports of that context.
+        boolean isBootstrap = sources.contains("bootstrap");
+        sources.addFirst(
+            Lookup.source(
+                binder ->
+                    isBootstrap
+                        ? new Lookup(Snapshot.EMPTY, "", "")
+                        : Objects.requireNonNull(imported).get(binder)));
         imported = new ConfigImport(new Loading(start));
       } else if (event instanceof ApplicationContextInitializedEvent initialized
           && imported != null) {

@@ -13,6 +13,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Scope;
@@ -64,8 +65,11 @@ public class ConfigImportAutoConfiguration {
     };
   }
 
+  /** A child context must not consume the changes of its parent's import. */
   @Bean
-  @ConditionalOnBean({ConfigImport.class, QuorateEvents.class})
+  @ConditionalOnBean(
+      value = {ConfigImport.class, QuorateEvents.class},
+      search = SearchStrategy.CURRENT)
   Reloader quorateConfigReloader(
       ConfigImport imported,
       ConfigurableEnvironment environment,

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.SpringApplication;
@@ -57,16 +58,32 @@ final class Loading {
       Set<String> keys = new TreeSet<>(ours.keySet());
       keys.addAll(theirs.keySet());
       keys.removeIf(key -> Objects.equals(ours.get(key), theirs.get(key)));
+      for (PropertySource<?> source : added) {
+        int index = other.added.indexOf(source);
+        if (index >= 0 && ZnodeResource.isCentral(source)) {
+          keys.addAll(reordered(keysOf(source), keysOf(other.added.get(index))));
+        }
+      }
       return Collections.unmodifiableSet(keys);
+    }
+
+    /** A bound map has the order of its document. */
+    private static List<String> reordered(List<String> now, List<String> before) {
+      List<String> ours = now.stream().filter(Set.copyOf(before)::contains).toList();
+      List<String> theirs = before.stream().filter(Set.copyOf(now)::contains).toList();
+      return IntStream.range(0, ours.size())
+          .filter(i -> !ours.get(i).equals(theirs.get(i)))
+          .mapToObj(ours::get)
+          .toList();
     }
 
     private Map<String, List<String>> values() {
       Map<String, List<String>> values = new HashMap<>();
       for (PropertySource<?> source : added) {
         for (String key : keysOf(source)) {
-          values
-              .computeIfAbsent(key, it -> new ArrayList<>())
-              .add(String.valueOf(source.getProperty(key)));
+          // A list comes from only one source, so it matters which source has an element.
+          String owner = key.contains("[") ? source.getName() : "";
+          values.computeIfAbsent(key, it -> new ArrayList<>()).add(owner + source.getProperty(key));
         }
       }
       return values;

@@ -1,6 +1,7 @@
 package io.quorate.spring.config;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -26,6 +27,7 @@ import org.springframework.util.function.SingletonSupplier;
 final class Trial {
   private final ConfigurableEnvironment before;
   private final ConfigurableEnvironment after;
+  private final ConfigurableEnvironment afterWithoutRandom;
   private final ConfigurableListableBeanFactory beans;
   private final Predicate<Object> isLive;
   private final Set<String> changed = new HashSet<>();
@@ -38,7 +40,8 @@ final class Trial {
       ConfigurableListableBeanFactory beans,
       Predicate<Object> isLive) {
     this.isLive = isLive;
-    this.before = before;
+    this.before = withoutRandom(before);
+    this.afterWithoutRandom = withoutRandom(after);
     this.beans = beans;
     this.after = after;
     after.setConversionService(before.getConversionService());
@@ -85,8 +88,15 @@ final class Trial {
       return false;
     }
     String old = resolve(before, text);
-    // A random value differs each time, which is no change.
-    return !old.equals(resolve(after, text)) && old.equals(resolve(before, text));
+    // A generated value differs each time, which is no change.
+    return !old.equals(resolve(afterWithoutRandom, text)) && old.equals(resolve(before, text));
+  }
+
+  /** A random part of a value would hide a change of its other parts. */
+  private static ConfigurableEnvironment withoutRandom(ConfigurableEnvironment environment) {
+    List<PropertySource<?>> sources = Sources.of(environment);
+    sources.removeIf(it -> it.getName().equals("random"));
+    return Sources.environment(sources);
   }
 
   private static String resolve(ConfigurableEnvironment environment, String text) {
