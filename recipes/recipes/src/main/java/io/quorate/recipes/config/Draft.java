@@ -221,24 +221,22 @@ public final class Draft {
   }
 
   CompletableFuture<Outcome> store() {
-    // The inner future carries a failure that must not be retried.
     return new Attempts(client, toString())
-        .repeat(
-            inTime ->
-                plan(inTime)
-                    .thenCompose(
-                        plan -> {
-                          CompletableFuture<Outcome> sent = send(inTime, plan);
-                          return sent.thenApply(done -> sent)
-                              .exceptionallyCompose(
-                                  failure ->
-                                      Futures.unwrap(failure) instanceof OperationException refusal
-                                              && refusal.opIndex()
-                                                  >= plan.ops().size() - further.size()
-                                          ? completedFuture(sent)
-                                          : failedFuture(failure));
-                        }))
-        .thenCompose(sent -> sent);
+        .repeat(inTime -> plan(inTime).thenCompose(plan -> attempt(inTime, plan)))
+        .thenApply(Supplier::get);
+  }
+
+  /** The supplier throws the failure of a further operation, which must not be retried. */
+  private CompletableFuture<Supplier<Outcome>> attempt(QuorateClient inTime, Plan plan) {
+    CompletableFuture<Outcome> sent = send(inTime, plan);
+    Supplier<Outcome> outcome = sent::join;
+    return sent.thenApply(done -> outcome)
+        .exceptionallyCompose(
+            failure ->
+                Futures.unwrap(failure) instanceof OperationException refusal
+                        && refusal.opIndex() >= plan.ops().size() - further.size()
+                    ? completedFuture(outcome)
+                    : failedFuture(failure));
   }
 
   private CompletableFuture<Outcome> send(QuorateClient inTime, Plan plan) {
