@@ -1,8 +1,12 @@
 package io.quorate.spring;
 
+import java.time.Duration;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
 
@@ -14,22 +18,31 @@ import reactor.util.context.Context;
  * element. Thread-safe.
  */
 final class LateCancellation implements CoreSubscriber<Object>, Subscription {
+  private static final Duration WARN_AFTER = Duration.ofSeconds(30);
+
   private final CoreSubscriber<? super Object> subscriber;
   private final boolean isStream;
+  private final Runnable warn;
+  private final Disposable.Swap warning = Disposables.swap();
   private volatile Subscription work = Operators.emptySubscription();
   private volatile boolean cancelled;
   private volatile boolean emitting;
 
-  private LateCancellation(CoreSubscriber<? super Object> subscriber, boolean isStream) {
+  private LateCancellation(
+      CoreSubscriber<? super Object> subscriber, boolean isStream, Runnable warn) {
     this.subscriber = subscriber;
     this.isStream = isStream;
+    this.warn = warn;
   }
 
-  static Flux<Object> of(Flux<Object> source, boolean isStream) {
+  /**
+   * @param warn runs if cancelled work takes long
+   */
+  static Flux<Object> of(Flux<Object> source, boolean isStream, Runnable warn) {
     return new Flux<>() {
       @Override
       public void subscribe(CoreSubscriber<? super Object> actual) {
-        source.subscribe(new LateCancellation(actual, isStream));
+        source.subscribe(new LateCancellation(actual, isStream, warn));
       }
     };
   }
@@ -53,6 +66,7 @@ final class LateCancellation implements CoreSubscriber<Object>, Subscription {
   @Override
   public void cancel() {
     cancelled = true;
+    warning.update(Mono.delay(WARN_AFTER).subscribe(tick -> warn.run()));
     if (!emitting) {
       work.request(1); // Operators such as concatMap begin their work before it is requested.
     }
@@ -68,12 +82,14 @@ final class LateCancellation implements CoreSubscriber<Object>, Subscription {
     }
     emitting = false;
     if (cancelled && isStream) {
+      warning.dispose();
       work.cancel();
     }
   }
 
   @Override
   public void onError(Throwable failure) {
+    warning.dispose();
     if (cancelled) {
       Operators.onErrorDropped(failure, currentContext());
     } else {
@@ -83,6 +99,7 @@ final class LateCancellation implements CoreSubscriber<Object>, Subscription {
 
   @Override
   public void onComplete() {
+    warning.dispose();
     if (!cancelled) {
       subscriber.onComplete();
     }

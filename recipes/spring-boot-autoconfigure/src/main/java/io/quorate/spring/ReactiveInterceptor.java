@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.reactivestreams.Publisher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.ReactiveAdapter;
 import reactor.core.Scannable;
@@ -26,6 +28,8 @@ import reactor.util.context.ContextView;
  * method, and holds the grant until it ends. Needs Reactor.
  */
 final class ReactiveInterceptor implements MethodInterceptor {
+  private static final Logger LOG = LoggerFactory.getLogger(ReactiveInterceptor.class);
+
   /** The key of the current observation in Reactor's context. */
   private static final String OBSERVATION = "micrometer.observation";
 
@@ -139,7 +143,13 @@ final class ReactiveInterceptor implements MethodInterceptor {
             : Mono.<Boolean>create(sink -> hold.grant().onLost(loss -> sink.success(true)))
                 .publishOn(Schedulers.boundedElastic());
     return LateCancellation.of(
-        tasks.track(Flux.from(work).takeUntilOther(stop), hold), adapter.isMultiValue());
+        tasks.track(Flux.from(work).takeUntilOther(stop), hold),
+        adapter.isMultiValue(),
+        () ->
+            LOG.warn(
+                "A cancelled call still holds {}, because its work has not ended. Give its remote"
+                    + " calls timeouts, or let its Flux emit a heartbeat.",
+                hold.grant()));
   }
 
   private static Mono<Boolean> revocation(Hold hold) {
