@@ -84,7 +84,8 @@ public final class Console implements WebConsole {
       String method = request.path().substring(API.length());
       Budget budget = new Budget();
       if (request.method().equals("POST") && Edits.isEndpoint(method)) {
-        return submit(browsers, () -> edit(method, request, budget)).thenCompose(answer -> answer);
+        return submit(browsers, () -> new Begun(edit(method, request, budget)))
+            .thenCompose(Begun::answer);
       }
       return submit(
           Api.needsQuorum(method) ? releases : browsers, () -> call(method, request, budget));
@@ -128,4 +129,7 @@ public final class Console implements WebConsole {
   public void close() {
     List.of(browsers, releases, peers, sampler).forEach(Worker::close);
   }
+
+  /** An edit that waits for the servers, and no longer occupies a worker. */
+  private record Begun(CompletableFuture<Response> answer) {}
 }

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
@@ -68,7 +69,7 @@ final class ConfigSecrets {
 
   private static String readSecret(CliContext context) throws IOException {
     if (context.terminal()) {
-      char[] typed = System.console().readPassword("Secret: ");
+      char[] typed = Objects.requireNonNull(System.console()).readPassword("Secret: ");
       return typed == null ? "" : new String(typed);
     }
     // Java has no console in $(quorate config encrypt), where the output is a pipe.
