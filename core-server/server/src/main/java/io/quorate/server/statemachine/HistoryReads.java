@@ -123,6 +123,10 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
 
   /** See {@link StateView#withholds}. */
   boolean withholds(String path, long zxid) {
+    FoundZnode folder = history.at(HistoryStore.versionsOf(path));
+    if (folder != null && zxid <= folder.dataView().getLong()) {
+      return true; // the journal can outlast a purge or a deletion in the history
+    }
     return versions(path, "").stream()
         .filter(version -> version.entry().zxid() >= zxid)
         .anyMatch(version -> !version.entry().purgedBy().isEmpty() || !mayThen(Acl.READ, version));

@@ -109,6 +109,9 @@ final class HistoryRecorder {
     unless(HistoryReads.isPossible(path), ErrorCode.BAD_ARGUMENTS);
     HistoryReads reads = reads();
     unless(reads.mayNow(Acl.ADMIN, path), ErrorCode.NO_AUTH);
+    Replaced pending = replaced.get(path);
+    List<Acl> justDeleted = pending == null ? null : pending.deletedAcl();
+    unless(justDeleted == null || context.may(Acl.ADMIN, justDeleted), ErrorCode.NO_AUTH);
     List<Version> versions = versions(path);
     unless(!versions.isEmpty(), ErrorCode.NO_NODE);
     unless(versions.stream().allMatch(each -> reads.mayThen(Acl.ADMIN, each)), ErrorCode.NO_AUTH);
@@ -200,7 +203,8 @@ final class HistoryRecorder {
 
   /** Whether a plain write is recorded. */
   static boolean isFollowed(TreeView history, String path) {
-    if (!history.exists(HistoryStore.TOP + topOf(path))) {
+    // A hidden name could lead into the versions of a value, which are no summaries.
+    if (!history.exists(HistoryStore.TOP + topOf(path)) || ZnodePath.isHidden(path)) {
       return false;
     }
     if (history.exists(HistoryStore.versionsOf(path))) {

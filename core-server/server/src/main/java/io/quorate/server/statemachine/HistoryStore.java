@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   /h/config/a.yml                                 a {@link Summary}; each ancestor has one too
+ *   /h/config/a.yml/.quorate-versions               the zxid of the last dropped, restricted change
  *   /h/config/a.yml/.quorate-versions/NUMBER        a {@link Version}
  *   /h/config/a.yml/.quorate-versions/NUMBER/data   the data that it replaced, unless purged
  * </pre>
@@ -146,7 +147,7 @@ final class HistoryStore {
     raise(TOP + path, number);
     String folder = versionsOf(path);
     if (!tree.exists(folder)) {
-      put(folder, new byte[0]);
+      put(folder, new byte[Long.BYTES]);
     }
     List<Acl> acl = Objects.requireNonNullElse(version.deletedAcl(), Acl.OPEN);
     String at = versionOf(path, number);
@@ -192,11 +193,13 @@ final class HistoryStore {
     }
   }
 
-  /** Frees a sixteenth of a full history, so that the search for the largest parts is rare. */
+  /**
+   * Frees an eighth or more of a full history, so that the search for the largest parts is rare.
+   */
   void trim(TreeView values) {
     if (weight(tree.at(TOP)) > BYTES_MAX) {
-      shrink(TOP, BYTES_MAX - BYTES_MAX / 16, values::exists);
-      shrink(TOP, BYTES_MAX - BYTES_MAX / 32, path -> false);
+      shrink(TOP, BYTES_MAX - BYTES_MAX / 4, values::exists);
+      shrink(TOP, BYTES_MAX - BYTES_MAX / 8, path -> false);
     }
   }
 
@@ -207,22 +210,30 @@ final class HistoryStore {
    * @param keepsNewest whether the value at a path keeps its newest change in any case
    */
   private void shrink(String at, long budget, Predicate<String> keepsNewest) {
-    record Child(String name, long weight) {}
-    if (weight(existing(at)) <= budget) {
+    record Child(String name, long weight, int children) {}
+    FoundZnode found = existing(at);
+    if (weight(found) <= budget) {
       return;
     }
     List<Child> children = new ArrayList<>();
-    existing(at)
+    found
         .childrenAfter("")
-        .forEachRemaining(child -> children.add(new Child(child.name(), weight(child))));
+        .forEachRemaining(
+            child -> children.add(new Child(child.name(), weight(child), child.childCount())));
     children.sort(Comparator.comparingLong(Child::weight));
-    long left = budget - weight(existing(at)) + children.stream().mapToLong(Child::weight).sum();
+    long left = budget - weight(found) + children.stream().mapToLong(Child::weight).sum();
     int count = children.size();
     for (Child child : children) {
       long share = left / count--;
+      boolean isVersions = child.name().equals(VERSIONS);
+      int kept = isVersions && keepsNewest.test(at.substring(TOP.length())) ? 1 : 0;
+      if (child.weight() <= share || child.children() == kept) {
+        left -= child.weight();
+        continue;
+      }
       String below = at + "/" + child.name();
-      if (child.name().equals(VERSIONS)) {
-        dropVersions(below, share, keepsNewest.test(at.substring(TOP.length())) ? 1 : 0);
+      if (isVersions) {
+        dropVersions(below, share, kept);
       } else {
         shrink(below, share, keepsNewest);
       }
@@ -239,8 +250,13 @@ final class HistoryStore {
     long dropped = 0;
     while (found.childCount() > DataLimits.HISTORY_VERSIONS_MAX
         || (found.childCount() > kept && weight(found) > budget)) {
-      String oldest = found.childrenAfter("").next().name();
-      dropped = HexFormat.fromHexDigitsToLong(oldest);
+      FoundZnode first = found.childrenAfter("").next();
+      String oldest = first.name();
+      HistoryEntry entry = Version.of("", first).entry();
+      dropped = entry.number();
+      if (!entry.purgedBy().isEmpty() || !first.acl().equals(Acl.OPEN)) {
+        put(folder, new ByteWriter(Long.BYTES).putLong(entry.zxid()).toBytes());
+      }
       deleteData(folder + "/" + oldest);
       found = tree.delete(existing(folder + "/" + oldest), 1);
     }

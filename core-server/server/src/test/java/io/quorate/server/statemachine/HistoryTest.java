@@ -178,6 +178,48 @@ class HistoryTest {
   }
 
   @Test
+  void purge_needsThePermission_alsoAfterADeletionInItsTransaction() {
+    publish("/c/a", 1);
+    subject.write(new WriteOp.SetAcl("/c/a", Acl.CLOSED, -1));
+
+    OpResult result =
+        subject.multi(new WriteOp.Delete("/c/a", -1), new WriteOp.PurgeHistory("/c/a"));
+
+    assertThat(Subject.code(result)).isEqualTo(ErrorCode.NO_AUTH);
+  }
+
+  @Test
+  void pathsThatImitateTheStore_areOrdinaryZnodes() {
+    String version = HistoryStore.versionOf("/c/a", publish("/c/a", 1));
+    String path = version.substring(HistoryStore.TOP.length()) + HistoryStore.DATA;
+
+    assertThat(subject.write(write(path, 1))).isInstanceOf(OpResult.Created.class);
+    assertThat(entries("/c")).hasSize(1);
+  }
+
+  @Test
+  void journal_hidesCopies_alsoAfterTheirChangeHasLeftTheHistory() {
+    List<String> paths = List.of("/c/purged", "/c/restricted", "/c/open");
+    long before = subject.zxid();
+    paths.forEach(path -> publish(path, 1));
+    subject.multi(
+        new WriteOp.PurgeHistory("/c/purged"),
+        new WriteOp.SetAcl("/c/restricted", Acl.CLOSED, -1),
+        new WriteOp.Delete("/c/restricted", -1),
+        new WriteOp.Delete("/c/open", -1));
+    long after = subject.zxid() + 1;
+    IntStream.range(0, 110).forEach(i -> paths.forEach(path -> publish(path, 1)));
+
+    try (StateView view = subject.machine.view()) {
+      assertThat(paths)
+          .noneMatch(path -> view.withholds(path, after, Acl.OPEN::equals))
+          .map(path -> view.withholds(path, before, Acl.OPEN::equals))
+          .containsExactly(true, true, false);
+    }
+    assertSurvivesASnapshot();
+  }
+
+  @Test
   void journal_learnsWhichCopiesToHide() {
     publish("/c/restricted", 1);
     long first = subject.zxid();
