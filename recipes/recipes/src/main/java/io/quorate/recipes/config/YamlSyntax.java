@@ -29,6 +29,9 @@ final class YamlSyntax extends SafeConstructor {
   /** Keys other than texts can make a hash table slow, so they cost more. */
   private static final int OTHER_KEY_COST = 25;
 
+  /** Aliases multiply a long text, and the library prints a duplicate key with all its parts. */
+  private static final int CHARS_PER_NODE = 16;
+
   private static final int DEPTH_MAX = 100;
 
   /** Parsing an integer takes quadratic time. */
@@ -89,6 +92,7 @@ final class YamlSyntax extends SafeConstructor {
   }
 
   private void visit(Node node, int depth) {
+    spent += node instanceof ScalarNode text ? text.getValue().length() / CHARS_PER_NODE : 0;
     if (++spent > BUDGET || depth > DEPTH_MAX) {
       throw invalid(node.getStartMark(), "It is too large or too deep with its aliases expanded.");
     }

@@ -57,6 +57,8 @@ class DocumentsTest {
     }
     refused("a.yml", bomb + "*a199 : 1", "aliases");
     refused("a.yml", chain.toString(), "aliases");
+    String longKey = "a: &a " + "x".repeat(50_000) + "\nb: &b [" + "*a ,".repeat(200) + "]\n";
+    refused("a.yml", longKey + "c: &c [" + "*b ,".repeat(200) + "]\n*c : 1\n*c : 2", "aliases");
     refused("a.yml", "&a [*a ]", "aliases");
     refused("a.yml", "a: !!int " + "9".repeat(9_000), "too long");
     refused("a.yml", "[".repeat(50_000), "too deeply");
