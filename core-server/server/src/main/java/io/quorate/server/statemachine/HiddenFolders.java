@@ -31,8 +31,9 @@ final class HiddenFolders {
    * Such a znode looks empty to ZooKeeper's clients, so they must be able to delete it.
    */
   static void deleteBelow(ApplyContext context, String path, FoundZnode parent) {
-    // A transaction could repeat this work and undo it, at no cost to its client.
-    unless(!context.isMulti() && parent.childCount() <= FOLDERS_MAX, ErrorCode.NOT_EMPTY);
+    // A transaction could empty large folders and undo that, at no cost to its client.
+    unless(!context.isMulti() || parent.descendants() <= FOLDERS_MAX, ErrorCode.NOT_EMPTY);
+    unless(parent.childCount() <= FOLDERS_MAX, ErrorCode.NOT_EMPTY);
     List<String> folders = of(parent).stream().map(name -> ZnodePath.child(path, name)).toList();
     long work = parent.descendants() * (DELETION_WORK + path.length()) + parent.subtreeBytes();
     unless(

@@ -3,6 +3,7 @@ package io.quorate.server.cli.recipe;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.data.DataLimits;
@@ -141,6 +142,16 @@ class ConfigCommandTest extends ProgramFixture {
     write("shop.key", "private", "shop.key.pub", "public");
     assertThat(apply(1, "")).contains("shop.key looks like a private key");
     assertThat(client().exists(path)).isEmpty();
+  }
+
+  /** ZooKeeper's deleteall sends one transaction with the znodes that it sees. */
+  @Test
+  void appliedFolder_canBeDeletedWithoutItsHiddenList_andRestored() throws Exception {
+    write("a", "1");
+    apply(0, "");
+    client().multi(Op.delete(path + "/a"), Op.delete(path));
+    run(0, "rollback @ 1");
+    assertThat(apply(0, "")).isEqualTo("Nothing to change.\n");
   }
 
   @Test
