@@ -218,7 +218,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
     String valid = ConfigValues.valid(root);
     budget.checkTime();
     try {
-      return http.withClient(user, client -> request.apply(new Releases(client, valid)))
+      return http.withReleases(user, valid, request)
           .get(Budget.TIME.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw HttpProblem.of(Objects.requireNonNull(e.getCause()));

@@ -17,9 +17,9 @@ import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.ReferenceCountUtil;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.data.Identity;
+import io.quorate.recipes.config.Releases;
 import io.quorate.server.Frontends;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.base.Invariant;
@@ -124,13 +124,19 @@ public final class HttpApi implements HttpProtocol {
   }
 
   /**
-   * Runs requests with the client of a user. The action must not block. The future fails only with
-   * an {@link HttpProblem}.
+   * Runs requests with the client of a user, and checks documents outside the event loop. The
+   * action must not block. The future fails only with an {@link HttpProblem}.
    */
-  public <T> CompletableFuture<T> withClient(
-      User user, Function<QuorateClient, CompletableFuture<T>> action) {
+  public <T> CompletableFuture<T> withReleases(
+      User user, String root, Function<Releases, CompletableFuture<T>> action) {
     return completedFuture(user)
-        .thenComposeAsync(same -> clients.get().read(user, action), scheduler.of(user))
+        .thenComposeAsync(
+            same ->
+                clients
+                    .get()
+                    .parse(
+                        user, (client, parser) -> action.apply(new Releases(client, root, parser))),
+            scheduler.of(user))
         .exceptionallyCompose(
             failure -> CompletableFuture.failedFuture(ClientFailures.toProblem(failure)));
   }
