@@ -334,6 +334,29 @@ class TenantTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"/config", "/"})
+  void tenant_releasesAFolder_whichItsReaderCanOnlyCompare(String root, @TempDir Path folder)
+      throws IOException {
+    String name = "team" + root.length();
+    String namespace = " --connect " + ensemble.connectString() + "/" + name;
+    String apply = "config apply " + folder + " --root " + root + namespace;
+    run("admin", "tenant add " + name + " --owner user:ann --reader user:reader");
+    for (String text : List.of("a: 1", "a: 2")) {
+      Files.writeString(folder.resolve("a.yml"), text);
+      assertThat(run("reader", apply + " --dry-run").out()).contains("+" + text);
+      assertThat(run("reader", apply).err()).contains("not permitted");
+      assertThat(run("ann", apply).err()).isEmpty();
+    }
+
+    assertThat(run("ann", "config rollback " + root + " 1" + namespace).err()).isEmpty();
+    assertThat(run("reader", "config show " + root + namespace).out())
+        .contains("user:ann", "+a: 1");
+    assertThat(run("bob", "config show " + root + namespace).err()).contains("not permitted");
+    assertThat(run("admin", "tenant remove -r " + name).err()).isEmpty();
+    assertThat(run("reader", "config show /" + name).err()).contains("not permitted");
+  }
+
   @Test
   void tenant_isAddedShownListedAndRemoved() throws InterruptedException {
     String add = "tenant add billing --owner user:ann --reader user:reader --znodes 4 --bytes 1KiB";
