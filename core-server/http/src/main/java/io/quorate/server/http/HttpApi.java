@@ -116,9 +116,13 @@ public final class HttpApi implements HttpProtocol {
     Supplier<Duration> age = () -> Duration.ofNanos(System.nanoTime() - now);
     ApiRequest request =
         new ApiRequest("POST", path, Map.of(), body, user, age, new CompletableFuture<>(), null);
+    return inTurn(user, () -> answer(request, () -> {}));
+  }
+
+  private <T> CompletableFuture<T> inTurn(User user, Supplier<CompletableFuture<T>> request) {
     CompletableFuture<Void> turn = new CompletableFuture<>();
     // In this order, because a turn that is complete already would run the request on this thread.
-    CompletableFuture<Response> response = turn.thenCompose(begun -> answer(request, () -> {}));
+    CompletableFuture<T> response = turn.thenCompose(begun -> request.get());
     scheduler.of(user).execute(() -> turn.complete(null));
     return response;
   }
@@ -129,14 +133,13 @@ public final class HttpApi implements HttpProtocol {
    */
   public <T> CompletableFuture<T> withReleases(
       User user, String root, Function<Releases, CompletableFuture<T>> action) {
-    return completedFuture(user)
-        .thenComposeAsync(
-            same ->
+    return inTurn(
+            user,
+            () ->
                 clients
                     .get()
                     .parse(
-                        user, (client, parser) -> action.apply(new Releases(client, root, parser))),
-            scheduler.of(user))
+                        user, (client, parser) -> action.apply(new Releases(client, root, parser))))
         .exceptionallyCompose(
             failure -> CompletableFuture.failedFuture(ClientFailures.toProblem(failure)));
   }
