@@ -11,6 +11,8 @@ import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.WriteOp;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.config.Release;
+import io.quorate.recipes.config.Releases;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.backup.SavedState;
 import io.quorate.server.cli.CommandRun;
@@ -42,6 +44,9 @@ class BackupTest extends BackupFixture {
     QuorateClient writer = client(1);
     createMany(writer, "/orders", 600);
     writer.setAcl("/orders/7", Acl.READ_ONLY, WriteOp.ANY_VERSION);
+    Releases releases = new Releases(writer, "/config");
+    Release first = releases.draft().message("Why").put("a", new byte[1]).publish().orElseThrow();
+    Release second = releases.draft().delete("a").publish().orElseThrow();
     closeClients();
     NodeStatus before = awaitEqualStates();
     String file = backup(2);
@@ -75,6 +80,9 @@ class BackupTest extends BackupFixture {
     assertThat(Zxid.epoch(after.appliedZxid())).isGreaterThan(Zxid.epoch(lastToken));
     assertThat(asOperator(OK, "diff", file, url(3)).out()).isEmpty();
     assertThat(client(3).exists("/later")).isEmpty();
+    Releases restored = new Releases(client(3), "/config");
+    assertThat(restored.list()).containsExactly(second, first);
+    assertThat(restored.rollbackTo(1).publish()).map(Release::number).contains(3L);
   }
 
   @Test
