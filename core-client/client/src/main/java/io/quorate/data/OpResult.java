@@ -246,7 +246,7 @@ public sealed interface OpResult {
   /**
    * The servers have recorded a release.
    *
-   * @param number its number in the history
+   * @param number its number in the history; 0 if it changed only folders or ephemeral znodes
    * @param timeMillis its log time, since 1970
    * @param author the identities of the client, as the servers know them
    */

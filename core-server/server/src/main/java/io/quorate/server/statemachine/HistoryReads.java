@@ -88,7 +88,7 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
   long newest(String path) {
     long newest = Summary.of(history.at(HistoryStore.TOP + path)).newest();
     unless((newest == 0 && !values.exists(path)) || mayNow(Acl.READ, path), ErrorCode.NO_AUTH);
-    return newest;
+    return newest > 0 ? newest : nearestSummary(path).dropped(); // it may have lost all changes
   }
 
   /** Returns the changes of a value, the newest first, without a check of permissions. */
@@ -115,16 +115,14 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
     return found != null ? found : nearest(tree, ZnodePath.parent(path));
   }
 
-  private long dropped(String path) {
-    return history.exists(HistoryStore.TOP)
-        ? Summary.of(nearest(history, HistoryStore.TOP + path)).dropped()
-        : 0;
+  private Summary nearestSummary(String path) {
+    return Summary.of(
+        history.exists(HistoryStore.TOP) ? nearest(history, HistoryStore.TOP + path) : null);
   }
 
   /** See {@link StateView#withholds}. */
   boolean withholds(String path, long zxid) {
-    FoundZnode folder = history.at(HistoryStore.versionsOf(path));
-    if (folder != null && zxid <= folder.dataView().getLong()) {
+    if (isPossible(path) && zxid <= nearestSummary(path).withheld()) {
       return true; // the journal can outlast a purge or a deletion in the history
     }
     return versions(path, "").stream()
@@ -140,7 +138,7 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
         next = version;
       }
     }
-    unless(number >= dropped(path), ErrorCode.NO_NODE);
+    unless(number >= nearestSummary(path).dropped(), ErrorCode.NO_NODE);
     if (next == null) {
       FoundZnode now = values.at(path);
       return now == null || statOfValue(now) == null ? NO_VALUE : now.data();
@@ -184,7 +182,7 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
     private void visit(String path, String from) {
       FoundZnode znode = history.at(HistoryStore.TOP + path);
       if (znode == null) {
-        completeAfter = Math.max(completeAfter, dropped(path));
+        completeAfter = Math.max(completeAfter, nearestSummary(path).dropped());
         return;
       }
       List<Acl> acl = nearest(values, path).acl();

@@ -238,6 +238,23 @@ final class HistoryRecorder {
     return extraBytes;
   }
 
+  /** Returns the final result of a release. It uses its number only if it has changed a value. */
+  OpResult end(OpResult.Released begun) {
+    return replaced.entrySet().stream()
+            .anyMatch(
+                each ->
+                    releaseOf(each.getKey()) != null && isRecorded(each.getKey(), each.getValue()))
+        ? begun
+        : new OpResult.Released(0, begun.timeMillis(), begun.author());
+  }
+
+  private boolean isRecorded(String path, Replaced old) {
+    // The list of a deleted folder still protects the values that it once had.
+    return old.stat() != null
+        || HistoryReads.statOfValue(context.tree().at(path)) != null
+        || (old.deletedAcl() != null && store.tree.exists(HistoryStore.versionsOf(path)));
+  }
+
   /** Stores the changes of a transaction that has succeeded. */
   void commit(long zxid) {
     if (replaced.isEmpty() && purged.isEmpty()) {
@@ -246,10 +263,7 @@ final class HistoryRecorder {
     Map<String, List<String>> byTop = new TreeMap<>();
     replaced.forEach(
         (path, old) -> {
-          // The list of a deleted folder still protects the values that it once had.
-          if (old.stat() != null
-              || HistoryReads.statOfValue(context.tree().at(path)) != null
-              || (old.deletedAcl() != null && store.tree.exists(HistoryStore.versionsOf(path)))) {
+          if (isRecorded(path, old)) {
             byTop.computeIfAbsent(topOf(path), top -> new ArrayList<>()).add(path);
           }
         });

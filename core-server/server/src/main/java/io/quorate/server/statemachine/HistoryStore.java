@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   /h/config/a.yml                                 a {@link Summary}; each ancestor has one too
- *   /h/config/a.yml/.quorate-versions               the zxid of the last dropped, restricted change
  *   /h/config/a.yml/.quorate-versions/NUMBER        a {@link Version}
  *   /h/config/a.yml/.quorate-versions/NUMBER/data   the data that it replaced, unless purged
  * </pre>
@@ -58,15 +57,16 @@ final class HistoryStore {
   /**
    * @param newest the number of the newest change at or below the path
    * @param dropped the newest dropped change of this value, or of a descendant without a summary
+   * @param withheld the zxid of the newest such change that was purged or restricted
    * @param isFollowed whether plain writes of new values below the path are recorded
    */
-  record Summary(long newest, long dropped, boolean isFollowed) {
+  record Summary(long newest, long dropped, long withheld, boolean isFollowed) {
     static Summary of(@Nullable FoundZnode znode) {
       if (znode == null) {
-        return new Summary(0, 0, false);
+        return new Summary(0, 0, 0, false);
       }
       ByteBuffer in = znode.dataView();
-      return new Summary(in.getLong(), in.getLong(), in.get() != 0);
+      return new Summary(in.getLong(), in.getLong(), in.getLong(), in.get() != 0);
     }
   }
 
@@ -147,7 +147,7 @@ final class HistoryStore {
     raise(TOP + path, number);
     String folder = versionsOf(path);
     if (!tree.exists(folder)) {
-      put(folder, new byte[Long.BYTES]);
+      put(folder, new byte[0]);
     }
     List<Acl> acl = Objects.requireNonNullElse(version.deletedAcl(), Acl.OPEN);
     String at = versionOf(path, number);
@@ -166,9 +166,9 @@ final class HistoryStore {
     if (old.newest() >= number) {
       return old;
     }
-    long droppedAbove = at.equals(TOP) ? 0 : raise(ZnodePath.parent(at), number).dropped();
-    Summary raised =
-        new Summary(number, found == null ? droppedAbove : old.dropped(), old.isFollowed());
+    Summary above = at.equals(TOP) ? old : raise(ZnodePath.parent(at), number);
+    Summary lost = found == null ? above : old;
+    Summary raised = new Summary(number, lost.dropped(), lost.withheld(), old.isFollowed());
     putSummary(at, raised);
     return raised;
   }
@@ -176,7 +176,7 @@ final class HistoryStore {
   void follow(String path) {
     Summary old = summary(TOP + path);
     if (old.newest() > 0) {
-      putSummary(TOP + path, new Summary(old.newest(), old.dropped(), true));
+      putSummary(TOP + path, new Summary(old.newest(), old.dropped(), old.withheld(), true));
     }
   }
 
@@ -240,7 +240,7 @@ final class HistoryStore {
       left -= weight(tree.at(below));
     }
     if (existing(at).childCount() == 0 && !at.equals(TOP)) {
-      noteDropped(ZnodePath.parent(at), summary(at).newest());
+      noteDropped(ZnodePath.parent(at), summary(at).newest(), summary(at).withheld());
       tree.delete(existing(at), 1);
     }
   }
@@ -248,6 +248,7 @@ final class HistoryStore {
   private void dropVersions(String folder, long budget, int kept) {
     FoundZnode found = existing(folder);
     long dropped = 0;
+    long withheld = 0;
     while (found.childCount() > DataLimits.HISTORY_VERSIONS_MAX
         || (found.childCount() > kept && weight(found) > budget)) {
       FoundZnode first = found.childrenAfter("").next();
@@ -255,7 +256,7 @@ final class HistoryStore {
       HistoryEntry entry = Version.of("", first).entry();
       dropped = entry.number();
       if (!entry.purgedBy().isEmpty() || !first.acl().equals(Acl.OPEN)) {
-        put(folder, new ByteWriter(Long.BYTES).putLong(entry.zxid()).toBytes());
+        withheld = entry.zxid();
       }
       deleteData(folder + "/" + oldest);
       found = tree.delete(existing(folder + "/" + oldest), 1);
@@ -263,13 +264,19 @@ final class HistoryStore {
     if (found.childCount() == 0) {
       tree.delete(found, 1);
     }
-    noteDropped(ZnodePath.parent(folder), dropped);
+    noteDropped(ZnodePath.parent(folder), dropped, withheld);
   }
 
-  private void noteDropped(String at, long number) {
+  private void noteDropped(String at, long number, long withheld) {
     Summary old = summary(at);
-    if (number > old.dropped()) {
-      putSummary(at, new Summary(old.newest(), number, old.isFollowed()));
+    if (number > old.dropped() || withheld > old.withheld()) {
+      putSummary(
+          at,
+          new Summary(
+              old.newest(),
+              Math.max(number, old.dropped()),
+              Math.max(withheld, old.withheld()),
+              old.isFollowed()));
     }
   }
 
@@ -278,7 +285,8 @@ final class HistoryStore {
   }
 
   private void putSummary(String at, Summary summary) {
-    ByteWriter out = new ByteWriter(0).putLongs(summary.newest(), summary.dropped());
+    ByteWriter out =
+        new ByteWriter(0).putLongs(summary.newest(), summary.dropped(), summary.withheld());
     put(at, out.putBoolean(summary.isFollowed()).toBytes());
   }
 

@@ -134,6 +134,9 @@ final class Operations {
       return new OpResult.Failure(ErrorCode.OVERLOADED, 0, stateBytesMax, bytesAfter);
     }
     context.keep();
+    if (!results.isEmpty() && results.get(0) instanceof OpResult.Released begun) {
+      results.set(0, context.recorder().end(begun));
+    }
     return new OpResult.MultiDone(results);
   }
 

@@ -12,8 +12,6 @@ import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
-import io.quorate.server.codec.SnapshotCodec;
-import io.quorate.server.codec.SnapshotLoader;
 import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.tree.TreeView;
 import java.util.ArrayList;
@@ -53,11 +51,7 @@ class HistoryTest {
   }
 
   private void assertSurvivesASnapshot() {
-    SnapshotLoader loader = new SnapshotLoader();
-    try (StateView view = subject.machine.view()) {
-      SnapshotCodec.blocks(view).forEachRemaining(loader::accept);
-    }
-    StateMachine loaded = loader.finish();
+    StateMachine loaded = HistoryFuzzTest.copy(subject.machine);
     assertThat(loaded.digestAnew()).isEqualTo(subject.machine.digest());
     assertThat(loaded.stateBytes()).isEqualTo(subject.machine.stateBytes());
     assertThat(HistoryStore.weight(loaded.history.tree.at("/")))
@@ -98,6 +92,37 @@ class HistoryTest {
     }
     assertThat(publish("/c/quiet", 1)).isEqualTo(1_221);
     assertSurvivesASnapshot();
+  }
+
+  @Test
+  void evictedFolder_stillFailsOldConditions_andHidesPurgedData() {
+    long stale = publish("/c/app/a", 1_000_000);
+    long leaked = subject.zxid();
+    publish("/c/app/a", 1_000_000);
+    subject.multi(new WriteOp.PurgeHistory("/c/app/a"));
+    subject.write(new WriteOp.Delete("/c/app/a", -1));
+    IntStream.range(0, 160).forEach(i -> publish("/c/" + i / 2, 500_000));
+    assertThat(entries("/c/app")).isEmpty();
+
+    OpResult late =
+        subject.multi(new WriteOp.Release("/c/app", "", "", stale, -1), write("/c/app/b", 1));
+
+    assertThat(Subject.code(late)).isEqualTo(ErrorCode.BAD_VERSION);
+    try (StateView view = subject.machine.view()) {
+      assertThat(view.withholds("/c/app/a", leaked, acl -> true)).isTrue();
+    }
+    publish("/c/app/a", 1);
+    try (StateView view = subject.machine.view()) {
+      assertThat(view.withholds("/c/app/a", leaked, acl -> true)).isTrue();
+      assertThat(view.withholds("/c/app/a", subject.zxid(), acl -> true)).isFalse();
+    }
+  }
+
+  @Test
+  void releaseThatRecordsNothing_hasNoNumber() {
+    subject.create("/ephemeral", CreateMode.EPHEMERAL);
+
+    assertThat(publish("/ephemeral", 1)).isZero();
   }
 
   @Test

@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * One atomic change of values.
  *
- * @param number rises with each change below the same top-level znode, so a folder can have gaps
+ * @param number rises with each change below the same top-level znode, so a folder can have gaps.
+ *     It is 0 if only ephemeral znodes changed
  * @param zxid the id of the transaction
  * @param timeMillis when the leader accepted it, in milliseconds since 1970
  * @param author the identities that the servers verified, such as {@code user:ann}. It begins with
