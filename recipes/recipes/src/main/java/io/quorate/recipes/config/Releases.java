@@ -335,8 +335,8 @@ public final class Releases {
    * @param number the number of a release, or of a change outside a release
    */
   public CompletableFuture<Optional<byte[]>> valueAtAsync(String key, long number) {
-    return newestAsync()
-        .thenCompose(newest -> number > newest ? failedFuture(unknown(number)) : read(key, number))
+    return requirePast(number)
+        .thenCompose(past -> read(key, number))
         .thenApply(znode -> Optional.ofNullable(dataOf(znode)));
   }
 
@@ -400,7 +400,13 @@ public final class Releases {
    * @param number the number of a release, or of a change outside a release
    */
   public Draft rollbackTo(long number) {
-    return new Draft(client, this, () -> history().thenCompose(history -> stateAt(history, number)))
+    return new Draft(
+            client,
+            this,
+            () ->
+                requirePast(number)
+                    .thenCompose(past -> history())
+                    .thenCompose(history -> stateAt(history, number)))
         .message("Roll back to release " + number);
   }
 
@@ -417,9 +423,6 @@ public final class Releases {
   }
 
   private CompletableFuture<Draft.Rollback> stateAt(OpResult.HistoryPage history, long number) {
-    if (number < 0 || number > history.newest()) {
-      throw unknown(number);
-    }
     if (number < history.completeAfter()) {
       throw new ReleaseNotFoundException(
           ("Cannot roll %s back to release %d. Changes up to release %d have left the history,"
@@ -457,6 +460,23 @@ public final class Releases {
                     changes.stream()
                         .map(each -> new ValueChange(each.key(), each.after(), each.before()))
                         .toList()));
+  }
+
+  /** Also accepts a later release of neighbouring values, if this client may read their folder. */
+  private CompletableFuture<Void> requirePast(long number) {
+    Releases folder = new Releases(client, rootOf(root), parser);
+    return newestAsync()
+        .thenCompose(
+            own ->
+                number <= own
+                    ? completedFuture(own)
+                    : Futures.orIf(NoAuthException.class, folder.newestAsync(), own))
+        .thenAccept(
+            newest -> {
+              if (number < 0 || number > newest) {
+                throw unknown(number);
+              }
+            });
   }
 
   private ReleaseNotFoundException unknown(long number) {

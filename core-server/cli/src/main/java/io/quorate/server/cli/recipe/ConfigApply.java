@@ -27,6 +27,9 @@ final class ConfigApply {
   /** A longer subject of a commit may not fit into a release. */
   private static final int SUBJECT_CHARS_MAX = 200;
 
+  /** Fewer files are often renamed together. */
+  private static final int WRONG_FOLDER_VALUES_MIN = 3;
+
   @Mixin private ConfigFolder folder = new ConfigFolder();
   @Mixin private ReleaseOptions options = new ReleaseOptions();
 
@@ -35,7 +38,11 @@ final class ConfigApply {
       description = "Also replace or delete values that others changed since the last apply.")
   private boolean overwrite;
 
-  @Option(names = "--prune", description = "Also delete values that did not come from the folder.")
+  @Option(
+      names = "--prune",
+      description =
+          "Also delete values that did not come from the folder, and accept a folder with entirely"
+              + " new files.")
   private boolean prune;
 
   int run(QuorateCommand quorate) throws InterruptedException {
@@ -60,6 +67,17 @@ final class ConfigApply {
   private int apply(
       QuorateCommand quorate, Releases releases, ConfigFolder.Content content, LastApply last)
       throws InterruptedException {
+    List<String> applied = last.zxids().keySet().stream().filter(folder::includes).toList();
+    if (!prune
+        && applied.size() >= WRONG_FOLDER_VALUES_MIN
+        && applied.stream().noneMatch(content.files()::containsKey)) {
+      throw ConfigFolder.refused(
+          "The folder has none of the "
+              + applied.size()
+              + " values of the last apply to "
+              + folder.root()
+              + ". Check the folder and --root, or delete these values with --prune.");
+    }
     SortedMap<String, StoredValue> stored = releases.readableValues();
     SortedSet<String> keys = new TreeSet<>(content.files().keySet());
     keys.addAll(last.zxids().keySet());

@@ -1,9 +1,9 @@
 package io.quorate.server.cli.recipe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.zookeeper.CreateMode.PERSISTENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.data.DataLimits;
@@ -21,6 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.zookeeper.ZKUtil;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,14 +147,53 @@ class ConfigCommandTest extends ProgramFixture {
     assertThat(client().exists(path)).isEmpty();
   }
 
-  /** ZooKeeper's deleteall sends one transaction with the znodes that it sees. */
+  /** ZooKeeper's deleteall sends one transaction, and does not see the list of the last apply. */
   @Test
-  void appliedFolder_canBeDeletedWithoutItsHiddenList_andRestored() throws Exception {
-    write("a", "1");
+  void changesByZooKeepersClient_areOutsideARelease_andCanBeRolledBack() throws Exception {
+    path = "/config";
+    write("a", "1", "b", "1", "shop/c", "1");
     apply(0, "");
-    client().multi(Op.delete(path + "/a"), Op.delete(path));
+    try (ZooKeeper zk = new ZooKeeper(ensemble.connectString(), 30_000, event -> {})) {
+      zk.setData("/config/a", new byte[1], -1);
+      zk.create("/config/new", new byte[1], ZooDefs.Ids.OPEN_ACL_UNSAFE, PERSISTENT);
+      zk.delete("/config/b", -1);
+      assertThat(ZKUtil.deleteRecursive(zk, path, 1_000)).isTrue();
+      assertThat(zk.exists(path, false)).isNull();
+    }
+
+    assertThat(quorate.releases(path).list())
+        .filteredOn(Release::isOutside)
+        .map(release -> String.join(" ", release.keys()))
+        .containsExactly("a new shop/c", "b", "new", "a");
     run(0, "rollback @ 1");
     assertThat(apply(0, "")).isEqualTo("Nothing to change.\n");
+  }
+
+  @Test
+  void wrongFolder_isRefusedWithoutPrune() throws Exception {
+    write("a", "1", "b", "1", "c", "1");
+    apply(0, "");
+    Directories.delete(file(""));
+    write("other", "1");
+
+    for (String options : List.of("", "--dry-run", "--overwrite")) {
+      assertThat(apply(1, options)).contains("none of the 3 values", "--prune");
+    }
+    assertThat(values()).containsOnlyKeys("a", "b", "c");
+    apply(3, "--dry-run --exclude a --exclude b --exclude c");
+    apply(0, "--prune");
+    assertThat(values()).containsOnlyKeys("other");
+  }
+
+  @Test
+  void value_isKnownAsOfALaterReleaseOfAnother() {
+    run(0, "set @/a 1");
+    run(0, "set @/b 2");
+
+    assertThat(run(0, "get @/a 2")).isEqualTo("1\n");
+    assertThat(run(0, "rollback @/a 2")).isEqualTo("Nothing to change.\n");
+    run(1, "get @/a 3");
+    run(1, "rollback @/a 3");
   }
 
   @Test
