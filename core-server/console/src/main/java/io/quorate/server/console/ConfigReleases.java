@@ -34,29 +34,9 @@ import org.jspecify.annotations.Nullable;
 record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
   private static final int LIST_MAX = 500;
 
-  record Row(
-      long number,
-      long timeMillis,
-      String author,
-      String message,
-      String commit,
-      List<String> keys,
-      boolean isOutside) {
-    static Row of(Release it) {
-      return new Row(
-          it.number(),
-          it.timeMillis(),
-          it.author(),
-          it.message(),
-          it.commit(),
-          it.keys(),
-          it.isOutside());
-    }
-  }
-
   record Change(String key, String kind, List<String> difference) {}
 
-  record Detail(Row release, List<Change> changes) {}
+  record Detail(Release release, List<Change> changes) {}
 
   /**
    * @param revision from which the user started; empty for a new znode
@@ -89,8 +69,8 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
 
   private record Plan(String root, Function<Releases, Draft> draft, List<Obstacle> obstacles) {}
 
-  List<Row> all(String root) {
-    return ask(root, Releases::listAsync).stream().limit(LIST_MAX).map(Row::of).toList();
+  List<Release> all(String root) {
+    return ask(root, Releases::listAsync).stream().limit(LIST_MAX).toList();
   }
 
   Detail one(String root, long number) {
@@ -102,7 +82,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
                 () ->
                     HttpProblem.Code.NOT_FOUND.because(
                         "The history of %s has no release %d that you may read.", root, number));
-    return new Detail(Row.of(release), describe(ask(root, it -> it.changesAsync(number))));
+    return new Detail(release, describe(ask(root, it -> it.changesAsync(number))));
   }
 
   Review review(Proposal proposal) {
@@ -129,7 +109,10 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
     return ask(
             plan.root(),
             releases -> {
-              Draft draft = plan.draft().apply(releases).message(proposal.message());
+              Draft draft = plan.draft().apply(releases);
+              if (!proposal.message().isBlank()) {
+                draft.message(proposal.message());
+              }
               return (proposal.rollbackTo() == null
                       ? draft
                       : draft.after(Math.max(0, proposal.newest())))
@@ -205,11 +188,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
               Objects.requireNonNullElse(it.before(), new byte[0]),
               Objects.requireNonNullElse(it.after(), new byte[0]));
       lines.forEach(line -> budget.spend(line.length()));
-      described.add(
-          new Change(
-              it.key(),
-              it.before() == null ? "new" : it.after() == null ? "deleted" : "edited",
-              lines));
+      described.add(new Change(it.key(), it.kind(), lines));
     }
     return described;
   }

@@ -2,6 +2,7 @@ package io.quorate.server.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.data.ConfigZnodes;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.config.ConfigLayout;
 import io.quorate.recipes.config.DocumentSyntaxException;
@@ -55,12 +56,14 @@ record ConfigValues(ReadableTree tree) {
 
   /** Whether the children of a folder can be configuration. */
   boolean mayBeIn(String folder) {
-    return (folder + "/").contains("/config/") || tree.state().hasHistory(folder);
+    return (folder + "/").contains("/" + ConfigZnodes.ROOT_NAME + "/")
+        || tree.state().hasHistory(folder);
   }
 
   /** Whether a value at this path is configuration. It need not exist. */
   boolean covers(String path) {
-    return isPossible(path) && (path.contains("/config/") || tree.state().isFollowed(path));
+    return isPossible(path)
+        && (path.contains("/" + ConfigZnodes.ROOT_NAME + "/") || tree.state().isFollowed(path));
   }
 
   boolean isAt(String path) {
@@ -75,7 +78,7 @@ record ConfigValues(ReadableTree tree) {
   }
 
   private static boolean isPossible(String path) {
-    return StateView.canHaveHistory(path) && !path.contains("/.");
+    return StateView.canHaveHistory(path) && !ConfigZnodes.isSkipped(path);
   }
 
   /** Returns the path of a root or a value, or throws an {@link HttpProblem}. */
@@ -87,14 +90,6 @@ record ConfigValues(ReadableTree tree) {
           path);
     }
     return path;
-  }
-
-  static String keyOf(String root, String path) {
-    return path.substring(Math.min(path.length(), root.length() + 1));
-  }
-
-  static String pathOf(String root, String key) {
-    return valid(key.isEmpty() ? root : ZnodePath.child(root, key));
   }
 
   Listing all(String root) {
@@ -114,7 +109,7 @@ record ConfigValues(ReadableTree tree) {
               new Row(
                   key,
                   application,
-                  keyOf(application, name),
+                  name.substring(Math.min(name.length(), end + 1)),
                   znode.stat().mtimeMillis(),
                   isBroken));
         });
@@ -126,10 +121,7 @@ record ConfigValues(ReadableTree tree) {
     if (key.contains("/")) {
       return key.substring(0, key.indexOf('/'));
     }
-    return switch (Documents.formatOf(key)) {
-      case YAML, PROPERTIES -> key.substring(0, key.lastIndexOf('.'));
-      case JSON, TEXT -> "";
-    };
+    return ConfigLayout.documentName(key);
   }
 
   /** A hyphen begins a profile if another name confirms the application or the profile. */
@@ -152,7 +144,7 @@ record ConfigValues(ReadableTree tree) {
       return;
     }
     if (StateView.isValue(znode) && (!path.equals(root) || znode.stat().dataLength() > 0)) {
-      values.put(keyOf(root, path), znode);
+      values.put(ConfigZnodes.keyOf(root, path), znode);
     }
     tree.children(path).forEach(name -> collect(root, ZnodePath.child(path, name), values));
   }
@@ -174,7 +166,7 @@ record ConfigValues(ReadableTree tree) {
         EffectiveProperties.of(
             layout,
             values.keySet(),
-            key -> ReadableTree.dataOf(tree.require(pathOf(root, key))),
+            key -> ReadableTree.dataOf(tree.require(ConfigZnodes.pathOf(root, key))),
             tree.budget());
     result.warnings().addAll(gaps(values));
     return result;
@@ -205,7 +197,7 @@ record ConfigValues(ReadableTree tree) {
     String root = Releases.rootOf(path);
     return new Stored(
         root,
-        keyOf(root, path),
+        ConfigZnodes.keyOf(root, path),
         data != null,
         revisionOf(find(path)),
         textOf(data),

@@ -3,6 +3,7 @@ package io.quorate.server.console;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorate.recipes.config.Documents;
+import io.quorate.recipes.internal.PropertyLine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
@@ -10,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,9 +103,9 @@ record PropertyFiles(Budget budget) {
     Deque<Map<String, String>> documents = new ArrayDeque<>();
     Map<String, String> document = new LinkedHashMap<>();
     String previous = "";
-    for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
+    for (PropertyLine each : PropertyLine.split(text)) {
       budget.checkTime();
-      String line = lines.next();
+      String line = text.substring(each.start(), each.end());
       if (line.matches("[#!]---\\s*+") && !previous.startsWith(line.substring(0, 1))) {
         if (!document.isEmpty()) {
           documents.add(document);
@@ -114,8 +114,8 @@ record PropertyFiles(Budget budget) {
         continue;
       }
       previous = line.stripLeading();
-      if (!previous.startsWith("#") && !previous.startsWith("!")) {
-        readProperty(line, lines, document);
+      if (!each.isComment()) {
+        readProperty(line, document);
       } else if (document.isEmpty() && !documents.isEmpty()) {
         document = documents.removeLast();
       }
@@ -124,15 +124,9 @@ record PropertyFiles(Budget budget) {
     return List.copyOf(documents);
   }
 
-  private void readProperty(String first, Iterator<String> lines, Map<String, String> into)
-      throws IOException {
-    StringBuilder whole = new StringBuilder(first);
-    for (String line = first; line.replace("\\\\", "").endsWith("\\") && lines.hasNext(); ) {
-      line = lines.next();
-      whole.append('\n').append(line);
-    }
+  private void readProperty(String line, Map<String, String> into) throws IOException {
     Properties one = new Properties();
-    one.load(new StringReader(whole.toString()));
+    one.load(new StringReader(line));
     for (String name : one.stringPropertyNames()) {
       String value = one.getProperty(name);
       if (name.endsWith("[]")) {

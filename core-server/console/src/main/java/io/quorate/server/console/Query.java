@@ -1,5 +1,6 @@
 package io.quorate.server.console;
 
+import io.quorate.data.ConfigZnodes;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.web.HttpProblem;
 import java.util.List;
@@ -37,7 +38,7 @@ record Query(Map<String, String> parameters) {
 
   /** Returns the root of a configuration. */
   String root() {
-    return ConfigValues.valid(parameters.getOrDefault("root", "/config"));
+    return ConfigValues.valid(parameters.getOrDefault("root", ConfigZnodes.DEFAULT_ROOT));
   }
 
   /** Reads a short list with commas. */

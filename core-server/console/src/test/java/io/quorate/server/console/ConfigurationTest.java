@@ -42,7 +42,7 @@ class ConfigurationTest extends ConsoleFixture {
                 edited("/t/config/a", "2"), edited("/t/config/b", null), edited("/t/config/c", "")))
         .isEmpty();
     assertThat(each(get("release?root=/t/config&number=2").path("changes"), "/kind"))
-        .containsExactly("edited", "deleted", "new");
+        .containsExactly("change", "delete", "create");
     assertThat(each(get("summary").path("configRoots"), "")).containsExactly("/t/config");
 
     Map<String, Object> rollback = new HashMap<>(Map.of("root", "/t/config", "rollbackTo", 1));
@@ -61,6 +61,8 @@ class ConfigurationTest extends ConsoleFixture {
         .containsExactly("1", "{cipher}abc");
     assertThat(each(get("releases?root=/t/config"), "/isOutside"))
         .containsExactly("false", "true", "false", "false");
+    assertThat(each(get("releases?root=/t/config"), "/message"))
+        .startsWith("Roll back to release 1");
 
     assertThat(
             permitted("publish", Map.of("root", "/t/config/a", "rollbackTo", 2, "newest", 4))

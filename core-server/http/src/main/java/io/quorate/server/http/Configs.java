@@ -8,6 +8,7 @@ import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
+import io.quorate.data.ConfigZnodes;
 import io.quorate.data.DataLimits;
 import io.quorate.data.HistoryEntry;
 import io.quorate.data.ZnodeStat;
@@ -184,6 +185,10 @@ final class Configs {
 
   CompletableFuture<Write.Written> set(ApiRequest request, Parameters in) {
     String path = in.recipePath("path");
+    if (ConfigZnodes.isSkipped(path)) {
+      throw HttpProblem.Code.INVALID_REQUEST.because(
+          "Readers would skip %s. Use names that do not begin with a dot.", path);
+    }
     byte[] data = in.requiredData();
     Write write = new Write(clients, request, in, path);
     return write.repeat(
@@ -213,6 +218,7 @@ final class Configs {
     return Znodes.find(client, path, Consistency.LINEARIZABLE)
         .thenCompose(
             found -> {
+              // ArchitectureTest forbids thenApplyAsync in the server.
               CompletableFuture<Optional<Znode>> onParser = new CompletableFuture<>();
               CompletableFuture<Optional<Znode>> checked =
                   onParser.thenApply(

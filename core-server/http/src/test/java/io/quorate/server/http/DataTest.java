@@ -124,6 +124,7 @@ class DataTest extends HttpFixture {
     String lease = http.lease();
     assertThat(http.post("config/set", "path", "/a", "value", "{\"max\":200,}").detail())
         .contains("line 1");
+    assertThat(http.post("config/set", "path", "/config/.x", "value", "1").status()).isEqualTo(400);
 
     assertThat(
             http.post(

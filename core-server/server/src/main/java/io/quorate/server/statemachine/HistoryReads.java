@@ -3,6 +3,7 @@ package io.quorate.server.statemachine;
 import static io.quorate.server.session.Refusal.unless;
 
 import io.quorate.data.Acl;
+import io.quorate.data.ConfigZnodes;
 import io.quorate.data.DataLimits;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.HistoryEntry;
@@ -59,7 +60,7 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
       return null;
     }
     ZnodeStat stat = znode.stat();
-    return stat.version() == 0 && stat.dataLength() == 0 && stat.cversion() != 0 ? null : stat;
+    return ConfigZnodes.isFolder(stat, false) ? null : stat;
   }
 
   static boolean answers(ReadOp op) {
@@ -207,13 +208,13 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
         if (work < PAGE_BYTES_MAX) {
           visit(child, "");
         } else {
-          nextKey = keyOf(child);
+          nextKey = ConfigZnodes.keyOf(op.path(), child);
         }
       }
     }
 
     private void addEntries(String path) {
-      List<Version> versions = versions(path, keyOf(path));
+      List<Version> versions = versions(path, ConfigZnodes.keyOf(op.path(), path));
       work += versions.stream().mapToLong(version -> version.entry().bytes()).sum();
       for (Version version : versions.subList(0, Math.min(op.versions(), versions.size()))) {
         work += workOf(version.deletedAcl());
@@ -223,10 +224,6 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
         }
         entries.add(version.entry());
       }
-    }
-
-    private String keyOf(String path) {
-      return path.substring(Math.min(path.length(), op.path().length() + 1));
     }
 
     private static long workOf(@Nullable List<Acl> acl) {

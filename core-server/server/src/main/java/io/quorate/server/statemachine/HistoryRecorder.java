@@ -4,6 +4,7 @@ import static io.quorate.server.session.Refusal.unless;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
+import io.quorate.data.ConfigZnodes;
 import io.quorate.data.DataLimits;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.HistoryEntry;
@@ -215,8 +216,9 @@ final class HistoryRecorder {
       if (folder == null) {
         return false;
       }
-      if (folder.name().equals("config") || Summary.of(folder).isFollowed()) {
-        return path.indexOf("/.", end) < 0 && !isSequential(path); // those belong to other recipes
+      if (folder.name().equals(ConfigZnodes.ROOT_NAME) || Summary.of(folder).isFollowed()) {
+        // Such znodes belong to other recipes.
+        return !ConfigZnodes.isSkipped(path.substring(end)) && !isSequential(path);
       }
     }
     return false;

@@ -1,5 +1,6 @@
 package io.quorate.recipes.config;
 
+import io.quorate.data.ConfigZnodes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -48,6 +49,17 @@ public record ConfigLayout(String application, List<String> profiles) {
    */
   public ConfigLayout {
     profiles = profiles.isEmpty() ? List.of("default") : List.copyOf(profiles);
+  }
+
+  /**
+   * {@return the name without its extension; empty if applications read no such document}
+   *
+   * @param file for example {@code shop-prod.yml}
+   */
+  public static String documentName(String file) {
+    return EXTENSIONS.stream().anyMatch(file::endsWith)
+        ? file.substring(0, file.lastIndexOf('.'))
+        : "";
   }
 
   /** {@return the children of the root that can have values for the application} */
@@ -111,13 +123,11 @@ public record ConfigLayout(String application, List<String> profiles) {
     // 0 is the character after the slash.
     for (String key : keys.subSet(folder + "/", folder + "0")) {
       String name = key.substring(folder.length() + 1);
-      if (standard.contains(key) || ("/" + name).contains("/.")) {
+      if (standard.contains(key) || ConfigZnodes.isSkipped(name)) {
         continue;
       }
       // Most XML files, such as logback.xml, contain no properties.
-      if (name.contains("/")
-          || name.endsWith(".xml")
-          || EXTENSIONS.stream().noneMatch(name::endsWith)) {
+      if (name.contains("/") || name.endsWith(".xml") || documentName(name).isEmpty()) {
         properties.add(new Source(key, profile, name.replace('/', '.')));
       } else if (names().noneMatch(each -> name.startsWith(each + "-"))) {
         sources.add(new Source(key, profile, null));

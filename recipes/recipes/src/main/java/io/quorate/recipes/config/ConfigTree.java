@@ -3,13 +3,13 @@ package io.quorate.recipes.config;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
+import io.quorate.data.ConfigZnodes;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
-import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Waits;
 import java.util.HashSet;
@@ -176,7 +176,9 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     boolean isNews =
         was == null
             || !was.values().equals(now.values())
-            || changes.stream().anyMatch(each -> now.values().containsKey(keyOf(each.path())));
+            || changes.stream()
+                .anyMatch(
+                    each -> now.values().containsKey(ConfigZnodes.keyOf(path(), each.path())));
     return isNews ? now : null;
   }
 
@@ -191,7 +193,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
       if (was != null && text.equals(stored.get(key))) {
         was.value(key).ifPresent(entry::setValue);
       } else if (decrypts) {
-        String at = path() + "/" + key;
+        String at = ConfigZnodes.pathOf(path(), key);
         try {
           entry.setValue(
               Decryption.of(client).read(at, Codec.TEXT.encode(text), Codec.TEXT::decode));
@@ -223,8 +225,8 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     Set<Long> found = new HashSet<>();
     znodes.forEach(
         (at, znode) -> {
-          String key = keyOf(at);
-          if (key.isEmpty() || Releases.isHidden(key) || znode.data() == null) {
+          String key = ConfigZnodes.keyOf(path(), at);
+          if (key.isEmpty() || ConfigZnodes.isSkipped(key) || znode.data() == null) {
             return;
           }
           if (isFolder(at, znode.stat(), znodes)) {
@@ -243,18 +245,10 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     return values;
   }
 
-  /** Our parents have null data. Curator and kazoo create theirs with empty data. */
   private boolean isFolder(String at, ZnodeStat stat, SortedMap<String, Znode> znodes) {
     // 0 is the character after the slash.
-    return Parents.isUnwritten(stat)
-        && (stat.cversion() != 0
-            || folders.contains(stat.czxid())
-            || !znodes.subMap(at + "/", at + "0").isEmpty());
-  }
-
-  /** Returns an empty key for the path of the tree itself. */
-  private String keyOf(String at) {
-    return at.equals(path()) ? "" : at.substring(path().length() + 1);
+    return ConfigZnodes.isFolder(
+        stat, folders.contains(stat.czxid()) || !znodes.subMap(at + "/", at + "0").isEmpty());
   }
 
   /**
@@ -287,7 +281,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
 
   private byte[] bytesOf(String key, String text) {
     if (decrypts) {
-      Decryption.of(client).checkWrite(path() + "/" + key, text);
+      Decryption.of(client).checkWrite(ConfigZnodes.pathOf(path(), key), text);
     }
     try {
       return Codec.TEXT.encode(Objects.requireNonNull(text, key));

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.quorate.recipes.internal.PropertyLine;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -109,14 +110,12 @@ final class DocumentStrings {
   }
 
   private void inProperties() {
-    int start = 0;
-    while (start < text.length()) {
-      int end = endOfEntry(start);
-      Properties entry = properties(text.substring(start, end));
+    for (PropertyLine line : PropertyLine.split(text)) {
+      Properties entry = properties(text.substring(line.start(), line.end()));
       for (String key : entry.stringPropertyNames()) {
         visit(
-            start,
-            end,
+            line.start(),
+            line.end(),
             entry.getProperty(key),
             changed ->
                 escape(key, " =:#!")
@@ -124,23 +123,7 @@ final class DocumentStrings {
                     + (changed.startsWith(" ") ? "\\" : "")
                     + escape(changed, ""));
       }
-      start = end + 1;
     }
-  }
-
-  /** A backslash continues a line, except in a comment. */
-  private int endOfEntry(int start) {
-    int at = start;
-    while (at < text.length() && " \t\f".indexOf(text.charAt(at)) >= 0) {
-      at++;
-    }
-    boolean isComment = text.startsWith("#", at) || text.startsWith("!", at);
-    for (; at < text.length() && "\r\n".indexOf(text.charAt(at)) < 0; at++) {
-      if (text.charAt(at) == '\\' && !isComment) {
-        at += text.startsWith("\r\n", at + 1) ? 2 : 1;
-      }
-    }
-    return Math.min(at, text.length());
   }
 
   private void visit(int start, int end, String value, UnaryOperator<String> syntax) {

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import io.quorate.recipes.internal.PropertyLine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -174,15 +175,10 @@ public final class Documents {
   /** Only a Unicode escape can be wrong. The JDK's parser does not say where it is. */
   private static void checkProperties(String key, String document) {
     String text = document.replace("\r\n", "\n").replace('\r', '\n') + "\n";
-    boolean startsLine = true;
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (startsLine && (c == '#' || c == '!')) {
-        i = text.indexOf('\n', i);
-      } else if (c == '\\') {
-        char escaped = text.charAt(++i);
-        startsLine &= escaped == '\n';
-        for (int digit = 1; escaped == 'u' && digit <= 4; digit++) {
+    for (PropertyLine line : PropertyLine.split(text)) {
+      for (int i = line.start(); i < line.end() && !line.isComment(); i++) {
+        boolean isUnicode = text.charAt(i) == '\\' && text.charAt(++i) == 'u';
+        for (int digit = 1; isUnicode && digit <= 4; digit++) {
           if (!HexFormat.isHexDigit(text.charAt(i + digit))) {
             throw DocumentSyntaxException.at(
                 key,
@@ -192,8 +188,6 @@ public final class Documents {
                     + " \\\\.");
           }
         }
-      } else if (c != ' ' && c != '\t' && c != '\f') {
-        startsLine = c == '\n';
       }
     }
   }

@@ -10,6 +10,7 @@ import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RequestTooLargeException;
 import io.quorate.client.Znode;
+import io.quorate.data.ConfigZnodes;
 import io.quorate.data.CreateMode;
 import io.quorate.data.DataLimits;
 import io.quorate.data.OpResult;
@@ -132,7 +133,8 @@ public final class Draft {
    * Requires that a value has not changed since it was read.
    *
    * @param key the path of the value below the root
-   * @param stat its stat; null if the value must not exist
+   * @param stat its stat; null if the value must not exist. Unless the draft creates the value,
+   *     this needs the permission to read the root
    * @return this
    */
   public Draft expect(String key, @Nullable ZnodeStat stat) {
@@ -169,13 +171,14 @@ public final class Draft {
 
   private String valid(String key) {
     String fault =
-        Releases.isHidden(key)
+        ConfigZnodes.isSkipped(key.isEmpty() ? releases.root() : key)
             ? "names that begin with a dot are left out"
             : releases.pathOf(key).length() > DataLimits.RELEASE_PATH_CHARS_MAX
                 ? "its path has more than " + DataLimits.RELEASE_PATH_CHARS_MAX + " characters"
                 : ZnodePath.problemWith(releases.pathOf(key));
     if (fault != null) {
-      throw new IllegalArgumentException("config key '" + key + "': " + fault);
+      throw new IllegalArgumentException(
+          "config key '" + (key.isEmpty() ? releases.root() : key) + "': " + fault);
     }
     return key;
   }
@@ -266,6 +269,7 @@ public final class Draft {
 
   private CompletableFuture<Plan> plan(QuorateClient inTime) {
     // A transaction cannot check that a znode is missing, but it can check the whole folder.
+    // If this client may not read the folder, the servers refuse a release that needs the check.
     boolean needsNewest =
         Stream.concat(wanted.keySet().stream(), expected.keySet().stream()).distinct().count() > 1
             && (wanted.containsValue(Optional.empty()) || expected.containsValue(Optional.empty()));
@@ -273,7 +277,7 @@ public final class Draft {
         rollback != null
             ? rollback.get()
             : (needsNewest
-                    ? Futures.orIf(NoAuthException.class, releases.newestAsync(), -1L)
+                    ? Futures.orIf(NoAuthException.class, releases.newestAsync(), 0L)
                     : inTime.syncAsync().thenApply(synced -> -1L))
                 .thenApply(newest -> new Rollback(-1, newest, false, List.of()));
     return base.thenCompose(

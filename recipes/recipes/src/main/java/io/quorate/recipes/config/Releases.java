@@ -9,6 +9,7 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
+import io.quorate.data.ConfigZnodes;
 import io.quorate.data.DataLimits;
 import io.quorate.data.HistoryEntry;
 import io.quorate.data.OpResult;
@@ -16,7 +17,6 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Waits;
@@ -83,7 +83,8 @@ public final class Releases {
    */
   public static String rootOf(String path) {
     String names = path + "/";
-    return path.substring(0, names.indexOf('/', Math.max(0, names.indexOf("/config/")) + 1));
+    return path.substring(
+        0, names.indexOf('/', Math.max(0, names.indexOf("/" + ConfigZnodes.ROOT_NAME + "/")) + 1));
   }
 
   /** {@return the path above the keys} */
@@ -101,15 +102,20 @@ public final class Releases {
     if (!ZnodePath.isInSubtree(path, root)) {
       throw new IllegalArgumentException(path + " is not below " + root);
     }
-    return path.equals(root) ? "" : path.substring(ZnodePath.child(root, "").length());
+    return ConfigZnodes.keyOf(root, path);
   }
 
   Executor parser() {
     return parser;
   }
 
-  String pathOf(String key) {
-    return key.isEmpty() ? root : ZnodePath.child(root, key);
+  /**
+   * {@return the absolute path of a key}
+   *
+   * @param key the path of a value below the root
+   */
+  public String pathOf(String key) {
+    return ConfigZnodes.pathOf(root, key);
   }
 
   /** {@return a new draft without changes} */
@@ -170,7 +176,7 @@ public final class Releases {
       if (znode.stat().numChildren() > 0) {
         tree.prefetch(path, Integer.MAX_VALUE);
         tree.children(path).stream()
-            .filter(name -> !isHidden(name))
+            .filter(name -> !ConfigZnodes.isSkipped(name))
             .forEach(name -> collect(tree, ZnodePath.child(path, name), found));
       }
     }
@@ -191,7 +197,9 @@ public final class Releases {
               found.forEach(
                   (key, znode) -> {
                     byte[] data = dataOf(znode);
-                    if (data != null && !isHidden(key) && (data.length > 0 || !key.isEmpty())) {
+                    if (data != null
+                        && !ConfigZnodes.isSkipped(key)
+                        && (data.length > 0 || !key.isEmpty())) {
                       values.put(
                           key,
                           new StoredValue(
@@ -207,13 +215,7 @@ public final class Releases {
 
   /** Returns null for a missing znode and for a folder. */
   static byte @Nullable [] dataOf(@Nullable Znode znode) {
-    return znode == null || (Parents.isUnwritten(znode.stat()) && znode.stat().cversion() != 0)
-        ? null
-        : znode.data();
-  }
-
-  static boolean isHidden(String key) {
-    return key.startsWith(".") || key.contains("/.");
+    return znode == null || ConfigZnodes.isFolder(znode.stat(), false) ? null : znode.data();
   }
 
   /**

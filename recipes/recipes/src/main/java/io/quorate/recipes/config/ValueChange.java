@@ -9,4 +9,9 @@ import org.jspecify.annotations.Nullable;
  * @param before null if the change creates the value
  * @param after null if the change deletes the value
  */
-public record ValueChange(String key, byte @Nullable [] before, byte @Nullable [] after) {}
+public record ValueChange(String key, byte @Nullable [] before, byte @Nullable [] after) {
+  /** {@return {@code create}, {@code change} or {@code delete}} */
+  public String kind() {
+    return before == null ? "create" : after == null ? "delete" : "change";
+  }
+}

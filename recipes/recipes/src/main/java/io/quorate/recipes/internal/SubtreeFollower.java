@@ -99,6 +99,11 @@ public final class SubtreeFollower {
      */
     void refused(String path, @Nullable QuorateException refusal);
 
+    /** If true, {@link #changed} is also called if refusals leave no znode to show. Any thread. */
+    default boolean acceptsUnreadableRoots() {
+      return false;
+    }
+
     /** If false, only the new znode of a change has its data, which saves memory. Any thread. */
     default boolean needsOldData() {
       return true;
@@ -456,7 +461,11 @@ public final class SubtreeFollower {
     changing = new LinkedHashSet<>();
     untold = new LinkedHashMap<>();
     changes.sort(Comparator.comparing(ZnodeChange::path));
-    boolean isAny = refused.isEmpty() || roots.size() > 1 || !known.isEmpty() || !changes.isEmpty();
+    boolean isAny =
+        refused.isEmpty()
+            || owner.acceptsUnreadableRoots()
+            || !known.isEmpty()
+            || !changes.isEmpty();
     telling = true;
     ownersExecutor.execute(
         () -> {

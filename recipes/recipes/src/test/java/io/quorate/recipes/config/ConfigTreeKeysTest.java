@@ -94,7 +94,7 @@ class ConfigTreeKeysTest extends EnsembleFixture {
   }
 
   @Test
-  void folderWithOnlyAHistory_isNoKey() throws InterruptedException {
+  void folderOfADeletedValue_isNoKey() throws InterruptedException {
     try (Config<String> inside = Quorate.on(client).config(path + "/db/url", Codec.TEXT).start()) {
       inside.set("1");
       inside.set("2");

@@ -306,18 +306,4 @@ class ConfigTreeTest extends EnsembleFixture {
       assertThatThrownBy(() -> tree.update(Map.of())).isInstanceOf(IllegalArgumentException.class);
     }
   }
-
-  @Test
-  void historyOfAConfigInside_isNoKey() throws InterruptedException {
-    QuorateClient client = client("a");
-    try (ConfigTree tree = tree(client);
-        Config<String> inside =
-            Quorate.on(client).config(path + "/x", io.quorate.recipes.Codec.TEXT).start()) {
-      tree.await(LONG);
-      inside.set("1");
-      inside.set("2");
-      await("x", () -> tree.value("x").equals(Optional.of("2")));
-      assertThat(tree.snapshot().values()).hasSize(1);
-    }
-  }
 }

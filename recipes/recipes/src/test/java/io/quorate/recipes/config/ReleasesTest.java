@@ -118,6 +118,17 @@ class ReleasesTest extends EnsembleFixture {
     assertThat(texts()).isEqualTo(Map.of("a", "1"));
   }
 
+  @Test
+  void missingValue_cannotBeReliedOn_inAnUnreadableFolder() throws InterruptedException {
+    publish(releases.draft().put("d/a", bytes("1")).put("d/b", bytes("1")));
+    ann.setAcl(root, Acl.CREATOR_ALL);
+
+    assertThatThrownBy(ofBob.draft().put("d/a", bytes("2")).expect("d/c", null)::publish)
+        .isInstanceOf(NoAuthException.class);
+    publish(ofBob.draft().delete("d/b").put("d/c", bytes("3")).expect("d/c", null));
+    assertThat(texts()).isEqualTo(Map.of("d/a", "1", "d/c", "3"));
+  }
+
   private void assertHiddenFromBob(long number) {
     assertThatThrownBy(() -> ofBob.valueAt("a", number)).isInstanceOf(NoAuthException.class);
     assertThatThrownBy(() -> ofBob.changes(number)).isInstanceOf(ReleaseNotFoundException.class);

@@ -1,5 +1,6 @@
 package io.quorate.spring.config;
 
+import io.quorate.data.ConfigZnodes;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.config.ConfigLayout;
 import java.util.ArrayList;
@@ -95,7 +96,7 @@ final class ImportResolver implements ConfigDataLocationResolver<Imported> {
           "Expected quorate:, quorate:/root, quorate:/folder/* or quorate:/document.yml, found '%s'. Set the servers with quorate.connect."
               .formatted(location));
     }
-    return path.isEmpty() ? "/config" : path;
+    return path.isEmpty() ? ConfigZnodes.DEFAULT_ROOT : path;
   }
 
   /** Lets Spring Boot's resolver for files work on the snapshot. */

@@ -5,6 +5,7 @@ import io.quorate.recipes.CodecException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -15,6 +16,7 @@ import org.springframework.boot.context.config.ConfigDataLoaderContext;
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.context.config.StandardConfigDataLoader;
 import org.springframework.boot.context.config.StandardConfigDataResource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.origin.OriginTrackedValue;
 import org.springframework.boot.origin.TextResourceOrigin;
@@ -92,7 +94,10 @@ final class Imported extends ConfigDataResource {
       List<PropertySource<?>> sources = imported.content.apply(context);
       for (PropertySource<?> source : sources) {
         for (String key : Loading.keysOf(source)) {
-          if (CONNECTION.matcher(key).matches()) {
+          // Spring ignores case, hyphens and underscores in a name.
+          String name =
+              ConfigurationPropertyName.adapt(key, '.').toString().toLowerCase(Locale.ROOT);
+          if (CONNECTION.matcher(name.replace("-", "").replace('[', '.')).matches()) {
             throw new IllegalArgumentException(
                 "%s sets %s, which the import itself needs. Set it locally."
                     .formatted(imported.path, key));

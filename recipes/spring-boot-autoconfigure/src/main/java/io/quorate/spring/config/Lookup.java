@@ -1,5 +1,6 @@
 package io.quorate.spring.config;
 
+import io.quorate.data.ConfigZnodes;
 import io.quorate.data.ZnodePath;
 import java.util.List;
 import java.util.Set;
@@ -70,7 +71,7 @@ final class Lookup {
         .forEach(
             (refused, reason) -> {
               if (ZnodePath.isInSubtree(refused, path)
-                  && refused.indexOf("/.", path.length()) < 0) {
+                  && !ConfigZnodes.isSkipped(ConfigZnodes.keyOf(path, refused))) {
                 throw new IllegalStateException("Cannot import %s: %s".formatted(refused, reason));
               }
             });

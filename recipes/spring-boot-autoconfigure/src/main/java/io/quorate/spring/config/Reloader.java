@@ -21,6 +21,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -191,6 +192,7 @@ final class Reloader implements SmartLifecycle, ProblemSource {
         .systemProperties()
         .forEach(
             (key, value) -> environment.getSystemProperties().compute(key, (same, old) -> value));
+    followProfiles(change.loaded());
     imported.accept(change.loaded());
     propertiesBeans.replace(change.created());
     Set<String> keys = change.keys();
@@ -208,6 +210,17 @@ final class Reloader implements SmartLifecycle, ProblemSource {
     }
     imported.warnOfOverrides(environment, keys::contains);
     var unused = events.publish(new ConfigurationChanged(keys));
+  }
+
+  /** Spring Cloud's own refresh would bring back the values of a profile that stayed active. */
+  private void followProfiles(Loading.Result next) {
+    List<String> before = List.of(imported.accepted().environment().getActiveProfiles());
+    List<String> now = List.of(next.environment().getActiveProfiles());
+    if (!now.equals(before)) {
+      Stream<String> own =
+          Stream.of(environment.getActiveProfiles()).filter(it -> !before.contains(it));
+      environment.setActiveProfiles(Stream.concat(now.stream(), own).toArray(String[]::new));
+    }
   }
 
   /** Renews {@code @RefreshScope} beans and gateway routes. We do not depend on Spring Cloud. */

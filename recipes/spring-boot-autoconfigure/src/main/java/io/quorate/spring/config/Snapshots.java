@@ -8,11 +8,11 @@ import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Znode;
+import io.quorate.data.ConfigZnodes;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.config.Releases;
-import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.SubtreeFollower;
 import io.quorate.recipes.internal.Waits;
 import java.util.HashMap;
@@ -139,10 +139,13 @@ final class Snapshots implements AutoCloseable {
       onChange.run();
     }
 
+    @Override
+    public boolean acceptsUnreadableRoots() {
+      return true;
+    }
+
     private boolean isFolder(String path, Znode znode) {
-      return znode.data() == null
-          || (Parents.isUnwritten(znode.stat())
-              && (znode.stat().cversion() != 0 || parents.contains(path)));
+      return znode.data() == null || ConfigZnodes.isFolder(znode.stat(), parents.contains(path));
     }
 
     @Override
@@ -153,10 +156,6 @@ final class Snapshots implements AutoCloseable {
         loaded.completeExceptionally(refusal);
       } else {
         refused.put(path, String.valueOf(refusal.getMessage()));
-        // A follower that cannot read its only root reports nothing else.
-        if (outermost.equals(List.of(path))) {
-          changed(0, Map.of(), List.of());
-        }
       }
     }
   }

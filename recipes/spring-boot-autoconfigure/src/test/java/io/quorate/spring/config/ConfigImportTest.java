@@ -149,6 +149,20 @@ class ConfigImportTest {
     Quorate.on(client).configTree("/config").update(values);
   }
 
+  /** The refresh of Spring Cloud loads the documents of all active profiles. */
+  @Test
+  void includedProfile_endsWithItsValues() throws Exception {
+    set("shop.yml", "spring.profiles.include: sale", "shop-sale.yml", "limits.max: 99");
+    start(IMPORT, "spring.profiles.active=prod");
+    assertThat(limits().max()).isEqualTo(99);
+
+    set("shop.yml", "a: 1");
+
+    next(ConfigurationChanged.class);
+    assertThat(limits().max()).isEqualTo(10);
+    assertThat(shop.getEnvironment().getActiveProfiles()).containsExactly("prod");
+  }
+
   /** Spring Cloud Consul #702, Spring Cloud Zookeeper #281. */
   @Test
   void levels_overrideEachOther_andTheLocalFiles(@TempDir Path directory) throws Exception {
@@ -296,6 +310,7 @@ class ConfigImportTest {
           shop.yml                | spring.profiles: dev | spring.profiles
           shop/spring.config.import | missing.yml  | /config/shop/missing.yml
           shop/quorate.namespace  | /other         | Set it locally
+          shop/Quorate.Name-Space | /other         | Set it locally
           """)
   void invalidChange_changesNothing_untilItIsCorrected(String key, String text, String reason)
       throws Exception {

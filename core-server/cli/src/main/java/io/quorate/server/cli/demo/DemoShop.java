@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.data.ConfigZnodes;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.Json;
@@ -115,7 +116,7 @@ final class DemoShop implements AutoCloseable {
   // ---- the applications
 
   private void configure(Quorate quorate, String name) throws InterruptedException {
-    Releases releases = quorate.releases("/config");
+    Releases releases = quorate.releases(ConfigZnodes.DEFAULT_ROOT);
     if (releases.values().isEmpty()) { // real applications would read application.yml
       publishFiles(releases);
     }

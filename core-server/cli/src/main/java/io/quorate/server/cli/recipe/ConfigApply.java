@@ -4,7 +4,6 @@ import io.quorate.client.BadVersionException;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ZnodePath;
 import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.config.ReleaseConflictException;
 import io.quorate.recipes.config.Releases;
@@ -110,7 +109,7 @@ final class ConfigApply {
         next.put(key, differs || value == null ? LastApply.NOW : value.stat().mzxid());
       }
       if (differs && !last.matches(key, value)) {
-        conflicts.add(pathOf(key));
+        conflicts.add(releases.pathOf(key));
       }
     }
     if (prune) {
@@ -120,7 +119,7 @@ final class ConfigApply {
 
     Op remember = last.replaceWith(next);
     List<ConfigDiff> changes = ConfigDiff.of(releases, draft.with(remember).changes());
-    List<String> unmanaged = prune ? List.of() : others.stream().map(this::pathOf).toList();
+    List<String> unmanaged = prune ? List.of() : others.stream().map(releases::pathOf).toList();
     if (!conflicts.isEmpty() && !overwrite && !options.isDryRun()) {
       options.report(quorate, new ReleaseOptions.Result(null, changes, conflicts, unmanaged));
       throw ConfigFolder.refused(
@@ -133,9 +132,5 @@ final class ConfigApply {
     }
     return options.report(
         quorate, new ReleaseOptions.Result(options.publish(draft), changes, conflicts, unmanaged));
-  }
-
-  private String pathOf(String key) {
-    return ZnodePath.child(folder.root(), key);
   }
 }

@@ -2,7 +2,7 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.client.Consistency;
 import io.quorate.client.Znode;
-import io.quorate.data.ZnodeStat;
+import io.quorate.data.ConfigZnodes;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.config.Releases;
 import io.quorate.server.cli.command.DataInput;
@@ -40,7 +40,7 @@ public record ConfigCommand(QuorateCommand quorate) {
   record Value(String path, int version, int bytes, long storedMillis) {
     static Optional<Value> at(ZnodeReader tree, String path) {
       return Optional.ofNullable(tree.stat(path))
-          .filter(stat -> stat.dataLength() > 0)
+          .filter(stat -> stat.dataLength() > 0 || isValue(tree.get(path)))
           .map(stat -> new Value(path, stat.version(), stat.dataLength(), stat.mtimeMillis()));
     }
 
@@ -73,7 +73,8 @@ public record ConfigCommand(QuorateCommand quorate) {
     display.show(
         quorate.context(),
         () -> {
-          RecipeSearch<Value> search = search(path == null ? "/config" : path).required(display);
+          RecipeSearch<Value> search =
+              search(path == null ? ConfigZnodes.DEFAULT_ROOT : path).required(display);
           return new Values(search.found(), search.unreadable());
         });
   }
@@ -178,7 +179,7 @@ public record ConfigCommand(QuorateCommand quorate) {
           @Nullable String path,
       @Mixin Display display)
       throws InterruptedException {
-    Releases releases = releases(path == null ? "/config" : path);
+    Releases releases = releases(path == null ? ConfigZnodes.DEFAULT_ROOT : path);
     display.show(quorate.context(), () -> new ReleaseView.History(ReleaseView.list(releases)));
   }
 
@@ -311,12 +312,14 @@ public record ConfigCommand(QuorateCommand quorate) {
   /** A folder must not look like an empty value. */
   private Znode present(String path) throws InterruptedException {
     Znode znode = quorate.client.connect().get(path, Consistency.LINEARIZABLE);
-    ZnodeStat stat = znode.stat();
-    if (znode.data() == null
-        || (stat.numChildren() > 0 && stat.dataLength() == 0 && stat.version() == 0)) {
+    if (!isValue(znode)) {
       throw failure(path + " has no value" + search(path).hint("Values", Value::path));
     }
     return znode;
+  }
+
+  private static boolean isValue(@Nullable Znode znode) {
+    return znode != null && znode.data() != null && !ConfigZnodes.isFolder(znode.stat(), false);
   }
 
   private Releases releases(String path) throws InterruptedException {

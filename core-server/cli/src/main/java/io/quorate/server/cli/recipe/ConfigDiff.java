@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
-import io.quorate.data.ZnodePath;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.ValueChange;
 import io.quorate.server.cli.io.TextTable;
@@ -26,15 +25,13 @@ record ConfigDiff(String path, String action, List<String> diff) {
   private static final int LINES_MAX = 20_000;
 
   static List<ConfigDiff> of(Releases releases, List<ValueChange> changes) {
-    return changes.stream()
-        .map(each -> of(pathOf(releases, each.key()), each.before(), each.after()))
-        .toList();
+    return changes.stream().map(each -> of(releases.pathOf(each.key()), each)).toList();
   }
 
-  private static ConfigDiff of(String path, byte @Nullable [] before, byte @Nullable [] after) {
-    String action = before == null ? "create" : after == null ? "delete" : "change";
-    List<String> old = split(before);
-    List<String> now = split(after);
+  private static ConfigDiff of(String path, ValueChange change) {
+    String action = change.kind();
+    List<String> old = split(change.before());
+    List<String> now = split(change.after());
     if (old.size() + now.size() > LINES_MAX
         || Stream.concat(old.stream(), now.stream()).anyMatch(line -> line.contains("\0"))) {
       return new ConfigDiff(path, action, List.of("The value is binary or too long to show."));
@@ -47,10 +44,6 @@ record ConfigDiff(String path, String action, List<String> diff) {
         diff.isEmpty() && action.equals("change")
             ? List.of("Only the line ends or the encoding differ.")
             : diff.stream().skip(2).toList());
-  }
-
-  static String pathOf(Releases releases, String key) {
-    return key.isEmpty() ? releases.root() : ZnodePath.child(releases.root(), key);
   }
 
   private static List<String> split(byte @Nullable [] value) {

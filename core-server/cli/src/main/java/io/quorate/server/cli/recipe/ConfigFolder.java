@@ -1,5 +1,8 @@
 package io.quorate.server.cli.recipe;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.data.ConfigZnodes;
 import io.quorate.recipes.config.StoredValue;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
@@ -24,6 +27,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -45,7 +49,7 @@ final class ConfigFolder {
       names = "--root",
       paramLabel = "PATH",
       description = "The znode that corresponds to the folder. Default: /config")
-  private String root = "/config";
+  private String root = ConfigZnodes.DEFAULT_ROOT;
 
   @Option(
       names = "--exclude",
@@ -56,7 +60,7 @@ final class ConfigFolder {
   private long bytes;
 
   /** The content of each file by its key. */
-  record Content(SortedMap<String, byte[]> files, GitCheckout git) {}
+  record Content(Path folder, SortedMap<String, byte[]> files, GitCheckout git) {}
 
   String root() {
     return root;
@@ -65,7 +69,7 @@ final class ConfigFolder {
   /** Whether a key is configuration. The same rule applies to files and to stored values. */
   boolean includes(String key) {
     return !isExcluded(key)
-        && !("/" + key).contains("/.")
+        && !ConfigZnodes.isSkipped(key)
         && !PROJECT_FILE.matcher(key.split("/", 2)[0]).matches()
         && Stream.of(".md", ".adoc", "~").noneMatch(end -> (key + "/").contains(end + "/"));
   }
@@ -88,7 +92,7 @@ final class ConfigFolder {
       if (!Files.isDirectory(folder)) {
         throw refused(directory + " is not a folder. Use 'quorate config set' for one file.");
       }
-      Content content = new Content(new TreeMap<>(), GitCheckout.of(folder, warn));
+      Content content = new Content(folder, new TreeMap<>(), GitCheckout.of(folder, warn));
       read(folder, "", content, new HashSet<>());
       if (!folder.equals(current())) {
         throw refused(directory + " was replaced while it was read. Try again.");
@@ -110,16 +114,16 @@ final class ConfigFolder {
     GitCheckout git = content.git();
     for (Path entry : entries(folder)) {
       String key = prefix + entry.getFileName();
-      if (!includes(key) || git.ignored().contains(key) || git.ignored().contains(key + "/")) {
+      if (!includes(key) || git.ignores(entry, content.folder())) {
         continue;
       }
       // Otherwise a pull request could print the credentials of its CI job.
       Path file = entry.toRealPath();
-      if (!file.startsWith(git.top()) || file.startsWith(git.top().resolve(".git"))) {
+      if (!file.startsWith(git.top())) {
         throw refused(key + " is a link that leaves the files of " + git.top() + ".");
       }
-      if (Files.exists(entry.resolveSibling(entry.getFileName() + ".pub"))) {
-        throw refused(key + " looks like a private key. Move it out of the folder.");
+      if (git.ignores(file, content.folder()) || isHidden(content.folder().relativize(file))) {
+        throw refused(key + " is a link to a hidden or ignored file.");
       }
       bytes += key.length() + (Files.isDirectory(file) ? 0 : Files.size(file));
       if (bytes > BYTES_MAX) {
@@ -128,12 +132,34 @@ final class ConfigFolder {
       if (Files.isDirectory(file)) {
         read(file, key + "/", content, ancestors);
       } else if (Files.isRegularFile(file)) {
-        content.files().put(key, Files.readAllBytes(file));
+        byte[] data = Files.readAllBytes(file);
+        if (hasPublicKey(entry) || hasPublicKey(file) || isPrivateKey(data)) {
+          throw refused(key + " looks like a private key. Move it out of the folder.");
+        }
+        content.files().put(key, data);
       } else {
         throw refused(key + " is not a regular file.");
       }
     }
     ancestors.remove(folder);
+  }
+
+  /** Names with two dots lead to a parent, or to a version of a ConfigMap. */
+  private static boolean isHidden(Path relative) {
+    return StreamSupport.stream(relative.spliterator(), false)
+        .map(Path::toString)
+        .anyMatch(name -> ConfigZnodes.isSkipped(name) && !name.startsWith(".."));
+  }
+
+  private static boolean hasPublicKey(Path file) {
+    return Files.exists(file.resolveSibling(file.getFileName() + ".pub"));
+  }
+
+  /** Recognises a JSON Web Key, as {@code config keygen} writes it, and PEM. */
+  private static boolean isPrivateKey(byte[] data) {
+    String text = new String(data, UTF_8).strip();
+    return (text.startsWith("{") && text.contains("\"kty\"") && text.contains("\"d\""))
+        || text.lines().anyMatch(it -> it.startsWith("-----BEGIN ") && it.contains("PRIVATE KEY"));
   }
 
   /** Kubernetes replaces all files of a ConfigMap at once, by changing the link {@code ..data}. */

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 record ReleaseView(
     long number,
     String zxid,
-    long storedMillis,
+    long timeMillis,
     String author,
     String message,
     String commit,
@@ -36,14 +36,14 @@ record ReleaseView(
                     each.message(),
                     each.commit(),
                     each.isOutside(),
-                    each.keys().stream().map(key -> ConfigDiff.pathOf(releases, key)).toList()))
+                    each.keys().stream().map(releases::pathOf).toList()))
         .toList();
   }
 
   private List<String> row() {
     return List.of(
         String.valueOf(number),
-        Display.time(storedMillis),
+        Display.time(timeMillis),
         author,
         commit.isEmpty() ? "-" : commit.replaceFirst("^(\\p{XDigit}{10})\\p{XDigit}++", "$1"),
         paths.size() == 1 ? paths.get(0) : paths.size() + " values",

@@ -10,6 +10,7 @@ import io.quorate.data.DataLimits;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Release;
+import io.quorate.recipes.config.Secrets;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.ProgramFixture;
 import io.quorate.server.cli.launcher.Directories;
@@ -218,6 +219,12 @@ class ConfigCommandTest extends ProgramFixture {
       Files.delete(link);
     }
     assertThat(values()).containsOnlyKeys("a.yml");
+
+    Files.move(file(""), file("../mount"));
+    write("b", "1");
+    Files.move(file("../mount"), file("shop"));
+    apply(0, "");
+    assertThat(values()).containsOnlyKeys("b", "shop/a.yml");
   }
 
   @Test
@@ -243,6 +250,64 @@ class ConfigCommandTest extends ProgramFixture {
         .containsExactly(commit + "-dirty", commit + "-dirty", commit);
     Files.createSymbolicLink(file("b"), Path.of("../.git/config"));
     apply(1, "--dry-run");
+  }
+
+  @Test
+  void leak_ofIgnoredFiles_isPreventedWhenGitFails() throws Exception {
+    write("../.git", "broken", "a", "1");
+    assertThat(apply(0, "")).contains("commit is unknown");
+    for (String rules : List.of("../.gitignore", ".gitignore", "sub/.gitignore")) {
+      write(rules, "local", "sub/local", "hunter2");
+      assertThat(apply(1, "")).contains("Install Git").doesNotContain("hunter2");
+      Files.delete(file(rules));
+    }
+  }
+
+  @Test
+  void leak_ofIgnoredFiles_isPreventedInAnUntrackedFolder() throws Exception {
+    write("../.gitignore", "local", "a", "1", "sub/local", "x", "sub/b", "1");
+    git("init -q");
+    apply(0, "");
+    git("add .gitignore");
+    git("-c user.name=a -c user.email=a@example.com -c commit.gpgsign=false commit -qm First");
+    apply(0, "");
+    assertThat(values()).containsOnlyKeys("a", "sub/b");
+
+    write("../.gitignore", "config/", "generated", "1");
+    apply(0, "");
+    assertThat(values()).containsKey("generated");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".env", "../.env", "../.aws/login", "../local", "../out/a", "../id"})
+  void leak_throughALink_isRefused(String target) throws Exception {
+    write("../.gitignore", "local\nout/", "a", "1", "../id.pub", "", target, "hunter2");
+    git("init -q");
+    Files.createSymbolicLink(file("x"), Path.of(target));
+    assertThat(apply(1, "")).doesNotContain("hunter2");
+  }
+
+  @Test
+  void leak_ofAPrivateKey_isRefusedByItsContent() throws Exception {
+    Secrets.NewKey key = Secrets.newKey();
+    for (String text : List.of(key.privateKey(), "-----BEGIN EC PRIVATE KEY-----\n")) {
+      write("a", text);
+      assertThat(apply(1, "")).contains("a looks like a private key");
+    }
+    write("a", key.publicKey());
+    apply(0, "");
+  }
+
+  @Test
+  void commands_agreeWithReaders_aboutValues() throws Exception {
+    assertThat(run(64, "set @/.x 1") + run(64, "set @/.x/y 1")).contains("begin with a dot");
+    quorate.releases(path).draft().put("empty", new byte[0]).publish();
+    client().create(path + "/folder", new byte[0]);
+    client().create(path + "/folder/a", new byte[0]);
+    client().delete(path + "/folder/a");
+
+    assertThat(run(0, "ls @")).contains("/empty").doesNotContain("/folder");
+    run(1, "get @/folder");
   }
 
   /** See alibaba/nacos#14785. */

@@ -138,9 +138,7 @@ class RecipeCommandsTest {
         .containsPattern("\n/parent/lock +lock +ann ")
         .doesNotContain("Nobody");
     assertThat(succeed("queue", "ls", "/parent")).containsPattern("\n/parent/queue +1 +0 +0 +0\n$");
-    assertThat(succeed("config", "ls", "/parent"))
-        .containsPattern("\n/parent/config +0 +5 ")
-        .doesNotContain(".history");
+    assertThat(succeed("config", "ls", "/parent")).containsPattern("\n/parent/config +0 +5 ");
     assertThat(succeed("service", "ls", "absent")).contains("There is no service absent");
     Map.of(
             "recall /parent",
