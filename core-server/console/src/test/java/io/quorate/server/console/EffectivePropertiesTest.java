@@ -215,9 +215,12 @@ class EffectivePropertiesTest {
   }
 
   @Test
-  void aliases_cannotFillTheMemory() {
+  void aliasesAndLongKeys_cannotFillTheMemory() {
     String text = "a: &a " + "x".repeat(20_000) + "\nb: [" + "*a, ".repeat(1_000) + "]";
-    assertThatThrownBy(() -> resolve(Map.of("shop.yml", text), List.of()))
+    assertThat(resolve(Map.of("shop.yml", text), List.of()).warnings())
+        .anyMatch(it -> it.contains("aliases"));
+    String longKey = "? " + "x".repeat(20_000) + "\n: [" + "1, ".repeat(1_000) + "]";
+    assertThatThrownBy(() -> resolve(Map.of("shop.yml", longKey), List.of()))
         .hasMessageContaining("too much data");
   }
 }
