@@ -41,10 +41,12 @@ export const ValueLink = ({ root, name }) =>
 export const ValueLinks = ({ root, keys }) =>
   keys.map((key, index) => html`${index > 0 && ', '}<${ValueLink} root=${root} name=${key} />`);
 
+const CHANGE_LABELS = { create: 'new', change: 'edited', delete: 'deleted' };
+
 export const Differences = ({ root, changes }) =>
   changes.map(
     ({ key, kind, difference }) => html`<div key=${key} class="file">
-    <p><${RecipeLink} kind="CONFIG" path=${pathIn(root, key)} /> <${Badge}>${kind}<//></p>
+    <p><${RecipeLink} kind="CONFIG" path=${pathIn(root, key)} /> <${Badge}>${CHANGE_LABELS[kind]}<//></p>
     ${difference.length > 0 && html`<${Difference} lines=${difference} />`}
   </div>`,
   );
