@@ -155,6 +155,7 @@ class SecretLeakTest {
                     String.valueOf(quorate.client().get(path).stat().mzxid())));
           }
         }
+        write(admin, stored);
         run("config", "get", DOCUMENT);
         run("config", "history");
         run("config", "show", "/config", "1");
@@ -232,12 +233,54 @@ class SecretLeakTest {
     }
   }
 
+  /** Collects the answers to changes, including refused ones. */
+  private void write(String admin, String stored) throws Exception {
+    String api = "http://" + address + "/v1/config/";
+    String broken = "{\"password\": \"" + stored + "\",}";
+    assertThat(post("http", api + "set", Map.of("path", DOCUMENT, "value", broken)))
+        .contains("column");
+    assertThat(
+            post(
+                "http",
+                api + "publish",
+                Map.of("path", "/config", "values", Map.of("copy", Map.of("value", stored)))))
+        .contains("\"changed\":true");
+    assertThat(
+            post(
+                "console",
+                admin + "/console/api/review",
+                Map.of("root", "/config", "rollbackTo", 1)))
+        .contains("shop/password");
+    assertThat(
+            post(
+                "console",
+                admin + "/console/api/check",
+                Map.of("path", DOCUMENT, "data", broken.getBytes(UTF_8))))
+        .contains("column");
+    assertThat(post("http", api + "rollback", Map.of("path", "/config", "release", 2)))
+        .contains("\"changed\":true");
+  }
+
+  private String post(String place, String url, Map<String, ?> body) throws Exception {
+    String answer =
+        send(
+            HttpRequest.newBuilder(URI.create(url))
+                .header("Content-Type", "application/json")
+                .POST(
+                    HttpRequest.BodyPublishers.ofString(
+                        new ObjectMapper().writeValueAsString(body))));
+    note(place, answer);
+    return answer;
+  }
+
   private String get(String url) throws IOException, InterruptedException {
+    return send(HttpRequest.newBuilder(URI.create(url)));
+  }
+
+  private String send(HttpRequest.Builder request) throws IOException, InterruptedException {
     HttpResponse<String> answer =
         http.send(
-            HttpRequest.newBuilder(URI.create(url))
-                .header("Authorization", "Bearer " + TOKEN)
-                .build(),
+            request.header("Authorization", "Bearer " + TOKEN).build(),
             HttpResponse.BodyHandlers.ofString());
     return answer.body() + answer.headers().map();
   }
