@@ -3,6 +3,7 @@ package comparison;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
 import io.quorate.Quorate;
@@ -446,6 +447,20 @@ class DifferentialTest {
   @Configuration(proxyBeanMethods = false)
   @ImportAutoConfiguration({QuorateAutoConfiguration.class, ConfigImportAutoConfiguration.class})
   static class Child {}
+
+  @Configuration(proxyBeanMethods = false)
+  @org.springframework.context.annotation.PropertySource("${more}/more.properties")
+  static class MoreProperties {}
+
+  /** Spring Cloud neither decrypts nor refuses such a file. */
+  @Test
+  void damagedSecretInAPropertySourceFile_preventsTheStart() throws IOException {
+    String more = "--more=" + write(Map.of("more.properties", "p.a={cipher}00"));
+    var application = new SpringApplication(Shop.class, MoreProperties.class);
+    assertThatThrownBy(
+            () -> application.run(more, "--quorate.connect=" + ensemble.connectString()).close())
+        .hasStackTraceContaining("The property p.a of");
+  }
 
   @Test
   void childContext_takesNoChangeAwayFromItsParent() throws Exception {

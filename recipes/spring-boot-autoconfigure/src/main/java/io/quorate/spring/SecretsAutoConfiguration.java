@@ -33,7 +33,8 @@ public class SecretsAutoConfiguration {
           environment,
           it ->
               it instanceof PropertiesPropertySource
-                  || it instanceof OriginTrackedMapPropertySource);
+                  || it instanceof OriginTrackedMapPropertySource,
+          false);
       if (registry instanceof DefaultListableBeanFactory beans
           && beans.getAutowireCandidateResolver().getClass()
               == ContextAnnotationAutowireCandidateResolver.class) {

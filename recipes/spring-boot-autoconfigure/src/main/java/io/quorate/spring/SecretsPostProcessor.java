@@ -49,7 +49,7 @@ public final class SecretsPostProcessor {
     @Override
     public void postProcessEnvironment(
         ConfigurableEnvironment environment, SpringApplication application) {
-      decrypt(environment, any -> true);
+      decrypt(environment, any -> true, true);
     }
   }
 
@@ -66,7 +66,7 @@ public final class SecretsPostProcessor {
     @Override
     public void postProcessEnvironment(
         ConfigurableEnvironment environment, SpringApplication application) {
-      decrypt(environment, any -> true);
+      decrypt(environment, any -> true, true);
     }
   }
 
@@ -96,7 +96,11 @@ public final class SecretsPostProcessor {
         .withConfigServerKey(name -> binder.bind(name, String.class).orElse(null));
   }
 
-  static void decrypt(ConfigurableEnvironment environment, Predicate<PropertySource<?>> selected) {
+  /**
+   * @param isEarly whether the post-processor of Spring Cloud can still follow
+   */
+  static void decrypt(
+      ConfigurableEnvironment environment, Predicate<PropertySource<?>> selected, boolean isEarly) {
     Supplier<Secrets> keys = SingletonSupplier.of(() -> keys(Binder.get(environment)));
     List<PropertySource<?>> earlier = new ArrayList<>();
     for (PropertySource<?> source : environment.getPropertySources()) {
@@ -104,7 +108,7 @@ public final class SecretsPostProcessor {
         if (selected.test(source) && secretsIn(source).isEmpty()) {
           environment
               .getPropertySources()
-              .replace(source.getName(), decrypt(listed, keys, earlier));
+              .replace(source.getName(), decrypt(listed, keys, earlier, isEarly));
         }
         earlier.add(source);
       }
@@ -112,7 +116,10 @@ public final class SecretsPostProcessor {
   }
 
   private static PropertySource<?> decrypt(
-      EnumerablePropertySource<?> source, Supplier<Secrets> keys, List<PropertySource<?>> earlier) {
+      EnumerablePropertySource<?> source,
+      Supplier<Secrets> keys,
+      List<PropertySource<?>> earlier,
+      boolean isEarly) {
     Map<String, Object> values = new LinkedHashMap<>();
     Plaintexts secrets = new Plaintexts();
     for (String name : source.getPropertyNames()) {
@@ -148,7 +155,8 @@ public final class SecretsPostProcessor {
                       return "${" + alias + "}";
                     }));
       } catch (DecryptionException e) {
-        if (!isOverridden(name, earlier) && (isLiteral || !isLeftToSpringCloud(source))) {
+        if (!isOverridden(name, earlier)
+            && (isLiteral || !isEarly || !isLeftToSpringCloud(source))) {
           throw new IllegalStateException(
               "The property %s of %s is invalid. %s"
                   .formatted(name, source.getName(), e.getMessage()));
