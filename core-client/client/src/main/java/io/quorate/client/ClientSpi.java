@@ -67,6 +67,9 @@ public interface ClientSpi {
    */
   QuorateClient withoutRequestTimeout();
 
+  /** {@return a view that takes and returns absolute paths} */
+  QuorateClient withoutNamespace();
+
   /**
    * {@return {@link System#nanoTime}, or the time of the clock that a test has put in its place}
    */

@@ -14,14 +14,20 @@ import java.util.function.Supplier;
 /** The {@link ClientSpi} of one view of a client. */
 final class DefaultClientSpi implements ClientSpi {
   private final ClientCore core;
+  private final Paths paths;
   private final Duration requestTimeout;
   private final SerialExecutor futures;
   private final SerialExecutor listeners;
   private final Executor executor;
 
   DefaultClientSpi(
-      ClientCore core, Duration requestTimeout, SerialExecutor futures, SerialExecutor listeners) {
+      ClientCore core,
+      Paths paths,
+      Duration requestTimeout,
+      SerialExecutor futures,
+      SerialExecutor listeners) {
     this.core = core;
+    this.paths = paths;
     this.requestTimeout = requestTimeout;
     this.futures = futures;
     this.listeners = listeners;
@@ -30,17 +36,23 @@ final class DefaultClientSpi implements ClientSpi {
 
   @Override
   public QuorateClient forRecipes() {
-    return new DefaultQuorateClient(core, requestTimeout, core.internal, core.internal);
+    return new DefaultQuorateClient(core, paths, requestTimeout, core.internal, core.internal);
   }
 
   @Override
   public QuorateClient onIoThread() {
-    return new DefaultQuorateClient(core, requestTimeout, core.steps, core.steps);
+    return new DefaultQuorateClient(core, paths, requestTimeout, core.steps, core.steps);
   }
 
   @Override
   public QuorateClient withoutRequestTimeout() {
-    return new DefaultQuorateClient(core, DefaultQuorateClient.NO_TIMEOUT, futures, listeners);
+    return new DefaultQuorateClient(
+        core, paths, DefaultQuorateClient.NO_TIMEOUT, futures, listeners);
+  }
+
+  @Override
+  public QuorateClient withoutNamespace() {
+    return new DefaultQuorateClient(core, new Paths("/"), requestTimeout, futures, listeners);
   }
 
   @Override

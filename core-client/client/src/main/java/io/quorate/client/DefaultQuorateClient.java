@@ -51,26 +51,31 @@ final class DefaultQuorateClient extends QuorateClient {
   private final @Nullable ReadLimit readLimit;
 
   DefaultQuorateClient(ClientCore core, Duration requestTimeout) {
-    this(core, requestTimeout, core.callbacks, core.callbacks);
+    this(core, core.paths, requestTimeout, core.callbacks, core.callbacks);
   }
 
   DefaultQuorateClient(
-      ClientCore core, Duration requestTimeout, SerialExecutor futures, SerialExecutor listeners) {
-    this(core, requestTimeout, futures, listeners, null);
+      ClientCore core,
+      Paths paths,
+      Duration requestTimeout,
+      SerialExecutor futures,
+      SerialExecutor listeners) {
+    this(core, paths, requestTimeout, futures, listeners, null);
   }
 
   private DefaultQuorateClient(
       ClientCore core,
+      Paths paths,
       Duration requestTimeout,
       SerialExecutor futures,
       SerialExecutor listeners,
       @Nullable ReadLimit readLimit) {
     this.core = core;
-    this.paths = core.paths;
+    this.paths = paths;
     this.requestTimeout = requestTimeout;
     this.futures = futures;
     this.listeners = listeners;
-    this.spi = new DefaultClientSpi(core, requestTimeout, futures, listeners);
+    this.spi = new DefaultClientSpi(core, paths, requestTimeout, futures, listeners);
     this.awaited = false;
     this.readLimit = readLimit;
   }
@@ -93,7 +98,7 @@ final class DefaultQuorateClient extends QuorateClient {
   }
 
   QuorateClient with(Duration timeout, @Nullable ReadLimit limit) {
-    return new DefaultQuorateClient(core, timeout, futures, listeners, limit);
+    return new DefaultQuorateClient(core, paths, timeout, futures, listeners, limit);
   }
 
   @Override
@@ -479,7 +484,7 @@ final class DefaultQuorateClient extends QuorateClient {
 
   @Override
   public String namespace() {
-    return core.paths.root();
+    return paths.root();
   }
 
   @Override

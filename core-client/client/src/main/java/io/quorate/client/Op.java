@@ -228,7 +228,7 @@ public final class Op {
    * @throws IllegalArgumentException if the message exceeds 1 KiB
    */
   public static Op release(String path, String message) {
-    return release(path, message, "", -1, -1);
+    return release(path, message, "", -1, -1, false);
   }
 
   /**
@@ -240,12 +240,16 @@ public final class Op {
    * @param after the multi fails if the path has a change with a higher number; -1 for no condition
    * @param restores the number whose values the multi restores, or -1. A restored value that was
    *     deleted gets its former access control list
+   * @param forced whether the release ignores policies. The history and the audit log show this
    * @return the operation
    * @throws IllegalArgumentException if the message and the commit together exceed 1 KiB
    */
-  public static Op release(String path, String message, String commit, long after, long restores) {
+  public static Op release(
+      String path, String message, String commit, long after, long restores, boolean forced) {
     Op op =
-        new Op(Paths.valid(path), at -> new WriteOp.Release(at, message, commit, after, restores));
+        new Op(
+            Paths.valid(path),
+            at -> new WriteOp.Release(at, message, commit, after, restores, forced));
     long bytes = ((WriteOp.Release) op.write).textBytes();
     if (bytes > DataLimits.RELEASE_TEXT_BYTES_MAX) {
       throw new IllegalArgumentException(

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param message the message of the release, or empty
  * @param commit the commit of the release, or empty
  * @param isOutside whether the transaction was a plain write instead of a release
+ * @param isForced whether the release was forced past readers and policies
  * @param values the number of values that the transaction changed
  * @param before the stat of the old value; null if there was none
  * @param after the stat of the new value; null if it was deleted
@@ -28,6 +29,7 @@ public record HistoryEntry(
     String message,
     String commit,
     boolean isOutside,
+    boolean isForced,
     int values,
     @Nullable ZnodeStat before,
     @Nullable ZnodeStat after,

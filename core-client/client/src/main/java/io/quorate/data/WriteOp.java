@@ -378,8 +378,10 @@ public sealed interface WriteOp {
    * @param after the multi fails if the path has a change with a higher number; -1 for no condition
    * @param restores the number whose values the multi restores, or -1. A restored value that was
    *     deleted gets its former access control list
+   * @param forced whether the release ignores policies. The history and the audit log show this
    */
-  record Release(String path, String message, String commit, long after, long restores)
+  record Release(
+      String path, String message, String commit, long after, long restores, boolean forced)
       implements WriteOp {
     @Override
     public Kind kind() {

@@ -106,7 +106,8 @@ final class OperationWire {
                 .setMessage(release.message())
                 .setCommit(release.commit())
                 .setAfter(release.after())
-                .setRestores(release.restores()));
+                .setRestores(release.restores())
+                .setForced(release.forced()));
       }
       case PURGE_HISTORY -> wire.setPurgeHistory(Wire.PurgeHistory.newBuilder().setPath(op.path()));
       case READ -> wire.setRead(toWire(((WriteOp.Read) op).op()));
@@ -174,7 +175,8 @@ final class OperationWire {
             release.getMessage(),
             release.getCommit(),
             release.getAfter(),
-            release.getRestores());
+            release.getRestores(),
+            release.getForced());
       }
       case PURGE_HISTORY -> new WriteOp.PurgeHistory(op.getPurgeHistory().getPath());
       case READ -> {
@@ -496,6 +498,7 @@ final class OperationWire {
             .setMessage(entry.message())
             .setCommit(entry.commit())
             .setOutside(entry.isOutside())
+            .setForced(entry.isForced())
             .setValues(entry.values())
             .setPurgedBy(entry.purgedBy());
     if (entry.before() != null) {
@@ -517,6 +520,7 @@ final class OperationWire {
         entry.getMessage(),
         entry.getCommit(),
         entry.getOutside(),
+        entry.getForced(),
         entry.getValues(),
         entry.hasBefore() ? fromWire(entry.getBefore()) : null,
         entry.hasAfter() ? fromWire(entry.getAfter()) : null,

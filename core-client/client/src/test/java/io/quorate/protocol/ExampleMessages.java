@@ -52,7 +52,7 @@ public final class ExampleMessages {
                 1,
                 Long.MAX_VALUE),
             new WriteOp.SetAcl("/a", ACL, -1),
-            new WriteOp.Release("/a", "why", "abc", -1, 7),
+            new WriteOp.Release("/a", "why", "abc", -1, 7, true),
             new WriteOp.PurgeHistory("/a"),
             new WriteOp.SetExpiry("/a", 30_000));
     List<ClientMessage> messages = new ArrayList<>();
@@ -128,7 +128,7 @@ public final class ExampleMessages {
     results.add(new OpResult.Released(1, 2, "user:ann"));
     results.add(
         new OpResult.HistoryPage(
-            List.of(new HistoryEntry("k", 1, 2, 3, "a", "m", "c", true, 4, null, STAT, "p")),
+            List.of(new HistoryEntry("k", 1, 2, 3, "a", "m", "c", true, true, 4, null, STAT, "p")),
             "n",
             5,
             6));

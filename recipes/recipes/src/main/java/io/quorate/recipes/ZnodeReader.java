@@ -1,6 +1,7 @@
 package io.quorate.recipes;
 
 import io.quorate.client.Znode;
+import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -73,4 +74,9 @@ public interface ZnodeReader {
    * @param max the largest number of children, from the first one on
    */
   default void prefetch(String path, int max) {}
+
+  /** {@return the namespace to which the paths of this reader are relative} */
+  default String namespace() {
+    return ZnodePath.ROOT;
+  }
 }

@@ -18,6 +18,7 @@ import io.grpc.stub.ServerCalls;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.data.Mirror;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
@@ -323,7 +324,7 @@ class GrpcTest {
   }
 
   private String reports() {
-    String path = "/.reports/services/" + service;
+    String path = Mirror.CALLERS.folder("/services/" + service);
     return owner.existsAsync(path).join().isEmpty()
         ? ""
         : owner.childrenAsync(path).join().names().stream()

@@ -2,6 +2,7 @@ package io.quorate.server.console;
 
 import io.quorate.client.Znode;
 import io.quorate.data.Acl;
+import io.quorate.data.Mirror;
 import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
@@ -40,11 +41,11 @@ record ReadableTree(StateView state, User user, Budget budget, AtomicInteger ref
   @Nullable FoundZnode at(String path) {
     checkLimits();
     FoundZnode znode = state.tree().at(path);
-    return znode != null && mayRead(znode) ? znode : null;
+    return znode != null && mayRead(path, znode) ? znode : null;
   }
 
-  private boolean mayRead(FoundZnode znode) {
-    boolean isReadable = user.may(Acl.READ, znode.acl());
+  private boolean mayRead(String path, FoundZnode znode) {
+    boolean isReadable = state.mayRead(path, znode, acl -> user.may(Acl.READ, acl));
     if (!isReadable) {
       refusals.incrementAndGet();
     }
@@ -65,7 +66,7 @@ record ReadableTree(StateView state, User user, Budget budget, AtomicInteger ref
 
   /** Whether the user may read a znode or, if it does not exist, its nearest ancestor. */
   boolean reveals(String path) {
-    String existing = path;
+    String existing = Mirror.subjectOf(path);
     while (path.length() <= PATH_CHARS_MAX
         && ZnodePath.isValid(existing)
         && !state.tree().exists(existing)) {
@@ -130,10 +131,15 @@ record ReadableTree(StateView state, User user, Budget budget, AtomicInteger ref
       checkLimits();
       String path = cursor.path();
       boolean descends;
-      if (ZnodePath.isInSubtree(path, root)) {
+      if (path.equals(Mirror.AREA) && !Mirror.contains(root)) {
+        descends = false;
+      } else if (ZnodePath.isInSubtree(path, root)) {
         FoundZnode znode = cursor.znode();
         // A closed root must not hide the subtrees that the user may read.
-        descends = mayRead(znode) ? visitor.test(path, znode) : path.equals(ZnodePath.ROOT);
+        descends =
+            mayRead(path, znode)
+                ? visitor.test(path, znode)
+                : Mirror.subjectOf(path).equals(ZnodePath.ROOT);
       } else {
         descends = ZnodePath.isInSubtree(root, path);
       }

@@ -1,11 +1,11 @@
 package io.quorate.server.console;
 
+import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Roster;
 import io.quorate.recipes.discovery.ServiceZnodes;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.queue.QueueZnodes;
 import java.util.HashSet;
@@ -49,14 +49,7 @@ record RecipeFinder(ReadableTree tree) {
             gaps.add("Very long paths were skipped.");
             return false;
           }
-          if (RecipePaths.isBookkeeping(path)) {
-            findCalled(
-                path,
-                service -> {
-                  if (wanted.test(service)) {
-                    report.accept(RecipeKind.SERVICE, service);
-                  }
-                });
+          if (ZnodePath.isHidden(path)) {
             return false;
           }
           if (configs.mayBeIn(path)) {
@@ -83,38 +76,40 @@ record RecipeFinder(ReadableTree tree) {
           }
           return znode.descendants() > znode.childCount() && !new QueueZnodes(tree, path).exists();
         });
+    findCalled(
+        service -> {
+          if (wanted.test(service)) {
+            report.accept(RecipeKind.SERVICE, service);
+          }
+        });
     if (tree.refusals().get() > 0) {
       gaps.add(UNREADABLE);
     }
     return gaps;
   }
 
-  /** If a znode is a folder of reports, finds the services that have callers in it. */
-  void findCalled(String folder, Consumer<String> found) {
-    if (!folder.endsWith("/" + RecipePaths.REPORTS)) {
-      return;
-    }
-    for (String name : tree.children(folder)) {
-      String root = ZnodePath.child(ZnodePath.parent(folder), name);
-      Callers.services(tree, root).stream()
-          .map(service -> ZnodePath.child(root, service))
-          .filter(this::mayShow)
-          .forEach(found);
-    }
+  /** Finds the services that have callers. */
+  void findCalled(Consumer<String> found) {
+    tree.walk(
+        Mirror.CALLERS.folder(ZnodePath.ROOT),
+        (folder, znode) -> {
+          if (!Mirror.isEntry(folder) && isCalled(Mirror.subjectOf(folder))) {
+            found.accept(Mirror.subjectOf(folder));
+          }
+          return znode.descendants() > znode.childCount();
+        });
   }
 
-  private boolean mayShow(String service) {
-    return service.length() <= ReadableTree.PATH_CHARS_MAX
-        && (tree.at(service) != null || !tree.state().tree().exists(service));
+  private boolean isCalled(String path) {
+    return !path.equals(ZnodePath.ROOT) && Callers.exist(tree, path);
   }
 
   /** Returns null if the znode is no recipe. */
   @Nullable RecipeKind kindAt(String path) {
-    if (RecipePaths.isBookkeeping(path)) {
+    if (ZnodePath.isHidden(path)) {
       return null;
     }
-    boolean isCalled = !path.equals(ZnodePath.ROOT) && mayShow(path) && Callers.exist(tree, path);
-    RecipeKind kind = isCalled || isEmptyService(path) ? RecipeKind.SERVICE : ofFolder(path);
+    RecipeKind kind = isCalled(path) || isEmptyService(path) ? RecipeKind.SERVICE : ofFolder(path);
     return kind == null && new ConfigValues(tree).isAt(path) ? RecipeKind.CONFIG : kind;
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.server.console;
 
 import io.quorate.client.Znode;
+import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
@@ -12,7 +13,6 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
 import io.quorate.recipes.discovery.Roster;
 import io.quorate.recipes.discovery.TrafficOverride;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
@@ -202,7 +202,7 @@ record Recipes(ReadableTree tree, Journal journal) {
     String name = path.substring(slash + 1);
     return LockQueue.isEntry(name)
         || RequestNames.isAlias(name)
-        || path.contains("/" + RecipePaths.REPORTS + "/")
+        || Mirror.of(path) == Mirror.ROLLOUTS
         || QueueZnodes.isTraffic(tree, path);
   }
 
@@ -332,7 +332,7 @@ record Recipes(ReadableTree tree, Journal journal) {
                         it.drainDelay().toMillis()))
             .sorted(Comparator.comparing(Caller::name))
             .toList();
-    int reports = tree.childCount(Callers.folderOf(path));
+    int reports = tree.childCount(Mirror.CALLERS.folder(path));
     return new Service(
         path,
         service.isComplete() ? all.list().size() + service.unreadable() : tree.childCount(path),

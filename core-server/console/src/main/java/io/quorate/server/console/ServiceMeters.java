@@ -1,7 +1,6 @@
 package io.quorate.server.console;
 
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.UserRole;
 import io.quorate.server.metrics.ServerMeters;
@@ -88,6 +87,7 @@ final class ServiceMeters {
           }
         };
     try {
+      new RecipeFinder(tree).findCalled(check);
       tree.walk(
           ZnodePath.ROOT,
           (path, znode) -> {
@@ -97,8 +97,7 @@ final class ServiceMeters {
             if (path.endsWith("/" + ZnodePath.MISSING) && path.lastIndexOf('/') > 0) {
               check.accept(ZnodePath.parent(path));
             }
-            new RecipeFinder(tree).findCalled(path, check);
-            return znode.descendants() > znode.childCount() && !RecipePaths.isBookkeeping(path);
+            return znode.descendants() > znode.childCount() && !ZnodePath.isHidden(path);
           });
     } finally {
       unavailable = down.size();

@@ -7,7 +7,6 @@ import io.quorate.server.QuorateServer;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.DnsConfig;
 import io.quorate.server.http.HttpApi;
-import io.quorate.server.statemachine.StateView;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -61,13 +60,13 @@ final class DnsCallers {
   }
 
   /** Files or withdraws the report about a service. */
-  synchronized void update(ExposedService service, StateView state) {
+  synchronized void update(ExposedService service) {
     Demand demand = Objects.requireNonNull(demands.get(service.name()));
     long now = server.options().clock().monotonicNanos();
     if (demand.isAsked) {
       demand.isAsked = false;
       demand.askedNanos = now;
-      if (demand.report == null && service.takesReports(state)) {
+      if (demand.report == null) {
         demand.report =
             Callers.announce(
                 client(),
@@ -77,9 +76,7 @@ final class DnsCallers {
       }
     }
     Subscription report = demand.report;
-    if (report != null
-        && (now - demand.askedNanos > ttl.plus(IDLE_AFTER_TTL).toNanos()
-            || !service.takesReports(state))) {
+    if (report != null && now - demand.askedNanos > ttl.plus(IDLE_AFTER_TTL).toNanos()) {
       report.close();
       demand.report = null;
     }

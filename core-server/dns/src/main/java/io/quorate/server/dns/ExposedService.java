@@ -1,11 +1,9 @@
 package io.quorate.server.dns;
 
 import io.quorate.client.Znode;
-import io.quorate.data.Acl;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.ZnodeReader;
-import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
 import io.quorate.recipes.discovery.Roster;
@@ -43,30 +41,6 @@ final class ExposedService {
 
   String path() {
     return path;
-  }
-
-  /**
-   * Returns whether any client could report as a caller. Otherwise the server must not report
-   * either, because it would create znodes that an admin has yet to set up, or is removing.
-   */
-  boolean takesReports(StateView state) {
-    if (path.equals(ZnodePath.ROOT)) {
-      return false;
-    }
-    String folder = Callers.folderOf(path);
-    FoundZnode tenant = state.tree().at(folder.substring(0, folder.indexOf('/', 1)));
-    if (tenant != null && tenant.acl().equals(Acl.CLOSED)) {
-      return false;
-    }
-    for (String at = folder; ; at = ZnodePath.parent(at)) {
-      FoundZnode znode = state.tree().at(at);
-      if (znode != null) {
-        return znode.acl().stream().anyMatch(entry -> entry.allows(Acl.CREATE));
-      }
-      if (ZnodePath.isInSubtree(path, at)) {
-        return false;
-      }
-    }
   }
 
   /** Reads the znodes that have changed, and returns whether there were any. */

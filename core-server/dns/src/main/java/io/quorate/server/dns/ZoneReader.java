@@ -117,7 +117,7 @@ final class ZoneReader implements AutoCloseable {
         }
         if (state != null) {
           read(state, reply.status().caughtUpNanos());
-          services.forEach(service -> callers.update(service, state));
+          services.forEach(callers::update);
         }
       }
     }

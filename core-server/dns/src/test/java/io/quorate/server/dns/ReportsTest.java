@@ -21,7 +21,7 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
-import io.quorate.recipes.discovery.Callers;
+import io.quorate.data.Mirror;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
@@ -310,7 +310,7 @@ class ReportsTest {
 
   @Test
   void anyNumberOfQueries_filesOneReport() throws InterruptedException {
-    String folder = Callers.folderOf("/services/empty");
+    String folder = Mirror.CALLERS.folder("/services/empty");
     for (int i = 0; i < 100; i++) {
       dns.ask("empty.test", A);
       dns.ask("other-" + i + ".test", A);
@@ -318,7 +318,7 @@ class ReportsTest {
     Await.until("the report", () -> client.existsAsync(folder).join().isPresent());
 
     assertThat(client.children(folder).names()).hasSize(1);
-    assertThat(client.children("/.reports/services").names())
+    assertThat(client.children(Mirror.CALLERS.folder("/services")).names())
         .noneMatch(it -> it.startsWith("other"));
   }
 

@@ -18,6 +18,7 @@ import io.quorate.client.OverloadedException;
 import io.quorate.client.QuotaExceededException;
 import io.quorate.client.RequestTooLargeException;
 import io.quorate.client.ResultTooLargeException;
+import io.quorate.client.RolloutRequiredException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.InvalidValueException;
@@ -44,6 +45,7 @@ final class ClientFailures {
           Map.entry(ReleaseConflictException.class, Code.REVISION_MISMATCH),
           Map.entry(ReleaseNotFoundException.class, Code.NOT_FOUND),
           Map.entry(NoChildrenForEphemeralsException.class, Code.CONFLICT),
+          Map.entry(RolloutRequiredException.class, Code.CONFLICT),
           Map.entry(InvalidValueException.class, Code.CONFLICT),
           Map.entry(Holding.RefusedException.class, Code.CONFLICT),
           Map.entry(AuthFailedException.class, Code.LOGIN_REQUIRED),

@@ -6,6 +6,7 @@ import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.server.base.NodeClock;
+import io.quorate.server.statemachine.StateView;
 import io.quorate.server.threads.Threads;
 import io.quorate.server.web.User;
 import java.time.Duration;
@@ -22,10 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class ServiceReaders {
   static final int SERVICES_PER_USER_MAX = 64;
   private static final int READERS_MAX = 10_000;
-
-  // A report creates its missing parents.
-  private static final int PATH_CHARS_MAX = 512;
-  private static final int DEPTH_MAX = 8;
 
   private static final Duration IDLE_MAX = Duration.ofMinutes(1);
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
@@ -104,8 +101,7 @@ final class ServiceReaders {
     if (reader == null
         && count < READERS_MAX
         && own.size() < SERVICES_PER_USER_MAX
-        && path.length() <= PATH_CHARS_MAX
-        && path.chars().filter(c -> c == '/').count() <= DEPTH_MAX) {
+        && StateView.canHaveHistory(path)) {
       reader = new Reader();
       readers.computeIfAbsent(user, any -> new HashMap<>()).put(path, reader);
       count++;

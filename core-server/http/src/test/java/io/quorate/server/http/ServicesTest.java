@@ -7,6 +7,7 @@ import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
+import io.quorate.data.Mirror;
 import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Pick;
@@ -133,7 +134,7 @@ class ServicesTest extends HttpFixture {
     pay();
     Await.until("the report", () -> !called(client).isEmpty());
     assertThat(called(client)).containsExactly("pay");
-    assertThat(client.children("/.reports/services/pay").names()).hasSize(1);
+    assertThat(client.children(Mirror.CALLERS.folder("/services/pay")).names()).hasSize(1);
 
     int max = ServiceReaders.SERVICES_PER_USER_MAX;
     for (int i = 0; i < 2 * max; i++) {

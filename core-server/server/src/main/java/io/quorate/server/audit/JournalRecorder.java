@@ -3,6 +3,7 @@ package io.quorate.server.audit;
 import io.quorate.data.Acl;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.Mirror;
 import io.quorate.data.OpResult;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
@@ -317,7 +318,11 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private void recordUnchanged(Source source, WriteOp op, String result) {
     boolean reads = op instanceof WriteOp.Read || op.kind().permission() == Acl.READ;
     if (!reads || config.reads()) {
-      record(source, op.title(), op.path(), op.acl(), result, "", null);
+      String detail = "";
+      if (op instanceof WriteOp.Release release) {
+        detail = release.forced() ? "forced" : release.restores() >= 0 ? "rollback" : "";
+      }
+      record(source, op.title(), op.path(), op.acl(), result, detail, null);
     }
   }
 
@@ -484,8 +489,13 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       String result,
       String detail,
       JournalEntry.@Nullable Change change) {
-    boolean isAudited = source.isAudited() && includes(path);
-    if (isAudited || change != null) {
+    boolean isAudited = source.isAudited() && includes(Mirror.subjectOf(path));
+    // Reports would displace all other changes, and no purge could erase a candidate.
+    Mirror mirror = Mirror.of(path);
+    boolean isShown =
+        !Mirror.contains(path)
+            || (Mirror.isEntry(path) && (mirror == Mirror.ROLLOUTS || mirror == Mirror.POLICIES));
+    if (isAudited || (isShown && change != null)) {
       Position at = source.position();
       journal.add(
           new JournalEntry(
@@ -497,7 +507,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
               acl,
               result,
               detail,
-              change),
+              isShown ? change : null),
           isAudited);
     }
   }

@@ -31,7 +31,7 @@ final class AdminWrites {
     List<WriteOp> ops = write.ops();
     for (int i = 0; i < ops.size(); i++) {
       WriteOp op = ops.get(i);
-      if (SystemPaths.isSystem(op.path())
+      if (SystemPaths.isOfZooKeeper(op.path())
           && changes(op)
           && !setsMembers(op) // its list is read-only, unless an admin has changed that
           && auth.isConfigured()
@@ -52,7 +52,7 @@ final class AdminWrites {
 
   private boolean administers(List<Identity> identities, WriteOp op) {
     return identities.contains(Authenticator.SUPER)
-        ? SystemPaths.isSystem(op.path()) || op instanceof WriteOp.SetAcl
+        ? SystemPaths.isOfZooKeeper(op.path()) || op instanceof WriteOp.SetAcl
         : setsMembers(op) && auth.trustsLocally(identities);
   }
 

@@ -86,7 +86,7 @@ final class EventContents {
     List<Fired> filled = new ArrayList<>(events.size());
     for (Fired event : events) {
       // Clients do not see the built-in znodes as the tree stores them.
-      filled.add(SystemPaths.isSystem(event.path()) ? event : filled(event, connection));
+      filled.add(SystemPaths.isOfZooKeeper(event.path()) ? event : filled(event, connection));
     }
     return filled;
   }

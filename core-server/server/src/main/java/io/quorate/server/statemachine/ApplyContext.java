@@ -2,6 +2,7 @@ package io.quorate.server.statemachine;
 
 import io.quorate.data.Acl;
 import io.quorate.data.ErrorCode;
+import io.quorate.data.Mirror;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WatchEvent;
@@ -47,6 +48,7 @@ final class ApplyContext {
   private final QuotaIndex quotas;
   private final HistoryStore history;
   private final HistoryRecorder recorder;
+  private final Policies policies = new Policies(this);
   private final long zxid;
   private final long timeMillis;
   private final Caller caller;
@@ -95,6 +97,10 @@ final class ApplyContext {
 
   HistoryRecorder recorder() {
     return recorder;
+  }
+
+  Policies policies() {
+    return policies;
   }
 
   TreeView tree() {
@@ -153,6 +159,10 @@ final class ApplyContext {
   /** As above, and requires that the caller has the permission that the operation needs there. */
   FoundZnode require(String path, WriteOp op) {
     FoundZnode found = require(path);
+    if (Mirror.contains(path)) {
+      Mirrors.requirePermission(this, op, found);
+      return found;
+    }
     Refusal.unless(may(op.kind().permission(), found.acl()), ErrorCode.NO_AUTH);
     if (op.kind().permission() != Acl.READ) {
       HiddenFolders.requireWriteAbove(this, op.path());
@@ -204,20 +214,11 @@ final class ApplyContext {
     if (subtree == null || !caller.isLimited() || caller.identities().contains(Caller.OPERATOR)) {
       return true;
     }
-    String root = subtree;
-    FoundZnode found = tree.at(root);
-    if (found == null && data == null) {
+    String root = tree.nearest(subtree);
+    if (data == null && !root.equals(subtree)) {
       return true;
     }
-    if (found == null) {
-      int end = 0;
-      for (int depth = tree.sizesAlong(subtree).size() - 1; depth > 0; depth--) {
-        end = subtree.indexOf('/', end + 1);
-      }
-      root = subtree.substring(0, Math.max(1, end));
-      found = existing(root);
-    }
-    List<Acl> acl = found.acl();
+    List<Acl> acl = existing(root).acl();
     work += WriteCost.ofAcl(bytes(acl));
     boolean isShared = root.lastIndexOf('/') == 0 && Access.allows(acl, Acl.ADMIN, List.of());
     boolean isHard = QuotaLimits.parse(data).isHard() || quotas.isHard(subtree);
@@ -259,10 +260,10 @@ final class ApplyContext {
     if (owner == 0) {
       recorder.changing(path, null, false);
     }
-    List<Acl> parentAcl = list(parentFound.acl());
+    List<Acl> parentAcl = aclOfEvent(parent, parentFound.acl());
     leaveLifetimes(parent, parentFound);
     ZnodeTerms packed = packed(terms);
-    List<Acl> acl = list(packed.acl());
+    List<Acl> acl = aclOfEvent(path, packed.acl());
     ZnodeStat stat = tree.create(path, data, owner, packed, zxid, timeMillis);
     if (owner != 0) {
       sessions.ephemerals().add(owner, path);
@@ -275,7 +276,7 @@ final class ApplyContext {
     changes.add(
         new AppliedChange(
             WatchEvent.Type.NODE_CREATED, path, zxid, acl, cause, cause == null ? null : NO_DATA));
-    changes.add(new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, parentAcl));
+    childrenChanged(parent, parentAcl, path);
     return stat;
   }
 
@@ -293,6 +294,10 @@ final class ApplyContext {
     Invariant.check(!SystemPaths.isBuiltIn(path), "a built-in znode can't be deleted");
     String parent = ZnodePath.parent(path);
     List<Acl> acl = found.acl(); // keeps the record alive, but needs no new memory
+    // Every client that could read a candidate must hear of its end.
+    if (Mirror.contains(path) && !(Mirror.of(path) == Mirror.CANDIDATES && Mirror.isEntry(path))) {
+      acl = aclOfEvent(path, acl);
+    }
     ByteBuffer oldData = op == null ? null : oldData(found);
     long owner = found.owner();
     if (owner == 0) {
@@ -306,15 +311,29 @@ final class ApplyContext {
     }
     updateQuota(path);
     enterLifetimes(parent, parentFound);
-    List<Acl> parentAcl = list(parentFound.acl());
+    List<Acl> parentAcl = aclOfEvent(parent, parentFound.acl());
     changes.add(new AppliedChange(WatchEvent.Type.NODE_DELETED, path, zxid, acl, op, oldData));
-    changes.add(new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, parentAcl));
+    childrenChanged(parent, parentAcl, path);
+    if (parentFound.childCount() == 0 && Mirror.contains(parent)) {
+      work += WriteCost.ofMirrorFolder(parent);
+      deleteExpired(parent);
+    }
+  }
+
+  private void childrenChanged(String parent, List<Acl> acl, String child) {
+    if (!child.equals(Mirror.AREA)) {
+      changes.add(new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, acl));
+    }
+  }
+
+  private List<Acl> aclOfEvent(String path, List<Acl> own) {
+    return list(Mirror.contains(path) ? Mirrors.aclOf(tree, path) : own);
   }
 
   /** Returns the stat after the change. */
   ZnodeStat setData(WriteOp.SetData op, int dataVersion, FoundZnode found) {
     String path = op.path();
-    List<Acl> acl = list(found.acl());
+    List<Acl> acl = aclOfEvent(path, found.acl());
     ByteBuffer oldData = oldData(found);
     if (found.owner() == 0) {
       recorder.changing(path, found, false);

@@ -2,12 +2,14 @@ package io.quorate.server.statemachine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.Acl;
+import io.quorate.data.Mirror;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.PackedAcl;
 import io.quorate.server.tree.SystemPaths;
+import io.quorate.server.tree.TreeView;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -28,18 +30,25 @@ final class DataPages {
 
   private DataPages() {}
 
-  static OpResult read(FoundZnode parent, ReadOp.ChildrenData op, Caller caller) {
+  static OpResult read(TreeView tree, FoundZnode parent, ReadOp.ChildrenData op, Caller caller) {
     List<OpResult.ChildZnodes.Child> page = new ArrayList<>();
     Iterator<FoundZnode> children = parent.childrenAfter(op.afterName());
     long bytes = 0;
     while (page.size() < op.limit() && bytes < PAGE_BYTES_MAX && children.hasNext()) {
       FoundZnode child = children.next();
       String name = child.name();
+      String path = ZnodePath.child(op.path(), name);
+      if (path.equals(Mirror.AREA)) {
+        continue;
+      }
+      if (Mirror.contains(path) && Mirrors.aclOf(tree, path) instanceof PackedAcl acl) {
+        bytes += acl.bytes();
+      }
       // Clients do not see the built-in znodes as the tree stores them.
       boolean hasData =
           child.recordBytes() <= CHILD_BYTES_MAX
-              && !SystemPaths.isSystem(ZnodePath.child(op.path(), name))
-              && caller.may(Acl.READ, child.acl());
+              && !SystemPaths.isOfZooKeeper(path)
+              && Mirrors.mayRead(tree, path, child, caller.sessionId(), caller::may);
       page.add(new OpResult.ChildZnodes.Child(name, hasData ? child.data() : null));
       bytes += bytesOf(child, op) + (long) IDENTITY_BYTES * caller.identities().size();
     }

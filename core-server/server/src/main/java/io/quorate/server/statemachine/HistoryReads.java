@@ -111,9 +111,9 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
     return version.deletedAcl() == null || caller.may(permission, version.deletedAcl());
   }
 
-  private static FoundZnode nearest(TreeView tree, String path) {
+  static FoundZnode nearest(TreeView tree, String path) {
     FoundZnode found = tree.at(path);
-    return found != null ? found : nearest(tree, ZnodePath.parent(path));
+    return found != null ? found : nearest(tree, tree.nearest(path));
   }
 
   private Summary nearestSummary(String path) {

@@ -45,7 +45,7 @@ final class HistoryRecorder {
   private static final int VERSION_BYTES = 640 + AUTHOR_CHARS_MAX;
 
   /** The work for one step along a path, see {@link WriteCost}. */
-  private static final int STEP_WORK = 32;
+  static final int STEP_WORK = 32;
 
   private static final int SEQUENCE_DIGITS = 10;
 
@@ -149,6 +149,13 @@ final class HistoryRecorder {
     return restored == null ? acl : restored;
   }
 
+  /** Returns the last list of a deleted value; {@code otherwise} for every other path. */
+  List<Acl> lastAcl(String path, List<Acl> otherwise) {
+    List<Version> versions = context.tree().exists(path) ? List.of() : versions(path);
+    List<Acl> deleted = versions.isEmpty() ? null : versions.get(0).deletedAcl();
+    return deleted == null ? otherwise : deleted;
+  }
+
   private boolean hasReadersOf(List<Acl> wide, List<Acl> narrow) {
     Set<String> readers = readersIn(wide);
     return readers.contains(Identity.ANYONE.text()) || readers.containsAll(readersIn(narrow));
@@ -198,7 +205,7 @@ final class HistoryRecorder {
         path, ends && found != null ? new Replaced(old.stat(), old.data(), found.acl()) : old);
   }
 
-  private WriteOp.@Nullable Release releaseOf(String path) {
+  WriteOp.@Nullable Release releaseOf(String path) {
     return release != null && ZnodePath.isInSubtree(path, release.path()) ? release : null;
   }
 
@@ -224,13 +231,13 @@ final class HistoryRecorder {
     return false;
   }
 
-  private static boolean isSequential(String path) {
+  static boolean isSequential(String path) {
     return path.substring(Math.max(0, path.length() - SEQUENCE_DIGITS))
         .chars()
         .allMatch(c -> c >= '0' && c <= '9');
   }
 
-  private static String topOf(String path) {
+  static String topOf(String path) {
     int end = path.indexOf('/', 1);
     return end < 0 ? path : path.substring(0, end);
   }
@@ -301,6 +308,7 @@ final class HistoryRecorder {
             op == null ? "" : op.message(),
             op == null ? "" : op.commit(),
             op == null,
+            op != null && op.forced(),
             values,
             old.stat(),
             HistoryReads.statOfValue(context.tree().at(path)),

@@ -86,6 +86,7 @@ final class HistoryStore {
               in.readString(),
               in.readString(),
               in.readBoolean(),
+              in.readBoolean(),
               in.readInt(),
               in.readBoolean() ? OperationFormat.readStat(in) : null,
               in.readBoolean() ? OperationFormat.readStat(in) : null,
@@ -97,7 +98,7 @@ final class HistoryStore {
       ByteWriter out = new ByteWriter(ZNODE_BYTES);
       out.putLongs(entry.number(), entry.zxid(), entry.timeMillis());
       out.putString(entry.author()).putString(entry.message()).putString(entry.commit());
-      out.putBoolean(entry.isOutside()).putInt(entry.values());
+      out.putBoolean(entry.isOutside()).putBoolean(entry.isForced()).putInt(entry.values());
       putStat(out, entry.before());
       putStat(out, entry.after());
       out.putString(purgedBy).putBoolean(deletedAcl != null);

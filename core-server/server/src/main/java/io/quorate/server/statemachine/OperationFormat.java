@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *     9 Read          kind byte, then 1 Get, 2 Exists, 4 GetAcl: path string;
  *                     5 SubtreeCount: path string, at most long;
  *                     3 Children, 6 Ephemerals: path string, after string, limit int; 7 WhoAmI
- *    10 Release       path, message, commit: string each, after long, restores long
+ *    10 Release       path, message, commit: string each, after long, restores long, forced boolean
  *    11 PurgeHistory  path string
  *
  *   result: kind byte, then
@@ -101,7 +101,7 @@ public final class OperationFormat {
       out.putString(set.path()).putLong(set.expireAfterMillis());
     } else if (op instanceof WriteOp.Release release) {
       out.putString(release.path()).putString(release.message()).putString(release.commit());
-      out.putLongs(release.after(), release.restores());
+      out.putLongs(release.after(), release.restores()).putBoolean(release.forced());
     } else if (op instanceof WriteOp.PurgeHistory) {
       out.putString(op.path());
     } else {
@@ -132,7 +132,12 @@ public final class OperationFormat {
       case SET_EXPIRY -> new WriteOp.SetExpiry(in.readString(), in.readLong());
       case RELEASE ->
           new WriteOp.Release(
-              in.readString(), in.readString(), in.readString(), in.readLong(), in.readLong());
+              in.readString(),
+              in.readString(),
+              in.readString(),
+              in.readLong(),
+              in.readLong(),
+              in.readBoolean());
       case PURGE_HISTORY -> new WriteOp.PurgeHistory(in.readString());
       case READ -> new WriteOp.Read(readReadOperation(in));
     };

@@ -7,6 +7,7 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.DataLimits;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.Mirror;
 import io.quorate.data.OpResult;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
@@ -106,6 +107,7 @@ final class Operations {
     // Only ZooKeeper's clients send more operations, and the size of their answers is not limited.
     long bytesMax = ops.size() > DataLimits.MULTI_OPS_MAX ? Integer.MAX_VALUE : ANSWER_BYTES_MAX;
     context.begin();
+    context.policies().begin(ops);
     List<OpResult> results = new ArrayList<>(ops.size());
     long bytes = 0;
     for (int i = 0; i < ops.size(); i++) {
@@ -154,6 +156,9 @@ final class Operations {
     unless(
         isDataValid(op.data()) && isLifetimeValid(op) && slash >= 0 && given.indexOf('\0') < 0,
         ErrorCode.BAD_ARGUMENTS);
+    if (Mirror.contains(given)) {
+      return Mirrors.create(context, op, length(op.data()));
+    }
     List<Acl> own = op.inheritsAcl() ? null : aclToStore(context, op.acl());
     String parent = slash == 0 ? ZnodePath.ROOT : given.substring(0, slash);
     unless(!isCallersAlready(context, op), ErrorCode.NODE_EXISTS);
@@ -167,6 +172,7 @@ final class Operations {
     unless(!exists, ErrorCode.NODE_EXISTS);
     unless(parentFound.owner() == 0, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
     unless(context.mayLimit(path, op.data()), ErrorCode.NO_AUTH);
+    context.policies().check(op, path, null);
     List<Acl> acl = own == null ? parentFound.acl() : own;
     acl = context.recorder().aclFor(op, path, acl);
     boolean canBeMissed = op.mode() == CreateMode.EPHEMERAL_TTL;
@@ -242,10 +248,12 @@ final class Operations {
     unless(
         slash >= 0 && path.indexOf('\0') < 0 && !SystemPaths.isBuiltIn(path),
         ErrorCode.BAD_ARGUMENTS);
-    context.require(slash == 0 ? ZnodePath.ROOT : path.substring(0, slash), op);
+    String parent = slash == 0 ? ZnodePath.ROOT : path.substring(0, slash);
+    context.require(Mirror.contains(path) ? path : parent, op);
     FoundZnode found = context.require(path);
     unless(context.mayLimit(path, null), ErrorCode.NO_AUTH);
     requireVersion(op.expectedVersion(), found.stat().version());
+    context.policies().check(op, path, found);
     if (found.childCount() > 0) {
       HiddenFolders.deleteBelow(context, path, found);
       found = context.existing(path);
@@ -261,6 +269,10 @@ final class Operations {
     ZnodeStat stat = found.stat();
     context.requireQuota(op.path(), 0, length(op.data()) - stat.dataLength());
     requireVersion(op.expectedVersion(), stat.version());
+    if (Mirror.contains(op.path())) {
+      Mirrors.requireRoom(context.tree(), op.path(), stat, length(op.data()));
+    }
+    context.policies().check(op, op.path(), found);
     context.recorder().aclFor(op, op.path(), found.acl());
     int version = nextVersion(stat.version());
     return new OpResult.DataSet(context.setData(op, version, found));
@@ -304,6 +316,7 @@ final class Operations {
     if (deletesEarlier) {
       context.require(
           ZnodePath.parent(op.path()), new WriteOp.Delete(op.path(), WriteOp.ANY_VERSION));
+      context.policies().check(op, op.path(), context.existing(op.path()));
     }
     return new OpResult.ExpirySet(context.setTerms(op, terms.withExpiry(expiresAt)));
   }

@@ -21,14 +21,22 @@ record QuotaFigures(byte[] text, List<Acl> acl) {
       return null;
     }
     FoundZnode root = tree.at(subtree);
+    TreeView.Size mirrors = Mirrors.sizeBelow(tree, subtree);
     return root == null
         ? new QuotaFigures(QuotaLimits.stats(0, 0), Acl.OPEN)
         : new QuotaFigures(
-            QuotaLimits.stats(root.descendants() + 1, root.subtreeBytes()), root.acl());
+            QuotaLimits.stats(
+                root.descendants() + 1 - mirrors.znodes(),
+                root.subtreeBytes() - mirrors.dataBytes()),
+            root.acl());
   }
 
   /** The stat of the znode that shows this size. */
   ZnodeStat in(ZnodeStat stat) {
+    return resized(stat, text.length, stat.numChildren());
+  }
+
+  static ZnodeStat resized(ZnodeStat stat, int dataLength, int numChildren) {
     return new ZnodeStat(
         stat.czxid(),
         stat.mzxid(),
@@ -39,8 +47,8 @@ record QuotaFigures(byte[] text, List<Acl> acl) {
         stat.cversion(),
         stat.aversion(),
         stat.ephemeralOwner(),
-        text.length,
-        stat.numChildren(),
+        dataLength,
+        numChildren,
         stat.expiresAtMillis());
   }
 }

@@ -96,6 +96,11 @@ final class QuotaIndex {
         TreeView.Size size = depth < sizes.size() ? sizes.get(depth) : new TreeView.Size(0, 0, 0);
         long znodes = size.znodes();
         long bytes = size.dataBytes() + size.excessBytes();
+        if (depth == 0) {
+          TreeView.Size mirrors = Mirrors.sizeBelow(tree, ZnodePath.ROOT);
+          znodes -= mirrors.znodes();
+          bytes -= mirrors.dataBytes() + mirrors.excessBytes();
+        }
         if (enforced) {
           refuse(moreZnodes, znodes, found.countHard());
           refuse(moreBytes, bytes, found.bytesHard());

@@ -3,14 +3,17 @@ package io.quorate.server.statemachine;
 import io.quorate.data.Acl;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.Mirror;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
+import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.access.Access;
 import io.quorate.server.session.EphemeralIndex;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.session.SessionsView;
 import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.SystemPaths;
 import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.TreeView;
 import io.quorate.server.tree.ZnodeTerms;
@@ -58,12 +61,15 @@ final class Reads {
     if (found == null) {
       return exists ? new OpResult.Existence(null) : OpResult.Failure.of(ErrorCode.NO_NODE);
     }
-    int permission = op instanceof ReadOp.GetAcl ? Acl.READ | Acl.ADMIN : Acl.READ;
-    if (!permissions.may(permission, found.acl())) {
+    boolean may =
+        op instanceof ReadOp.GetAcl && !Mirror.contains(op.path())
+            ? permissions.may(Acl.READ | Acl.ADMIN, found.acl())
+            : Mirrors.mayRead(tree, op.path(), found, caller.sessionId(), permissions);
+    if (!may) {
       return OpResult.Failure.of(ErrorCode.NO_AUTH);
     }
     if (op instanceof ReadOp.ChildrenData page) {
-      return DataPages.read(found, page, caller);
+      return DataPages.read(tree, found, page, caller);
     }
     if (op instanceof ReadOp.GetLifetime) {
       ZnodeTerms terms = found.terms();
@@ -77,12 +83,27 @@ final class Reads {
     return answer(tree, op, found, permissions);
   }
 
+  /** Lists {@code /zookeeper} without the mirrors. */
+  private static OpResult systemChildren(FoundZnode found, ReadOp.Children op, ZnodeStat stat) {
+    String area = ZnodePath.name(Mirror.AREA);
+    OpResult.ChildNames page = found.children(op.afterName(), op.limit());
+    if (page.more() && page.names().equals(List.of(area))) {
+      page = found.children(area, op.limit());
+    }
+    return new OpResult.ChildNames(
+        page.names().stream().filter(name -> !name.equals(area)).toList(), page.more(), stat);
+  }
+
   private static OpResult answer(TreeView tree, ReadOp op, FoundZnode found, Permissions caller) {
     QuotaFigures figures = QuotaFigures.shownBy(op.path(), tree);
     ZnodeStat stat = figures == null ? found.stat() : figures.in(found.stat());
+    boolean hidesChild = op.path().equals(SystemPaths.ROOT) && tree.exists(Mirror.AREA);
+    if (hidesChild) {
+      stat = QuotaFigures.resized(stat, stat.dataLength(), stat.numChildren() - 1);
+    }
     if (op instanceof ReadOp.Get) {
       if (figures == null) {
-        return found.data();
+        return hidesChild ? new OpResult.Data(found.data().data(), stat) : found.data();
       }
       return caller.may(Acl.READ, figures.acl())
           ? new OpResult.Data(figures.text(), stat)
@@ -92,11 +113,14 @@ final class Reads {
       return new OpResult.Existence(stat);
     }
     if (op instanceof ReadOp.Children children) {
+      if (hidesChild) {
+        return systemChildren(found, children, stat);
+      }
       OpResult.ChildNames page = found.children(children.afterName(), children.limit());
       return new OpResult.ChildNames(page.names(), page.more(), stat);
     }
     if (op instanceof ReadOp.SubtreeCount count) {
-      long below = found.descendants();
+      long below = found.descendants() - Mirrors.sizeBelow(tree, op.path()).znodes();
       return below > count.atMost()
           ? new OpResult.Failure(ErrorCode.QUOTA_EXCEEDED, 0, count.atMost(), below)
           : new OpResult.Count(below);

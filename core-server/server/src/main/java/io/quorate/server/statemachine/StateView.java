@@ -67,6 +67,11 @@ public record StateView(
     return HistoryReads.statOfValue(znode) != null;
   }
 
+  /** Whether a user may read a znode. In a mirror, its own list does not tell that. */
+  public boolean mayRead(String path, FoundZnode znode, Predicate<List<Acl>> mayRead) {
+    return Mirrors.mayRead(tree, path, znode, 0, (permission, acl) -> mayRead.test(acl));
+  }
+
   /** Whether the history records a plain write to a path. */
   public boolean isFollowed(String path) {
     return HistoryRecorder.isFollowed(history, path);

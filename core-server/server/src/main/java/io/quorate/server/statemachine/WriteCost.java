@@ -2,7 +2,9 @@ package io.quorate.server.statemachine;
 
 import io.quorate.data.DataLimits;
 import io.quorate.data.Identity;
+import io.quorate.data.Mirror;
 import io.quorate.data.WriteOp;
+import io.quorate.data.ZnodePath;
 import io.quorate.server.access.AclRules;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.PackedAcl;
@@ -65,6 +67,11 @@ public final class WriteCost {
   /** Returns the work to create a missing parent, which has no operation in the request. */
   static long ofParent(String path) {
     return PARENT_WORK + (long) PATH_WORK_PER_CHAR * path.length();
+  }
+
+  /** Returns the work to create or delete a folder of a mirror. */
+  static long ofMirrorFolder(String path) {
+    return PARENT_WORK + PATH_WORK_PER_CHAR * HistoryReads.depth(path);
   }
 
   /** Returns the work to decode or encode an access control list of this packed size. */
@@ -161,6 +168,11 @@ public final class WriteCost {
     String path = checksParent ? above(op.path()) : op.path();
     FoundZnode checked = state.tree.at(path);
     long work = namesCreator(op) ? (long) ACL_WORK_PER_ENTRY * identities.size() : 0;
+    if (Mirror.contains(op.path()) && ZnodePath.isValid(op.path())) {
+      boolean changesFolders = checksParent && (checked == null || checked.childCount() == 1);
+      work += changesFolders ? HistoryReads.depth(path) * ofMirrorFolder(path) : 0;
+      checked = HistoryReads.nearest(state.tree, Mirror.subjectOf(path));
+    }
     int missing = 0;
     while (checked == null && missing < op.parents()) {
       missing++;

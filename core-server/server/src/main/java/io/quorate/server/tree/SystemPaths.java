@@ -1,5 +1,6 @@
 package io.quorate.server.tree;
 
+import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
 
 /** The paths that ZooKeeper reserves for its own znodes. */
@@ -21,6 +22,11 @@ public final class SystemPaths {
   /** Whether a path is {@code /zookeeper} or below it. */
   public static boolean isSystem(String path) {
     return ZnodePath.isInSubtree(path, ROOT);
+  }
+
+  /** Whether a system path is outside the mirrors, which have their own rules. */
+  public static boolean isOfZooKeeper(String path) {
+    return isSystem(path) && !Mirror.contains(path);
   }
 
   /** Whether a znode exists from the start and cannot be deleted. */

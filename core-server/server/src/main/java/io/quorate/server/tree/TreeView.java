@@ -2,6 +2,7 @@ package io.quorate.server.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.base.ByteWriter;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public class TreeView {
   private static final long PATH_SEED = 0x9D3A_51C7_20E4_B86FL;
+
+  private static final byte[] POLICIES = Mirror.POLICIES.folder(ZnodePath.ROOT).getBytes(UTF_8);
 
   final ZnodePages pages;
   InnerZnode root;
@@ -82,6 +85,23 @@ public class TreeView {
 
   public final boolean exists(String path) {
     return at(path) != null;
+  }
+
+  /** Whether any policy exists. Each write asks, so this allocates nothing. */
+  public final boolean hasPolicies() {
+    return find(POLICIES) != null;
+  }
+
+  /** Returns a valid path if it exists, and otherwise its nearest ancestor that exists. */
+  public final String nearest(String path) {
+    byte[] bytes = path.getBytes(UTF_8);
+    int end = 0;
+    for (Object slot = root; slot instanceof InnerZnode znode && end + 1 < bytes.length; ) {
+      int to = componentEnd(bytes, end + 1, bytes.length);
+      slot = pages.find(znode.children, bytes, end + 1, to);
+      end = slot == null ? end : to;
+    }
+    return new String(bytes, 0, Math.max(1, end), UTF_8);
   }
 
   /** A cursor before the root. After a change of the tree, its cursors are invalid. */

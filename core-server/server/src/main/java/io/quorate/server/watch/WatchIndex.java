@@ -1,5 +1,6 @@
 package io.quorate.server.watch;
 
+import io.quorate.data.Mirror;
 import io.quorate.data.WatchKind;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.tree.PathTrie;
@@ -143,7 +144,9 @@ final class WatchIndex {
 
   /** Returns the recursive watches from the root to a path. The caller may remove elements. */
   List<@Nullable WatchList> recursiveAlong(String path) {
-    return recursive.isEmpty() ? List.of() : recursive.along(path);
+    List<@Nullable WatchList> found = recursive.isEmpty() ? List.of() : recursive.along(path);
+    // The watches of / and /zookeeper do not see the mirrors.
+    return Mirror.contains(path) ? found.subList(Math.min(2, found.size()), found.size()) : found;
   }
 
   /** Returns the watches of a path, and then the recursive ones from there up to the root. */

@@ -118,11 +118,11 @@ class CommandCodecTest {
             write(new WriteOp.SetAcl("/a", List.of(), 5)),
             "01 05 " + IDS + NOBODY + "07 00000002 2f61 00000000 00000005" + USUAL_LIMITS),
         arguments(
-            write(new WriteOp.Release("/a", "b", "", 1, -1)),
+            write(new WriteOp.Release("/a", "b", "", 1, -1, false)),
             "01 05 "
                 + IDS
                 + NOBODY
-                + "0a 00000002 2f61 00000001 62 00000000 0000000000000001 ffffffffffffffff"
+                + "0a 00000002 2f61 00000001 62 00000000 0000000000000001 ffffffffffffffff 00"
                 + USUAL_LIMITS),
         arguments(
             write(new WriteOp.PurgeHistory("/a")),

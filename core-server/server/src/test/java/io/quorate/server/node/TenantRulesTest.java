@@ -159,7 +159,8 @@ class TenantRulesTest {
               path ->
                   new WriteOp.Multi(
                       List.of(
-                          new WriteOp.Release(path, "", "", -1, -1), TestClient.set(path, "x"))));
+                          new WriteOp.Release(path, "", "", -1, -1, false),
+                          TestClient.set(path, "x"))));
       case CHECK_VERSION, CHECK_CZXID, READ -> Stream.of();
       case MULTI ->
           Stream.of(new WriteOp.Multi(List.of(create("/t/a", ""), new WriteOp.Delete(LIMITS, -1))));

@@ -113,6 +113,6 @@ class EffectNeedsPermissionTest {
   }
 
   private static WriteOp release(WriteOp op) {
-    return new WriteOp.Multi(List.of(new WriteOp.Release(PARENT, "", "", -1, -1), op));
+    return new WriteOp.Multi(List.of(new WriteOp.Release(PARENT, "", "", -1, -1, false), op));
   }
 }

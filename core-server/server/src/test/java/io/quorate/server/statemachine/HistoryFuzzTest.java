@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
+import io.quorate.data.Mirror;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
 import io.quorate.server.codec.SnapshotCodec;
@@ -30,8 +31,9 @@ class HistoryFuzzTest {
       Subject subject = new Subject();
       StateMachine twin = copy(subject.machine);
       for (int step = 1; step <= 3_000; step++) {
-        Command command =
+        Command.Write command =
             new Command.Write(subject.session, subject.session, step, step - 1L, request());
+        WriteCost.workExpected(twin, command.op(), List.of());
         subject.entry(command);
         twin.apply(subject.zxid(), Subject.time(subject.zxid()), command);
         twin.read(new ReadOp.History(path(), pick(List.of("", "a/b", path())), step % 4 - 1));
@@ -66,12 +68,14 @@ class HistoryFuzzTest {
   }
 
   private WriteOp op() {
-    String path = path();
+    String path = random.nextInt(4) == 0 ? mirrored(path()) : path();
     byte[] data = random.nextInt(6) == 0 ? null : new byte[random.nextInt(4)];
     CreateMode mode = pick(List.of(CreateMode.values()));
     return switch (random.nextInt(12)) {
       case 0 -> new WriteOp.Create(path, data, mode, Acl.OPEN, mode.hasTtl() ? 20 : 0, 0, false, 0);
-      case 1, 2, 3 -> new WriteOp.Create(path, data, CreateMode.PERSISTENT).withParents(9);
+      case 1 ->
+          new WriteOp.Create(path, data, Mirror.contains(path) ? mode : CreateMode.PERSISTENT);
+      case 2, 3 -> new WriteOp.Create(path, data, CreateMode.PERSISTENT).withParents(9);
       case 4, 5, 6, 7 -> new WriteOp.SetData(path, data, -1);
       case 8, 9 -> new WriteOp.Delete(path, -1);
       case 10 -> new WriteOp.PurgeHistory(path);
@@ -81,7 +85,13 @@ class HistoryFuzzTest {
 
   private WriteOp release(String path) {
     List<Long> numbers = List.of(-1L, -1L, -1L, 0L, Long.MIN_VALUE, Long.MAX_VALUE);
-    return new WriteOp.Release(path, "why", "", pick(numbers), pick(numbers));
+    return new WriteOp.Release(path, "why", "", pick(numbers), pick(numbers), random.nextBoolean());
+  }
+
+  private String mirrored(String path) {
+    return pick(List.of(Mirror.values())).folder("/")
+        + path
+        + pick(List.of("", "/.quorate-policy"));
   }
 
   private String path() {

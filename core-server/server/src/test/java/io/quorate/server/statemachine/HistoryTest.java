@@ -24,7 +24,7 @@ class HistoryTest {
   private final Subject subject = new Subject();
 
   private static WriteOp release(String path) {
-    return new WriteOp.Release(path, "why", "", -1, -1);
+    return new WriteOp.Release(path, "why", "", -1, -1, false);
   }
 
   private WriteOp write(String path, int bytes) {
@@ -105,7 +105,8 @@ class HistoryTest {
     assertThat(entries("/c/app")).isEmpty();
 
     OpResult late =
-        subject.multi(new WriteOp.Release("/c/app", "", "", stale, -1), write("/c/app/b", 1));
+        subject.multi(
+            new WriteOp.Release("/c/app", "", "", stale, -1, false), write("/c/app/b", 1));
 
     assertThat(Subject.code(late)).isEqualTo(ErrorCode.BAD_VERSION);
     try (StateView view = subject.machine.view()) {
@@ -148,12 +149,13 @@ class HistoryTest {
                     set,
                     new WriteOp.PurgeHistory("/c/a"),
                     new WriteOp.Delete("/none", -1)),
-                subject.multi(new WriteOp.Release("/c", "", "", 0, -1), set),
+                subject.multi(new WriteOp.Release("/c", "", "", 0, -1, false), set),
                 subject.writeAboveCeiling(
                     new WriteOp.Multi(List.of(release("/c"), write("/c/b", 1)))),
                 subject.multi(release("/c")),
                 subject.multi(set, release("/c")),
-                subject.multi(new WriteOp.Release("/c", "x".repeat(1_025), "", -1, -1), set)))
+                subject.multi(
+                    new WriteOp.Release("/c", "x".repeat(1_025), "", -1, -1, false), set)))
         .map(Subject::code)
         .containsExactly(
             ErrorCode.NO_NODE,
@@ -183,7 +185,7 @@ class HistoryTest {
 
     subject.create("/config/lock", CreateMode.EPHEMERAL);
     subject.create("/config/item-", CreateMode.PERSISTENT_SEQUENTIAL);
-    subject.create("/config/.reports");
+    subject.create("/config/.kept");
     publish("/app/a", 1);
     subject.create("/app/counter");
     assertThat(entries("/config")).hasSize(2);

@@ -1,5 +1,6 @@
 package io.quorate.server.sim;
 
+import io.quorate.data.Mirror;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WatchKind;
 import io.quorate.server.tree.AppliedChange;
@@ -39,7 +40,9 @@ final class PersistentWatch {
     }
     boolean below =
         change.path().equals(path) || path.equals("/") || change.path().startsWith(path + "/");
-    return below && change.type() != WatchEvent.Type.NODE_CHILDREN_CHANGED;
+    return below
+        && Mirror.contains(path) == Mirror.contains(change.path())
+        && change.type() != WatchEvent.Type.NODE_CHILDREN_CHANGED;
   }
 
   @Override

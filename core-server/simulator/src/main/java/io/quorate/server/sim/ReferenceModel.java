@@ -4,6 +4,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.Mirror;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WatchEvent;
@@ -152,10 +153,16 @@ final class ReferenceModel {
   private final TreeMap<Long, List<AppliedChange>> allChanges = new TreeMap<>();
   private List<AppliedChange> changes = new ArrayList<>();
 
-  /** The workload releases only counters, which are open and are never deleted. */
-  private final Set<String> released = new TreeSet<>();
+  /** The number of the newest recorded change of each value. The model drops no history. */
+  private final Map<String, Long> released = new TreeMap<>();
 
-  private long newestRelease;
+  /** The folders in which the history records plain writes. */
+  private final Set<String> followed = new TreeSet<>();
+
+  /** The last lists of the deleted values in {@link #released}. */
+  private final Map<String, List<Acl>> deletedAcls = new TreeMap<>();
+
+  private List<WriteOp> transaction = List.of();
   private OpResult withheld = new OpResult.Done();
   private long zxid;
   private long time;
@@ -380,6 +387,7 @@ final class ReferenceModel {
   private OpResult write(Session session, Command.Write write, boolean lacksMemory) {
     Asker asker = new Asker(session.id, write.identities());
     TreeMap<String, Znode> before = new TreeMap<>(tree);
+    transaction = write.op().ops();
     OpResult result = operations(asker, write.op());
     if (lacksMemory && !(result instanceof OpResult.Failure)) {
       withheld = result;
@@ -389,16 +397,144 @@ final class ReferenceModel {
       tree = before;
       changes.clear();
     } else {
-      List<WriteOp> ops = write.op().ops();
-      if (ops.get(0) instanceof WriteOp.Release release) {
-        released.add(release.path());
-      }
-      if (ops.stream()
-          .anyMatch(op -> op instanceof WriteOp.SetData && released.contains(op.path()))) {
-        newestRelease++;
-      }
+      recordHistory(before);
     }
     return result;
+  }
+
+  private void recordHistory(Map<String, Znode> before) {
+    Map<String, Long> numbers = new TreeMap<>();
+    for (AppliedChange change : changes) {
+      String path = change.path();
+      if (change.type() != WatchEvent.Type.NODE_CHILDREN_CHANGED
+          && !path.contains("/.")
+          && (isValue(before.get(path)) || isValue(tree.get(path)))
+          && (releaseOf(path) != null
+              || released.containsKey(path)
+              || followed.stream().anyMatch(folder -> isWithin(path, folder)))) {
+        numbers.put(path, nextRelease(path));
+        deletedAcls.compute(path, (key, old) -> tree.containsKey(path) ? null : change.acl());
+        int config = path.indexOf("/config/");
+        if (config >= 0) {
+          followed.add(path.substring(0, config) + "/config");
+        }
+      }
+    }
+    released.putAll(numbers);
+    if (transaction.get(0) instanceof WriteOp.Release it && it.after() >= 0 && it.restores() < 0) {
+      followed.add(it.path());
+    }
+  }
+
+  private static boolean isValue(@Nullable Znode znode) {
+    return znode != null && znode.owner() == 0 && znode.data() != null;
+  }
+
+  private WriteOp.@Nullable Release releaseOf(String path) {
+    return transaction.get(0) instanceof WriteOp.Release it && isWithin(path, it.path())
+        ? it
+        : null;
+  }
+
+  private long newestRelease(String root) {
+    return released.entrySet().stream()
+        .filter(each -> isWithin(each.getKey(), root))
+        .mapToLong(Map.Entry::getValue)
+        .max()
+        .orElse(0);
+  }
+
+  private long nextRelease(String path) {
+    return newestRelease(path.substring(0, (path + "/").indexOf('/', 1))) + 1;
+  }
+
+  private void requireRollout(String path, boolean changesValue) {
+    WriteOp.Release release = releaseOf(path);
+    if (!changesValue
+        || path.contains("/.")
+        || (release != null && (release.forced() || release.restores() >= 0))) {
+      return;
+    }
+    for (String at = path; !at.equals(ZnodePath.ROOT); at = ZnodePath.parent(at)) {
+      refuseUnless(
+          !tree.containsKey(Mirror.policyOf(at))
+              || transaction.stream()
+                  .anyMatch(
+                      op ->
+                          op instanceof WriteOp.Delete
+                              && op.path().startsWith(Mirror.CANDIDATES.entry(path, ""))),
+          ErrorCode.ROLLOUT_REQUIRED);
+    }
+  }
+
+  /** Returns the znode whose permissions apply to a path in a mirror. */
+  private static Znode subjectOf(String path, Map<String, Znode> in) {
+    String at = Mirror.subjectOf(path);
+    while (!in.containsKey(at)) {
+      at = ZnodePath.parent(at);
+    }
+    return in.get(at);
+  }
+
+  private static boolean mayRead(Asker asker, String path, Map<String, Znode> in) {
+    Znode znode = in.get(path);
+    if (!Mirror.contains(path)) {
+      return may(asker, Acl.READ, znode);
+    }
+    return (Mirror.isEntry(path) && (znode.owner() == 0 || znode.owner() == asker.session()))
+        || (may(asker, Acl.READ, znode) && may(asker, Acl.READ, subjectOf(path, in)));
+  }
+
+  private boolean mayPropose(Asker asker, WriteOp op) {
+    String path = Mirror.subjectOf(op.path());
+    Znode subject = subjectOf(path, tree);
+    if (!tree.containsKey(path)) {
+      return may(asker, Acl.CREATE | (op instanceof WriteOp.SetData ? Acl.DELETE : 0), subject);
+    }
+    return may(asker, Acl.WRITE, subject)
+        || (subject.children() == 0
+            && may(asker, Acl.CREATE, tree.get(ZnodePath.parent(path)))
+            && may(asker, Acl.DELETE, tree.get(ZnodePath.parent(path))));
+  }
+
+  /** Whether a client may create, set or delete an entry. The model has no limits of size. */
+  private boolean mayChangeEntry(Asker asker, WriteOp op) {
+    boolean creates = op instanceof WriteOp.Create;
+    refuseUnless(creates || tree.containsKey(op.path()), ErrorCode.NO_NODE);
+    boolean owns = !creates && tree.get(op.path()).owner() == asker.session();
+    Znode subject = subjectOf(op.path(), tree);
+    String candidates = Mirror.CANDIDATES.folder(Mirror.subjectOf(op.path()));
+    return switch (Objects.requireNonNull(Mirror.of(op.path()))) {
+      case CALLERS, READERS -> creates ? may(asker, Acl.READ, subject) : owns;
+      case CANDIDATES ->
+          op instanceof WriteOp.SetData
+              ? owns && mayPropose(asker, op)
+              : owns || mayPropose(asker, op);
+      case ROLLOUTS ->
+          creates
+              ? mayPropose(asker, op)
+                  || tree.entrySet().stream()
+                      .anyMatch(
+                          it ->
+                              isWithin(it.getKey(), candidates)
+                                  && it.getValue().owner() == asker.session())
+              : owns;
+      case POLICIES -> may(asker, Acl.ADMIN, subject);
+    };
+  }
+
+  private OpResult createEntry(Asker asker, WriteOp.Create create) {
+    String path = create.path();
+    refuseUnless(mayChangeEntry(asker, create), ErrorCode.NO_AUTH);
+    refuseUnless(!tree.containsKey(path), ErrorCode.NODE_EXISTS);
+    missingParents(path).forEach(folder -> add(folder, null, 0, Terms.USUAL));
+    List<Acl> acl =
+        Mirror.of(path) == Mirror.CANDIDATES
+            ? deletedAcls.getOrDefault(Mirror.subjectOf(path), subjectOf(path, tree).terms().acl())
+            : Acl.OPEN;
+    long owner = create.mode().isEphemeral() ? asker.session() : 0;
+    return new OpResult.Created(
+        path, add(path, create.data(), owner, new Terms(acl, 0, 0, 0, false)).stat());
   }
 
   private OpResult operations(Asker asker, WriteOp op) {
@@ -471,16 +607,23 @@ final class ReferenceModel {
   private OpResult single(Asker session, WriteOp op) {
     switch (op.kind()) {
       case CREATE -> {
-        return createWithParents(session, (WriteOp.Create) op);
+        return Mirror.contains(op.path())
+            ? createEntry(session, (WriteOp.Create) op)
+            : createWithParents(session, (WriteOp.Create) op);
       }
       case DELETE -> {
         WriteOp.Delete delete = (WriteOp.Delete) op;
         String parent = ZnodePath.parent(delete.path());
         refuseUnless(tree.containsKey(parent), ErrorCode.NO_NODE);
-        refuseUnless(may(session, Acl.DELETE, tree.get(parent)), ErrorCode.NO_AUTH);
+        refuseUnless(
+            Mirror.contains(op.path())
+                ? mayChangeEntry(session, op)
+                : may(session, Acl.DELETE, tree.get(parent)),
+            ErrorCode.NO_AUTH);
         refuseUnless(tree.containsKey(delete.path()), ErrorCode.NO_NODE);
         Znode znode = tree.get(delete.path());
         checkVersion(znode, delete.expectedVersion());
+        requireRollout(op.path(), isValue(znode));
         refuseUnless(znode.children() == 0, ErrorCode.NOT_EMPTY);
         leave(delete.path());
         return new OpResult.Deleted();
@@ -489,10 +632,15 @@ final class ReferenceModel {
         WriteOp.SetData set = (WriteOp.SetData) op;
         refuseUnless(tree.containsKey(set.path()), ErrorCode.NO_NODE);
         Znode znode = tree.get(set.path());
-        refuseUnless(may(session, Acl.WRITE, znode), ErrorCode.NO_AUTH);
+        refuseUnless(
+            Mirror.contains(op.path())
+                ? mayChangeEntry(session, op)
+                : may(session, Acl.WRITE, znode),
+            ErrorCode.NO_AUTH);
         int more = length(set.data()) - length(znode.data());
         refuseUnless(isWithinQuotas(set.path(), 0, more), ErrorCode.QUOTA_EXCEEDED);
         checkVersion(znode, set.expectedVersion());
+        requireRollout(op.path(), isValue(znode) || (znode.owner() == 0 && set.data() != null));
         Znode changed = znode.withData(set.data(), zxid, time);
         tree.put(set.path(), changed);
         changed(WatchEvent.Type.NODE_DATA_CHANGED, set.path(), changed);
@@ -501,14 +649,14 @@ final class ReferenceModel {
       case CHECK_VERSION -> {
         WriteOp.CheckVersion check = (WriteOp.CheckVersion) op;
         refuseUnless(tree.containsKey(check.path()), ErrorCode.NO_NODE);
-        refuseUnless(may(session, Acl.READ, tree.get(check.path())), ErrorCode.NO_AUTH);
+        refuseUnless(mayRead(session, check.path(), tree), ErrorCode.NO_AUTH);
         checkVersion(tree.get(check.path()), check.expectedVersion());
         return new OpResult.Checked();
       }
       case CHECK_CZXID -> {
         WriteOp.CheckCzxid check = (WriteOp.CheckCzxid) op;
         refuseUnless(tree.containsKey(check.path()), ErrorCode.NO_NODE);
-        refuseUnless(may(session, Acl.READ, tree.get(check.path())), ErrorCode.NO_AUTH);
+        refuseUnless(mayRead(session, check.path(), tree), ErrorCode.NO_AUTH);
         refuseUnless(
             tree.get(check.path()).czxid() == check.expectedCzxid(), ErrorCode.CZXID_MISMATCH);
         return new OpResult.Checked();
@@ -551,12 +699,14 @@ final class ReferenceModel {
         return read;
       }
       case RELEASE -> {
+        long after = ((WriteOp.Release) op).after();
+        refuseUnless(after < 0 || newestRelease(op.path()) <= after, ErrorCode.BAD_VERSION);
         String names =
             String.join(", ", session.identities().stream().map(Identity::toString).toList());
-        return new OpResult.Released(newestRelease + 1, time, "unauthenticated " + names);
+        return new OpResult.Released(nextRelease(op.path()), time, "unauthenticated " + names);
       }
       case PURGE_HISTORY -> {
-        refuseUnless(released.contains(op.path()), ErrorCode.NO_NODE);
+        refuseUnless(released.containsKey(op.path()), ErrorCode.NO_NODE);
         return new OpResult.Deleted();
       }
       case MULTI -> throw new AssertionError("a multi inside a multi");
@@ -569,18 +719,22 @@ final class ReferenceModel {
     if (!create.inheritsAcl()) {
       kept(session, create.acl());
     }
-    List<String> missing = new ArrayList<>();
-    String path = create.path();
-    for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
-      if (!tree.containsKey(path.substring(0, end))) {
-        missing.add(path.substring(0, end));
-      }
-    }
+    List<String> missing = missingParents(create.path());
     refuseUnless(missing.size() <= create.parents(), ErrorCode.NO_NODE);
     for (String parent : missing) {
       create(session, new WriteOp.Create(parent, null, CreateMode.CONTAINER));
     }
     return create(session, create);
+  }
+
+  private List<String> missingParents(String path) {
+    List<String> missing = new ArrayList<>();
+    for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
+      if (!tree.containsKey(path.substring(0, end))) {
+        missing.add(path.substring(0, end));
+      }
+    }
+    return missing;
   }
 
   private OpResult create(Asker session, WriteOp.Create create) {
@@ -602,6 +756,7 @@ final class ReferenceModel {
             : create.path();
     refuseUnless(!tree.containsKey(path), ErrorCode.NODE_EXISTS);
     refuseUnless(parent.owner() == 0, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
+    requireRollout(path, mode == CreateMode.PERSISTENT && length(create.data()) > 0);
     refuseUnless(isWithinQuotas(path, 1, length(create.data())), ErrorCode.QUOTA_EXCEEDED);
     Terms terms =
         new Terms(
@@ -626,7 +781,9 @@ final class ReferenceModel {
     tree.put(path, znode);
     tree.put(parentPath, parent.withChildren(parent.created() + 1, parent.deleted(), zxid));
     changed(WatchEvent.Type.NODE_CREATED, path, znode);
-    changed(WatchEvent.Type.NODE_CHILDREN_CHANGED, parentPath, parent);
+    if (!path.equals(Mirror.AREA)) {
+      changed(WatchEvent.Type.NODE_CHILDREN_CHANGED, parentPath, parent);
+    }
     return znode;
   }
 
@@ -636,11 +793,21 @@ final class ReferenceModel {
     Znode parent = tree.get(parentPath);
     tree.put(parentPath, parent.withChildren(parent.created(), parent.deleted() + 1, zxid));
     changed(WatchEvent.Type.NODE_DELETED, path, znode);
-    changed(WatchEvent.Type.NODE_CHILDREN_CHANGED, parentPath, parent);
+    if (!path.equals(Mirror.AREA)) {
+      changed(WatchEvent.Type.NODE_CHILDREN_CHANGED, parentPath, parent);
+    }
+    if (Mirror.contains(parentPath) && parent.children() == 1) {
+      remove(parentPath);
+    }
   }
 
   private void changed(WatchEvent.Type type, String path, Znode znode) {
-    changes.add(new AppliedChange(type, path, zxid, znode.terms().acl()));
+    boolean endsCandidate =
+        type == WatchEvent.Type.NODE_DELETED
+            && znode.owner() != 0
+            && Mirror.of(path) == Mirror.CANDIDATES;
+    Znode guard = Mirror.contains(path) && !endsCandidate ? subjectOf(path, tree) : znode;
+    changes.add(new AppliedChange(type, path, zxid, guard.terms().acl()));
   }
 
   private static int length(byte @Nullable [] data) {
@@ -728,7 +895,7 @@ final class ReferenceModel {
   OpResult read(ReadOp op, Asker asker, long atZxid) {
     boolean ofOneZnode =
         op instanceof ReadOp.Get || op instanceof ReadOp.Exists || op instanceof ReadOp.GetAcl;
-    if (!ofOneZnode) {
+    if (!ofOneZnode || Mirror.contains(op.path())) {
       return answer(op, asker, treeAt(atZxid));
     }
     TreeMap<String, Znode> one = new TreeMap<>();
@@ -779,7 +946,7 @@ final class ReferenceModel {
           : OpResult.Failure.of(ErrorCode.NO_NODE);
     }
     boolean aclAsked = op instanceof ReadOp.GetAcl;
-    if (!may(asker, Acl.READ, znode) && !(aclAsked && may(asker, Acl.ADMIN, znode))) {
+    if (!mayRead(asker, op.path(), in) && !(aclAsked && may(asker, Acl.ADMIN, znode))) {
       return OpResult.Failure.of(ErrorCode.NO_AUTH);
     }
     if (op instanceof ReadOp.Exists) {

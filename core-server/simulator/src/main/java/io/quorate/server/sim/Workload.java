@@ -217,7 +217,7 @@ final class Workload {
     if (number % 4 != 0) {
       return set;
     }
-    WriteOp release = new WriteOp.Release(set.path(), "", "", -1, -1);
+    WriteOp release = new WriteOp.Release(set.path(), "", "", -1, -1, false);
     return new WriteOp.Multi(
         number % 16 == 0
             ? List.of(release, set, new WriteOp.PurgeHistory(set.path()))

@@ -11,6 +11,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.QuorateException;
 import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
+import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
@@ -182,7 +184,8 @@ class AccessMatrixTest {
         .filteredOn(
             line ->
                 !(line.contains("\"identities\":[\"x509:CN=reports\"]")
-                    && line.contains("\"path\":\"/.reports/services/billing/")))
+                    && line.contains(
+                        "\"path\":\"" + Mirror.CALLERS.entry("/services/billing", ""))))
         .noneMatch(line -> line.contains("\"result\":\"ok\""));
   }
 
@@ -280,7 +283,9 @@ class AccessMatrixTest {
     }
     assertRefusesOthers(
         Allowed.READERS,
-        use("/.reports/services/billing/x", (q, path, time) -> q.client().create(path, null)));
+        use(
+            Mirror.CALLERS.entry("/services/billing", "x"),
+            (q, path, time) -> q.client().create(path, null, CreateMode.EPHEMERAL)));
   }
 
   // ---- recipes

@@ -34,6 +34,9 @@ final class Results {
   }
 
   private static int error(ErrorCode code) {
+    if (code == ErrorCode.ROLLOUT_REQUIRED) {
+      return ErrorCode.NO_AUTH.wireNumber();
+    }
     return code.wireNumber() > -1_000 ? code.wireNumber() : SYSTEM_ERROR;
   }
 

@@ -262,6 +262,7 @@ public final class Draft {
                           message,
                           commit,
                           keys,
+                          false,
                           false)),
                   done.zxid());
             });
@@ -357,7 +358,8 @@ public final class Draft {
             message,
             commit,
             after >= 0 ? Math.min(after, newest) : newest,
-            restored.number()));
+            restored.number(),
+            false));
     ops.addAll(writes);
     ops.addAll(further);
     if (!changes.isEmpty() && (bytes > BYTES_MAX || ops.size() > DataLimits.MULTI_OPS_MAX)) {

@@ -15,6 +15,7 @@ import java.util.List;
  * @param commit the commit in a version control system, or empty
  * @param keys the changed values that this client may see, in order
  * @param isOutside whether a client made this change with a plain write
+ * @param isForced whether the release was forced past readers and policies
  */
 public record Release(
     long number,
@@ -24,4 +25,5 @@ public record Release(
     String message,
     String commit,
     List<String> keys,
-    boolean isOutside) {}
+    boolean isOutside,
+    boolean isForced) {}

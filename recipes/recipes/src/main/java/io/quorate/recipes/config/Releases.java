@@ -275,7 +275,8 @@ public final class Releases {
         first.message(),
         first.commit(),
         entries.stream().map(HistoryEntry::key).sorted().toList(),
-        first.isOutside());
+        first.isOutside(),
+        first.isForced());
   }
 
   /**

@@ -2,8 +2,8 @@ package io.quorate.recipes.discovery;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.Codec;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.report.Report;
@@ -11,13 +11,15 @@ import io.quorate.recipes.internal.report.Reports;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * The processes that call a service, for tools such as the console. Each {@link Discovery} reports
  * itself.
  */
 public final class Callers {
-  private static final Codec<Confirmation> CODEC = Json.of(Confirmation.class);
+  static final Reports<Confirmation> REPORTS =
+      new Reports<>(Mirror.CALLERS, Json.of(Confirmation.class));
   private static final int REPORTS_TO_FIND_ONE = 8;
 
   /**
@@ -49,9 +51,9 @@ public final class Callers {
 
   private Callers() {}
 
-  static Reports<Confirmation> reports(String servicePath) {
-    String root = Reports.folderBeside(ZnodePath.parent(servicePath));
-    return new Reports<>(ZnodePath.child(root, ZnodePath.name(servicePath)), CODEC);
+  static Report<Confirmation> report(
+      QuorateClient client, String servicePath, Supplier<Confirmation> state) {
+    return new Report<>(client, REPORTS, Mirror.absolute(client.namespace(), servicePath), state);
   }
 
   /**
@@ -62,24 +64,15 @@ public final class Callers {
    * @param max the largest number of callers to read
    */
   public static List<Caller> read(ZnodeReader tree, String servicePath, int max) {
-    return reports(servicePath).read(tree, max).stream()
+    return REPORTS.read(tree, Mirror.absolute(tree.namespace(), servicePath), max).stream()
         .map(
             it ->
                 new Caller(
                     it.value().name(),
-                    it.stat().ephemeralOwner(),
+                    it.session(),
                     it.stat().ctimeMillis(),
                     Duration.ofMillis(it.value().delayMillis())))
         .toList();
-  }
-
-  /**
-   * {@return the znode above the reports of a service's callers}
-   *
-   * @param servicePath the znode above the instances
-   */
-  public static String folderOf(String servicePath) {
-    return reports(servicePath).folder();
   }
 
   /**
@@ -99,7 +92,8 @@ public final class Callers {
    * @param root the znode above the services
    */
   public static List<String> services(ZnodeReader tree, String root) {
-    return tree.page(Reports.folderBeside(root), "", QuorateClient.PAGE_MAX).stream()
+    String folder = Mirror.CALLERS.folder(Mirror.absolute(tree.namespace(), root));
+    return tree.page(folder, "", QuorateClient.PAGE_MAX).stream()
         .filter(name -> Roster.isListed(name) && exist(tree, ZnodePath.child(root, name)))
         .toList();
   }
@@ -116,7 +110,7 @@ public final class Callers {
   public static Subscription announce(
       QuorateClient client, String servicePath, String name, Duration drainDelay) {
     Confirmation always = new Confirmation(name, Long.MAX_VALUE, List.of(), drainDelay.toMillis());
-    Report<Confirmation> report = new Report<>(client, reports(servicePath), () -> always);
+    Report<Confirmation> report = report(client, servicePath, () -> always);
     report.changed();
     return report;
   }

@@ -100,7 +100,7 @@ public final class Discovery extends LocalCopy<Long> {
     this.strategy = strategy;
     this.wanted = wanted;
     this.roster = new Roster(path());
-    this.report = new Report<>(client, Callers.reports(path()), this::confirmation);
+    this.report = Callers.report(client, path(), this::confirmation);
     this.endpoints =
         new Endpoints(
             () -> snapshot().entries(),

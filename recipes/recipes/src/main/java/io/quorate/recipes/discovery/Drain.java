@@ -4,12 +4,16 @@ import io.quorate.client.ClientClosedException;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.report.Reports.Filed;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -31,7 +35,7 @@ final class Drain {
   // ---- confined to the executor
   private long zxid;
   private long beganNanos;
-  private @Nullable List<Callers.Confirmation> reports;
+  private @Nullable Map<String, Callers.Confirmation> reports;
   private boolean hadReports;
 
   /** The time that the callers needed to confirm; null while one has not. */
@@ -61,8 +65,9 @@ final class Drain {
         () -> {
           zxid = drainZxid;
           beganNanos = client.spi().nanoTime();
+          String service = Mirror.absolute(client.namespace(), ZnodePath.parent(path));
           Subscription following =
-              Callers.reports(ZnodePath.parent(path)).follow(client, executor, this::onReports);
+              Callers.REPORTS.follow(client, List.of(service), executor, this::onReports);
           Subscription losses = client.onSessionLost(loss -> endIfClientIsClosed());
           var unused =
               result.whenComplete(
@@ -89,7 +94,11 @@ final class Drain {
         });
   }
 
-  private void onReports(List<Callers.Confirmation> now) {
+  private void onReports(
+      List<Filed<Callers.Confirmation>> written, List<Filed<Callers.Confirmation>> gone) {
+    Map<String, Callers.Confirmation> now = reports == null ? new TreeMap<>() : reports;
+    gone.forEach(it -> now.remove(it.path()));
+    written.forEach(it -> now.put(it.path(), it.value()));
     reports = now;
     hadReports |= !now.isEmpty();
     check();
@@ -97,7 +106,7 @@ final class Drain {
 
   private void check() {
     timer.close();
-    List<Callers.Confirmation> all = reports == null ? List.of() : reports;
+    List<Callers.Confirmation> all = reports == null ? List.of() : List.copyOf(reports.values());
     String id = ZnodePath.name(path);
 
     Duration elapsed = Duration.ofNanos(client.spi().nanoTime() - beganNanos);

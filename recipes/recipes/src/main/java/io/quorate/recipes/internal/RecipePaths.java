@@ -18,21 +18,11 @@ public final class RecipePaths {
   /** Begins the names of the children by which a client finds out whether its write succeeded. */
   public static final String RECEIPT = ".receipt-";
 
-  /** Folder of the reports about the znodes beside it. */
-  public static final String REPORTS = ".reports";
-
   private RecipePaths() {}
 
   /** Whether recipes use a znode of this name for themselves. No recipe shows it to its users. */
   public static boolean isInternal(String name) {
-    return name.equals(KEPT) || name.equals(REPORTS) || name.startsWith(RECEIPT);
-  }
-
-  /**
-   * Whether a path is in a folder of reports or in a hidden one. No search finds a recipe there.
-   */
-  public static boolean isBookkeeping(String path) {
-    return (path + "/").contains("/" + REPORTS + "/") || ZnodePath.isHidden(path);
+    return name.equals(KEPT) || name.startsWith(RECEIPT);
   }
 
   /** Refuses what can't be the path of {@code what}; returns it. */

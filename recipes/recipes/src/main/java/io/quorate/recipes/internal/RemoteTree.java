@@ -90,6 +90,11 @@ public final class RemoteTree implements ZnodeReader {
   }
 
   @Override
+  public String namespace() {
+    return client.namespace();
+  }
+
+  @Override
   public void prefetch(String path, int max) {
     if (max > 0) {
       var unused = ask(List.of("prefetch", path, max), () -> fetch(path, "", max), true);

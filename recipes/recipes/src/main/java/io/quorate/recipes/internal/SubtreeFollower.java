@@ -13,7 +13,7 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
-import io.quorate.data.OpResult;
+import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.ZnodeChange;
 import java.time.Duration;
@@ -133,7 +133,6 @@ public final class SubtreeFollower {
   private final Backoff pause;
 
   private int depth;
-  private long bytesLeft = Long.MAX_VALUE;
   private volatile boolean closed;
   private final Map<String, Watch> watches = new LinkedHashMap<>();
   private final TransactionBatcher batcher;
@@ -190,7 +189,7 @@ public final class SubtreeFollower {
     this(client, List.of(root), ownersExecutor, owner);
   }
 
-  /** Follows several subtrees as one. None of them may contain another. */
+  /** Follows several subtrees as one. A root may lie below an earlier one. */
   public SubtreeFollower(
       QuorateClient client, List<String> roots, Executor ownersExecutor, Owner owner) {
     this.client = client.spi().onIoThread().withRequestTimeout(TIMEOUT);
@@ -217,12 +216,6 @@ public final class SubtreeFollower {
     executor.execute(this::nextRound);
   }
 
-  /** As {@link #start(int)}, but closes itself if the subtree needs more memory than this. */
-  public void start(int levels, long bytesMax) {
-    bytesLeft = bytesMax;
-    start(levels);
-  }
-
   public void close() {
     closed = true;
     staleness.close();
@@ -231,6 +224,15 @@ public final class SubtreeFollower {
           watches.values().forEach(Watch::close);
           timer.close();
         });
+  }
+
+  private boolean isWatched(String path) {
+    // A watch above a mirror does not see into it.
+    return watches.containsKey(path)
+        || (depth > 0
+            && !path.equals(ZnodePath.ROOT)
+            && !path.equals(Mirror.AREA)
+            && isWatched(ZnodePath.parent(path)));
   }
 
   private void register(String root) {
@@ -333,7 +335,7 @@ public final class SubtreeFollower {
     }
     timer.close();
     for (String root : roots) {
-      if (!watches.containsKey(root)) {
+      if (!isWatched(root)) {
         reloadDue = true;
         register(root);
       }
@@ -549,10 +551,6 @@ public final class SubtreeFollower {
     }
     Znode before =
         known.put(path, owner.needsOldData() ? znode : new Znode(null, znode.stat(), znode.zxid()));
-    bytesLeft += bytesOf(path, before) - bytesOf(path, znode);
-    if (bytesLeft < 0 && !closed) {
-      close();
-    }
     if (ZnodeChange.isOne(before, znode)) {
       noteChange(path, before, znode);
     }
@@ -569,15 +567,10 @@ public final class SubtreeFollower {
         (first, last) -> new ZnodeChange(last.path(), first.was(), last.now()));
   }
 
-  private static long bytesOf(String path, @Nullable Znode znode) {
-    return znode == null ? 0 : OpResult.FIXED_BYTES + path.length() + znode.stat().dataLength();
-  }
-
   private void absent(String path, long zxid) {
     heardZxid = Math.max(heardZxid, zxid);
     Unread change = unread.remove(path);
     Znode before = known.remove(path);
-    bytesLeft += bytesOf(path, before);
     if (before != null) {
       noteChange(path, before, null);
     }

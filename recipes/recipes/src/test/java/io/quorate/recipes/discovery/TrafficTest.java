@@ -6,12 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.client.ClientClosedException;
-import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.Mirror;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.RemoteTree;
 import java.time.Duration;
@@ -169,7 +167,7 @@ class TrafficTest extends EnsembleFixture {
     drains.stream().skip(1).forEach(drain -> assertThat(get(drain).confirmed()).isOne());
     assertThat(drains.get(0)).isNotDone();
     assertThat(
-            get(RemoteTree.read(client, tree -> Callers.reports(service()).read(tree, 1)))
+            get(RemoteTree.read(client, tree -> Callers.REPORTS.read(tree, service(), 1)))
                 .get(0)
                 .stat()
                 .version())
@@ -196,11 +194,10 @@ class TrafficTest extends EnsembleFixture {
   }
 
   @Test
-  void callerThatMayNotReport_stillPicks_andATimerEndsTheDrain() throws Exception {
+  void callerThatCannotReport_stillPicks_andATimerEndsTheDrain() throws Exception {
+    path += "/too-deep-for-a-report".repeat(32);
     QuorateClient client = client("both");
     Registration registration = started(instance(client, "a").minDrainTime(Duration.ofMillis(1)));
-    client.create(
-        ZnodePath.parent(path) + "/.reports", null, CreateOptions.DEFAULT.withAcl(Acl.READ_ONLY));
     Discovery discovery = Quorate.on(client).discover("pay").root(path).start();
     discovery.await(LONG);
 
@@ -257,8 +254,7 @@ class TrafficTest extends EnsembleFixture {
     for (String fields : List.of("'name':null,'busy':[]", "'name':'x','busy':null", "[")) {
       byte[] data =
           ("{'zxid':0,'delayMillis':0," + fields + "}").replace("'", "\"").getBytes(UTF_8);
-      client.create(
-          Callers.reports(service()).folder() + "/bad", data, CreateMode.EPHEMERAL_SEQUENTIAL);
+      client.create(Mirror.CALLERS.entry(service(), fields), data, CreateMode.EPHEMERAL);
     }
     assertThat(get(registration.drainAsync())).isEqualTo(new DrainResult(1, List.of()));
   }
@@ -271,20 +267,5 @@ class TrafficTest extends EnsembleFixture {
       ensemble.await(
           "a late caller", () -> get(hurried.drainAsync()).unconfirmed().contains("DNS"));
     }
-  }
-
-  @Test
-  void floodOfReports_isNotKeptInMemory_andConfirmsNothing() throws Exception {
-    QuorateClient client = client("both");
-    Registration registration = started(instance(client, "a").drainTimeout(Duration.ofSeconds(1)));
-    caller(client);
-    for (int i = 0; i < 5; i++) {
-      client.create(
-          Callers.reports(service()).folder() + "/" + i, new byte[1_000_000], CreateMode.EPHEMERAL);
-    }
-    assertThat(get(registration.drainAsync()).unconfirmed())
-        .singleElement()
-        .asString()
-        .contains("not read");
   }
 }

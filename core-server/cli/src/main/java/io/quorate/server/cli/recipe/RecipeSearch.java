@@ -5,7 +5,6 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.ZnodeReader;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.server.cli.io.CommandFailure;
@@ -77,7 +76,7 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
               case PARENTS -> walk.hasChildren();
               case ALL -> true;
             };
-        if (!isCandidate || RecipePaths.isBookkeeping(path)) {
+        if (!isCandidate || ZnodePath.isHidden(path)) {
           continue;
         }
         CompletableFuture<Optional<T>> result =

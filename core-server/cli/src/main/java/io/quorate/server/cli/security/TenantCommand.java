@@ -11,8 +11,8 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.server.access.Access;
 import io.quorate.server.access.AclRules;
 import io.quorate.server.access.AclText;
@@ -48,9 +48,6 @@ import picocli.CommandLine.Parameters;
 @Traits(group = Traits.Group.SECURITY)
 public record TenantCommand(QuorateCommand quorate) {
   private static final String JSON = "Print a JSON object for each tenant.";
-
-  /** Reports may use a tenth of the quota. */
-  private static final int REPORTS_DIVISOR = 10;
 
   /** A limit of -1 is no limit. {@code others} has the entries of neither owners nor readers. */
   record Tenant(
@@ -110,9 +107,6 @@ public record TenantCommand(QuorateCommand quorate) {
     QuorateClient client = connectAsAdmin();
     List<Op> ops = QuotaCommand.changes(client, SystemPaths.QUOTAS + path, limits);
     ops.add(Op.create(path, null, CreateOptions.DEFAULT.withAcl(acl)));
-    if (readers != null) {
-      ops.addAll(folderForReports(path, acl, limits));
-    }
     try {
       client.multi(ops);
     } catch (NodeExistsException e) {
@@ -124,27 +118,6 @@ public record TenantCommand(QuorateCommand quorate) {
     }
     print(read(client, path));
     warnIfRootIsOpen(client);
-  }
-
-  /** Readers must write their reports, so that folder has a quota of its own. */
-  private static List<Op> folderForReports(String tenant, List<Acl> acl, QuotaLimits limits) {
-    String path = ZnodePath.child(tenant, RecipePaths.REPORTS);
-    String quota = SystemPaths.QUOTAS + path;
-    QuotaLimits share =
-        new QuotaLimits(
-            NONE,
-            NONE,
-            Math.max(1, limits.countHard() / REPORTS_DIVISOR),
-            Math.max(1, limits.bytesHard() / REPORTS_DIVISOR));
-    List<Acl> writers =
-        acl.stream()
-            .map(it -> new Acl(it.permissions() | (Acl.ALL & ~Acl.ADMIN), it.identity()))
-            .toList();
-    return List.of(
-        Op.create(path, null, CreateOptions.DEFAULT.withAcl(writers)),
-        Op.create(quota, null),
-        QuotaCommand.createUsage(quota),
-        Op.create(quota + SystemPaths.LIMITS, share.encode()));
   }
 
   @Command(
@@ -205,7 +178,7 @@ public record TenantCommand(QuorateCommand quorate) {
       name = "remove",
       header = "Delete a tenant",
       footer = "quorate tenant remove billing",
-      description = "Deletes the znode of a tenant and its quotas.")
+      description = "Deletes the znode of a tenant, its policies and its quotas.")
   void remove(
       @Parameters(paramLabel = "NAME") String name,
       @Option(
@@ -220,12 +193,9 @@ public record TenantCommand(QuorateCommand quorate) {
     }
     // The quota goes last: it limits the owners until the end, and lets a second attempt continue.
     try {
-      if (recursive
-          || client.childrenPage(path, "", 2).names().equals(List.of(RecipePaths.REPORTS))) {
-        client.setAcl(path, Acl.CLOSED); // running applications must not create their znodes again
-        deleteReports(client, path);
-      }
       if (recursive) {
+        client.setAcl(path, Acl.CLOSED); // running applications must not create their znodes again
+        deletePolicies(client, path);
         new Subtree(client, path).delete();
       } else {
         client.delete(path);
@@ -237,24 +207,15 @@ public record TenantCommand(QuorateCommand quorate) {
     } catch (NoNodeException e) {
       // An earlier attempt has deleted it.
     }
+    deletePolicies(client, path);
     new Subtree(client, SystemPaths.QUOTAS + path).delete();
   }
 
-  private static void deleteReports(QuorateClient client, String tenant)
+  private static void deletePolicies(QuorateClient client, String tenant)
       throws InterruptedException {
-    String reports = ZnodePath.child(tenant, RecipePaths.REPORTS);
-    if (client.exists(reports).isEmpty()) {
-      return;
+    for (String subject : new Subtree(client, tenant).policies()) {
+      client.delete(Mirror.policyOf(subject));
     }
-    Subtree.Walk walk = new Subtree(client, reports).walk();
-    for (String at = walk.next(); at != null; at = walk.next()) {
-      try {
-        client.setAcl(at, Acl.CLOSED);
-      } catch (NoNodeException e) {
-        // Its process has ended.
-      }
-    }
-    new Subtree(client, reports).delete();
   }
 
   private QuorateClient connectAsAdmin() throws InterruptedException {

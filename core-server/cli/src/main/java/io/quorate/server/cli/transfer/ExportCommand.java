@@ -49,6 +49,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   private long exported;
   private long ephemerals;
+  private List<String> policies = List.of();
 
   /** The newest znode that was deleted before it was read. */
   private @Nullable String vanished;
@@ -69,6 +70,7 @@ public final class ExportCommand implements Callable<Integer> {
       context
           .err()
           .printf("exported %d znodes, left out %d ephemeral ones%n", exported, ephemerals);
+      policies.forEach(path -> context.err().println("left out the policy of " + path));
     }
     return ExitCodes.OK;
   }
@@ -91,6 +93,7 @@ public final class ExportCommand implements Callable<Integer> {
       }
     }
     window.drain();
+    policies = new Subtree(client, root).policies();
   }
 
   private void export(QuorateClient client, String path, RequestWindow window)

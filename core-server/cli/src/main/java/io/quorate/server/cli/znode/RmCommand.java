@@ -1,9 +1,13 @@
 package io.quorate.server.cli.znode;
 
+import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
+import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -54,10 +58,28 @@ public final class RmCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "rm -r / would delete everything: name the znodes below it instead");
     }
-    quorate
-        .context()
-        .err()
-        .println("deleted " + new Subtree(quorate.client.connect(), path).delete());
+    Subtree subtree = new Subtree(quorate.client.connect(), path);
+    requireNoPolicy(subtree);
+    quorate.context().err().println("deleted " + subtree.delete());
     return ExitCodes.OK;
+  }
+
+  /** The servers would refuse only the values, after other znodes are gone. */
+  private void requireNoPolicy(Subtree subtree) throws InterruptedException {
+    List<String> subjects = new ArrayList<>(subtree.policies());
+    for (String at = Mirror.absolute(subtree.client().namespace(), path);
+        !at.equals(ZnodePath.ROOT);
+        at = ZnodePath.parent(at)) {
+      if (subtree.client().exists(Mirror.policyOf(at)).isPresent()) {
+        subjects.add(at);
+      }
+    }
+    if (!subjects.isEmpty()) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          subjects.get(0)
+              + " has a policy, and nothing was deleted. Use quorate config delete for each value,"
+              + " or remove the policy with quorate config policy --remove");
+    }
   }
 }

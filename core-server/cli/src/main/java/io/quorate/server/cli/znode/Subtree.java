@@ -5,8 +5,10 @@ import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +86,23 @@ public record Subtree(QuorateClient client, String root) {
 
   private Listing list(String path, String after) {
     return new Listing(path, after, client.childrenPageAsync(path, after, BATCH));
+  }
+
+  /** Returns the absolute paths in the subtree that have a policy, as far as they are readable. */
+  public List<String> policies() throws InterruptedException {
+    List<String> subjects = new ArrayList<>();
+    String folder = Mirror.POLICIES.folder(Mirror.absolute(client.namespace(), root));
+    Walk walk = new Subtree(client, folder).walk(unreadable -> {});
+    try {
+      for (String path = walk.next(); path != null; path = walk.next()) {
+        if (Mirror.isEntry(path)) {
+          subjects.add(Mirror.subjectOf(path));
+        }
+      }
+    } catch (NoNodeException | NoAuthException e) {
+      // The subtree has no policy that this client can list.
+    }
+    return subjects;
   }
 
   /** Deletes the subtree, leaves first, and returns the number of znodes that this has deleted. */

@@ -431,7 +431,7 @@ class RecipeCommandsTest {
     }
     assertThat(succeed("service", "ls"))
         .contains("drained by digest:eve:x: dump", "cart has callers, but no available instance");
-    assertThat(succeed("config", "ls", "/")).doesNotContain(".reports", ".quorate-");
+    assertThat(succeed("config", "ls", "/")).doesNotContain(".quorate-");
     assertThat(succeed("service", "drain", "cart", "1", "--reason=dump", "--wait=1m"))
         .contains("All callers have confirmed");
     succeed("service", "weight", "cart", "1", "7", "--reason=test");

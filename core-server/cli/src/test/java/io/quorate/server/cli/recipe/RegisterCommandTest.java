@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.quorate.data.Mirror;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
@@ -224,7 +225,12 @@ class RegisterCommandTest extends ProgramFixture {
       Await.until("the instance", () -> !caller.usable().isEmpty());
       Await.until(
           "the report",
-          () -> quorate.client().existsAsync("/.reports/services/" + name).join().isPresent());
+          () ->
+              quorate
+                  .client()
+                  .existsAsync(Mirror.CALLERS.folder("/services/" + name))
+                  .join()
+                  .isPresent());
       try (Pick call = caller.pick()) {
         assertThat(call.instance().warmth()).isEqualTo(10);
         process.destroy();

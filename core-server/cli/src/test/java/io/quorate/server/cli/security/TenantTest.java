@@ -311,19 +311,15 @@ class TenantTest {
   }
 
   @Test
-  void reader_reportsAsACaller_withinATenthOfTheQuota() throws InterruptedException {
-    run("admin", "tenant add shop --owner user:ann --reader user:reader --znodes 50 --bytes 10KiB");
+  void reader_reportsAsACaller_outsideTheQuota() throws InterruptedException {
+    run("admin", "tenant add shop --owner user:ann --reader user:reader --znodes 2 --bytes 10KiB");
     QuorateClient ann = client("ann", "/shop");
     try (Quorate reader = Quorate.on(client("reader", "/shop"))) {
       reader.discover("pay").start();
       ensemble.await(
           "the report",
           () -> RemoteTree.read(ann, tree -> Callers.exist(tree, "/services/pay")).join());
-      assertThatThrownBy(() -> reader.client().create("/.reports/a", new byte[1024]))
-          .isInstanceOf(QuotaExceededException.class);
-      reader.client().create("/.reports/a", null);
-      assertThatThrownBy(() -> reader.client().create("/.reports/b", null))
-          .isInstanceOf(QuotaExceededException.class);
+      assertThat(ann.children("/").names()).isEmpty();
       assertThatThrownBy(() -> reader.client().create("/a", null))
           .isInstanceOf(NoAuthException.class);
       ann.create("/a", new byte[8 << 10]);
@@ -375,10 +371,10 @@ class TenantTest {
             "path    /billing",
             "owner   user:ann",
             "reader  user:reader",
-            "znodes  3 of 4",
+            "znodes  2 of 4",
             "bytes   5 of 1024");
     assertThat(run("admin", "tenant list").out())
-        .containsPattern("billing +3 +4 +5 +1024 +user:ann");
+        .containsPattern("billing +2 +4 +5 +1024 +user:ann");
     assertThat(run("admin", "tenant list --json").out()).contains("\"owners\":[\"user:ann\"]");
 
     assertThat(run("operator", "quota set /billing --count-hard 5").exitCode()).isZero();
