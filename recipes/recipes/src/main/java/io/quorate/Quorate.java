@@ -27,6 +27,7 @@ import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.recipes.internal.lock.HeldGrants;
@@ -42,8 +43,10 @@ import io.quorate.recipes.queue.WorkQueue;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Locks, leader election, configuration, queues and service discovery for the processes that use
@@ -121,6 +124,31 @@ public final class Quorate implements AutoCloseable {
    */
   public Quorate decryptWith(Secrets secrets) {
     secrets.useFor(internal);
+    return this;
+  }
+
+  /**
+   * Describes this process to the writers of its configuration. Call it before you start a {@link
+   * Config} or {@link ConfigTree}. The name of the process is that of its client.
+   *
+   * @param application the same in all processes of one application
+   * @param labels at most 20. A stage such as {@code zone=a} chooses processes by them
+   * @return this
+   */
+  public Quorate identify(String application, Map<String, String> labels) {
+    ThisProcess.of(internal).identify(application, labels);
+    return this;
+  }
+
+  /**
+   * Sets the health check of this process for all its configuration. A stage of a rollout fails if
+   * a component begins to fail. See also {@link Config#health}.
+   *
+   * @param failures returns a text without secrets for each failing component. It must not block
+   * @return this
+   */
+  public Quorate health(Supplier<CompletableFuture<Map<String, String>>> failures) {
+    ThisProcess.of(internal).setHealth(failures);
     return this;
   }
 

@@ -1,6 +1,23 @@
 package io.quorate.recipes;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.quorate.architecture.ArchitectureContract;
+import org.junit.jupiter.api.Test;
 
 /** Checks the architecture rules for the packages of this module. */
-class ArchitectureTest extends ArchitectureContract {}
+class ArchitectureTest extends ArchitectureContract {
+  @Test
+  void decisionsOfARollout_arePure() {
+    noClasses()
+        .that()
+        .haveNameMatching(".*\\.(RolloutMachine|Participant|RolloutTexts|Stages|Verdict)(\\$.*)?")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            "(io\\.quorate\\.(client|recipes\\.internal)|org\\.slf4j|java\\.(n?io|net|util\\.concurrent))\\..*"
+                + "|.*\\.(System|Thread|Clock|Instant|Random|RolloutDriver|Proposal)")
+        .check(new ClassFileImporter().importPath("target/classes/io/quorate/recipes/config"));
+  }
+}

@@ -57,6 +57,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CurrentProblem problem;
   private volatile boolean closed;
+  private volatile Supplier<Duration> sourceAge;
 
   /** Completes, always empty, when a server has sent data or has refused it. */
   private final CompletableFuture<Optional<CopyFile.Content>> answered = new CompletableFuture<>();
@@ -73,6 +74,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
   /** By zxid, until this copy shows them. */
   private final TreeMap<Long, CompletableFuture<Void>> writes = new TreeMap<>();
 
+  private Subscription source;
   private long shownZxid;
   private boolean started;
   private Runnable save = () -> {};
@@ -95,6 +97,8 @@ public abstract class LocalCopy<C> implements AutoCloseable {
     this.problem =
         new CurrentProblem(name, client.spi().newCallbackExecutor("onProblem of " + name));
     this.follower = new SubtreeFollower(client, path, executor, new Owner());
+    this.sourceAge = follower::age;
+    this.source = follower::close;
   }
 
   /** {@return the path of the copied znodes} */
@@ -106,7 +110,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
   public final Duration age() {
     Long asOfNanos = restoredAsOfNanos;
     return asOfNanos == null
-        ? follower.age()
+        ? sourceAge.get()
         : Duration.ofNanos(client.spi().nanoTime() - asOfNanos);
   }
 
@@ -157,7 +161,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
     ready.completeExceptionally(new IllegalStateException(name + " is closed"));
     execute(
         () -> {
-          follower.close();
+          source.close();
           writes.values().forEach(shown -> shown.complete(null));
         });
   }
@@ -201,6 +205,25 @@ public abstract class LocalCopy<C> implements AutoCloseable {
         () -> {
           started = true;
           follower.start(levels);
+        });
+  }
+
+  /**
+   * Starts with another source, which calls {@link #onChanged} and {@link #onRefused} from tasks of
+   * {@link #execute}.
+   *
+   * @param age returns the {@link #age} of its data
+   * @param running stops the source when it is closed
+   */
+  protected final void begin(Supplier<Duration> age, Subscription running) {
+    sourceAge = age;
+    execute(
+        () -> {
+          started = true;
+          source = running;
+          if (closed) {
+            running.close();
+          }
         });
   }
 
@@ -394,6 +417,54 @@ public abstract class LocalCopy<C> implements AutoCloseable {
     return shown.whenComplete((done, failure) -> timeout.close());
   }
 
+  /** {@return a future that completes when the listeners have returned} It fails if one threw. */
+  protected final CompletableFuture<?> listenersReturned() {
+    return Futures.all(changeListeners.stream().map(ConflatingListener::returned).toList());
+  }
+
+  /**
+   * Calls {@link #update}, and then the listeners.
+   *
+   * @param zxid the zxid of the new state
+   * @param znodes by path, as of {@code zxid}
+   * @param changes since the last call
+   */
+  protected final void onChanged(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
+    C change = update(zxid, znodes, changes);
+    answered.complete(Optional.empty());
+    restoredAsOfNanos = null;
+    save.run();
+    shownZxid = zxid;
+    SortedMap<Long, CompletableFuture<Void>> shown = writes.headMap(zxid, true);
+    shown.values().forEach(write -> write.complete(null));
+    shown.clear();
+    if (isComplete()) {
+      ready.complete(null);
+    }
+    if (change != null) {
+      tell(change);
+    }
+  }
+
+  /**
+   * Notes that a znode cannot be read.
+   *
+   * @param where the path of the znode
+   * @param refusal null if it can be read again
+   */
+  protected final void onRefused(String where, @Nullable QuorateException refusal) {
+    if (where.equals(path)) {
+      answered.complete(Optional.empty());
+    }
+    String place = "refused " + where;
+    if (refusal == null || !problems.containsKey(place)) {
+      checked(place, refusal);
+    }
+    if (refusal instanceof ClientClosedException) {
+      ready.completeExceptionally(refusal);
+    }
+  }
+
   private final class Owner implements SubtreeFollower.Owner {
     @Override
     public boolean needsOldData() {
@@ -402,34 +473,12 @@ public abstract class LocalCopy<C> implements AutoCloseable {
 
     @Override
     public void changed(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
-      C change = update(zxid, znodes, changes);
-      answered.complete(Optional.empty());
-      restoredAsOfNanos = null;
-      save.run();
-      shownZxid = zxid;
-      SortedMap<Long, CompletableFuture<Void>> shown = writes.headMap(zxid, true);
-      shown.values().forEach(write -> write.complete(null));
-      shown.clear();
-      if (isComplete()) {
-        ready.complete(null);
-      }
-      if (change != null) {
-        tell(change);
-      }
+      onChanged(zxid, znodes, changes);
     }
 
     @Override
     public void refused(String where, @Nullable QuorateException refusal) {
-      if (where.equals(path)) {
-        answered.complete(Optional.empty());
-      }
-      String place = "refused " + where;
-      if (refusal == null || !problems.containsKey(place)) {
-        checked(place, refusal);
-      }
-      if (refusal instanceof ClientClosedException) {
-        ready.completeExceptionally(refusal);
-      }
+      onRefused(where, refusal);
     }
   }
 }

@@ -8,18 +8,18 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Znode;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.CodecException;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.ZnodeChange;
-import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Waits;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -46,10 +46,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the values
  */
-public final class Config<T> extends LocalCopy<T> {
+public final class Config<T> extends FollowedConfig<T> {
   private final Codec<T> codec;
   private Consumer<? super T> check = value -> {};
   private @Nullable T initial;
+  private boolean validates;
   private boolean decrypts = true;
   private volatile @Nullable T value;
 
@@ -76,7 +77,8 @@ public final class Config<T> extends LocalCopy<T> {
    * @param codec converts the values
    */
   public Config(QuorateClient client, String path, Codec<T> codec) {
-    super(client, "config", RecipePaths.valid(path, "a config"), (was, now) -> now);
+    super(client, "config", path);
+    reader.withoutChildren();
     this.codec = Objects.requireNonNull(codec, "codec");
   }
 
@@ -94,25 +96,50 @@ public final class Config<T> extends LocalCopy<T> {
   }
 
   /**
-   * Checks each value that is read or to be written.
+   * Checks each value that is read, to be written, or proposed by a {@link Rollout}.
    *
-   * @param checking throws an exception if the value is wrong
+   * @param checking throws an exception if the value is wrong. It must have no side effects, and
+   *     can run on several threads at once
    * @return this
    */
   public Config<T> validate(Consumer<? super T> checking) {
     check = Objects.requireNonNull(checking, "checking");
+    validates = true;
     return this;
   }
 
   /**
-   * Leaves encrypted values as they are, for a program that shows, copies or edits them. Call this
-   * before {@link #start}.
+   * Lets the stages of a {@link Rollout} watch the health of this process.
+   *
+   * @param isHealthy returns false or throws if the process is unhealthy. It runs about once a
+   *     second during a stage, on a thread of the client
+   * @return this
+   */
+  public Config<T> health(Callable<Boolean> isHealthy) {
+    watchHealth(isHealthy);
+    return this;
+  }
+
+  /**
+   * Follows only stored values, for a program that shows or edits them. It does not appear among
+   * the {@link Releases#readers}, and no rollout asks or chooses it.
+   *
+   * @return this
+   */
+  public Config<T> passive() {
+    reader.passive();
+    return this;
+  }
+
+  /**
+   * Leaves encrypted values as they are, for a program that shows, copies or edits them. This
+   * implies {@link #passive}. Call it before {@link #start}.
    *
    * @return this
    */
   public Config<T> withoutDecryption() {
     decrypts = false;
-    return this;
+    return passive();
   }
 
   /**
@@ -122,7 +149,7 @@ public final class Config<T> extends LocalCopy<T> {
    */
   public Config<T> start() {
     keepOnDisk(this::entries, this::restore);
-    begin(0);
+    follow();
     return this;
   }
 
@@ -142,7 +169,7 @@ public final class Config<T> extends LocalCopy<T> {
     }
     try {
       // The application can have stricter rules than when it saved the value.
-      value = open(saved.getBytes(ISO_8859_1), check);
+      value = parse(saved.getBytes(ISO_8859_1), true, check);
       stored = true;
       restored = true;
     } catch (RuntimeException | Error e) {
@@ -157,7 +184,8 @@ public final class Config<T> extends LocalCopy<T> {
    * @throws QuorateException if there is neither. The message says why
    */
   public T value() {
-    T now = value;
+    T over = overlay;
+    T now = over == null ? value : over;
     if (now == null) {
       throw notReady();
     }
@@ -175,15 +203,60 @@ public final class Config<T> extends LocalCopy<T> {
 
   @Override
   protected @Nullable T present() {
-    return stored ? value : null;
+    return overlay != null ? overlay : stored ? value : null;
   }
 
   @Override
-  protected @Nullable T update(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
+  @Nullable T settled() {
+    return value;
+  }
+
+  @Override
+  Runnable checkpoint() {
+    T oldValue = value;
+    T oldTrusted = trusted;
+    Map<String, byte[]> oldEntries = lastValid;
+    return () -> {
+      value = oldValue;
+      trusted = oldTrusted;
+      lastValid = oldEntries;
+    };
+  }
+
+  @Override
+  Verdict check(ConfigReader.Values candidate) {
+    if (!candidate.znodes().containsKey(path())) {
+      // A running process keeps its last value.
+      return initial == null
+          ? Verdict.rejected(path() + ": the application cannot start without this value")
+          : Verdict.UNTESTABLE.needsRestart(List.of(path()));
+    }
+    var unused = open(candidate, false);
+    Object used = codec;
+    Verdict verdict = value == null ? Verdict.UNTESTABLE : Verdict.ACCEPTED;
+    return validates || (used != Codec.TEXT && used != Codec.BYTES)
+        ? verdict.validated(List.of(path()))
+        : verdict.unvalidated(List.of(path()));
+  }
+
+  @Override
+  T open(ConfigReader.Values candidate, boolean isInUse) {
+    try {
+      // A candidate in use has passed the check, which may be slow.
+      return parse(
+          Releases.dataOf(candidate.znodes().get(path())), isInUse, isInUse ? any -> {} : check);
+    } catch (RuntimeException | Error e) {
+      throw new CodecException(path() + ": " + RolloutTexts.of(e), e);
+    }
+  }
+
+  @Override
+  @Nullable T store(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
     Znode found = znodes.get(path());
     copied = found;
     if (found == null || isUnset(found)) {
       checked(path(), initial == null ? absent() : null);
+      rejection = initial == null ? path() + " does not exist" : null;
       lastValid = Map.of();
       if (restored && initial != null) {
         restored = false;
@@ -195,7 +268,8 @@ public final class Config<T> extends LocalCopy<T> {
     if (changes.isEmpty()) {
       return null;
     }
-    T next = read(path(), found, each -> open(each.data(), check));
+    T next = read(path(), found, each -> parse(each.data(), true, check));
+    rejection = next == null ? reasonAt(path()) : null;
     if (next != null) {
       value = next;
       trusted = next;
@@ -206,15 +280,17 @@ public final class Config<T> extends LocalCopy<T> {
     return next;
   }
 
-  private T open(byte @Nullable [] data, Consumer<? super T> checking) {
-    Function<byte[], T> reader =
+  private T parse(byte @Nullable [] data, boolean isKept, Consumer<? super T> checking) {
+    Function<byte[], T> decoder =
         plain -> {
           T read = codec.decode(plain);
           checking.accept(read);
           return read;
         };
     byte[] bytes = Objects.requireNonNullElse(data, new byte[0]);
-    return decrypts ? Decryption.of(client).read(path(), bytes, reader) : reader.apply(bytes);
+    return decrypts
+        ? Decryption.of(client).read(path(), bytes, isKept, decoder)
+        : decoder.apply(bytes);
   }
 
   @Override
@@ -290,7 +366,9 @@ public final class Config<T> extends LocalCopy<T> {
             slow(),
             current -> {
               T before =
-                  current == null || isUnset(current) ? trusted : open(current.data(), any -> {});
+                  current == null || isUnset(current)
+                      ? trusted
+                      : parse(current.data(), true, any -> {});
               if (before == null) {
                 throw absent();
               }

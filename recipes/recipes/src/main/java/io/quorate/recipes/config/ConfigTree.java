@@ -9,8 +9,6 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.ZnodeChange;
-import io.quorate.recipes.cache.LocalCopy;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Waits;
 import java.util.HashSet;
 import java.util.List;
@@ -21,8 +19,10 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,24 +39,25 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
-public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
+public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
   private volatile @Nullable ConfigSnapshot snapshot;
 
   /**
    * The czxids of the unwritten znodes that were seen with children. Their stats do not always show
-   * this, because the tree does not read a znode again when its children change. Confined to the
-   * updates.
+   * this, because the tree does not read a znode again when its children change.
    */
-  private Set<Long> folders = Set.of();
+  private volatile Set<Long> folders = Set.of();
 
   /** The newest texts among which no key was left out as invalid. */
   private volatile @Nullable Map<String, String> lastComplete;
 
-  /** The texts of the snapshot before decryption. Confined to the updates. */
-  private Map<String, String> stored = Map.of();
+  /** The texts of the snapshot before decryption. */
+  private volatile Map<String, String> stored = Map.of();
 
-  private boolean isDecryptable = true;
+  private boolean isValid = true;
   private boolean decrypts = true;
+  private Consumer<ConfigSnapshot> check = texts -> {};
+  private Predicate<String> isValidated = key -> false;
 
   /**
    * Use {@code Quorate.configTree}.
@@ -65,18 +66,67 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
    * @param path the znode above the texts
    */
   public ConfigTree(QuorateClient client, String path) {
-    super(client, "config tree", RecipePaths.valid(path, "a config tree"), (was, now) -> now);
+    super(client, "config tree", path);
   }
 
   /**
-   * Leaves encrypted values as they are, for a program that shows, copies or edits them. Call this
-   * before {@link #start}.
+   * Checks the texts that are read, or proposed by a {@link Rollout}. If stored texts fail the
+   * check, all keys keep their old texts. Call this before {@link #start}.
+   *
+   * @param checking throws an exception if the texts are wrong. It must have no side effects, and
+   *     can run on several threads at once
+   * @return this
+   */
+  public ConfigTree validate(Consumer<? super ConfigSnapshot> checking) {
+    check = check.andThen(checking);
+    isValidated = key -> true;
+    return this;
+  }
+
+  /**
+   * As {@link #validate(Consumer)}, with the check that {@link #bind} succeeds.
+   *
+   * @param type the class of the record, whose constructor can check further rules
+   * @return this
+   */
+  public ConfigTree validate(Class<? extends Record> type) {
+    check = check.andThen(texts -> texts.bind(type));
+    isValidated = isValidated.or(key -> RecordBinding.binds(type, key));
+    return this;
+  }
+
+  /**
+   * Lets the stages of a {@link Rollout} watch the health of this process.
+   *
+   * @param isHealthy returns false or throws if the process is unhealthy. It runs about once a
+   *     second during a stage, on a thread of the client
+   * @return this
+   */
+  public ConfigTree health(Callable<Boolean> isHealthy) {
+    watchHealth(isHealthy);
+    return this;
+  }
+
+  /**
+   * Follows only stored values, for a program that shows or edits them. It does not appear among
+   * the {@link Releases#readers}, and no rollout asks or chooses it.
+   *
+   * @return this
+   */
+  public ConfigTree passive() {
+    reader.passive();
+    return this;
+  }
+
+  /**
+   * Leaves encrypted values as they are, for a program that shows, copies or edits them. This
+   * implies {@link #passive}. Call it before {@link #start}.
    *
    * @return this
    */
   public ConfigTree withoutDecryption() {
     decrypts = false;
-    return this;
+    return passive();
   }
 
   /**
@@ -86,7 +136,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
    */
   public ConfigTree start() {
     keepOnDisk(() -> Optional.ofNullable(lastComplete), saved -> show(0, saved));
-    begin(Integer.MAX_VALUE);
+    follow();
     return this;
   }
 
@@ -96,7 +146,8 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
    * @throws UnavailableException if nothing is loaded yet
    */
   public ConfigSnapshot snapshot() {
-    ConfigSnapshot now = snapshot;
+    ConfigSnapshot over = overlay;
+    ConfigSnapshot now = over == null ? snapshot : over;
     if (now == null) {
       throw notReady();
     }
@@ -150,11 +201,65 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
   }
 
   @Override
-  protected @Nullable ConfigSnapshot update(
-      long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
+  @Nullable ConfigSnapshot settled() {
+    return snapshot;
+  }
+
+  @Override
+  Runnable checkpoint() {
+    ConfigSnapshot oldSnapshot = snapshot;
+    Map<String, String> oldTexts = stored;
+    Map<String, String> oldEntries = lastComplete;
+    return () -> {
+      snapshot = oldSnapshot;
+      stored = oldTexts;
+      lastComplete = oldEntries;
+    };
+  }
+
+  @Override
+  Verdict check(ConfigReader.Values candidate) {
+    List<String> paths = candidate.proposed().stream().filter(this::isKey).toList();
+    if (paths.isEmpty()) {
+      return Verdict.UNAFFECTED;
+    }
+    var unused = open(candidate, false);
+    Predicate<String> validated = at -> isValidated.test(ConfigZnodes.keyOf(path(), at));
+    return (snapshot == null ? Verdict.UNTESTABLE : Verdict.ACCEPTED)
+        .validated(paths.stream().filter(validated).toList())
+        .unvalidated(paths.stream().filter(validated.negate()).toList());
+  }
+
+  @Override
+  ConfigSnapshot open(ConfigReader.Values candidate, boolean isInUse) {
+    SortedMap<String, Znode> znodes = new TreeMap<>(candidate.znodes());
+    Map<String, String> texts = new TreeMap<>();
+    znodes.forEach(
+        (at, znode) -> {
+          if (isKey(at) && znode.data() != null && !isFolder(at, znode.stat(), znodes)) {
+            String key = ConfigZnodes.keyOf(path(), at);
+            try {
+              texts.put(key, decode(Codec.TEXT, znode));
+            } catch (CodecException e) {
+              if (candidate.proposed().contains(at)) {
+                throw new CodecException(at + ": " + e.getMessage(), e);
+              }
+              texts.computeIfAbsent(key, stored::get);
+            }
+          }
+        });
+    return validated(decrypted(candidate.zxid(), texts, null, isInUse));
+  }
+
+  private boolean isKey(String at) {
+    return !at.equals(path()) && !ConfigZnodes.isSkipped(ConfigZnodes.keyOf(path(), at));
+  }
+
+  @Override
+  @Nullable ConfigSnapshot store(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
     ConfigSnapshot was = snapshot;
     if (was != null && lastComplete != null && changes.isEmpty()) {
-      if (isDecryptable) {
+      if (isValid) {
         snapshot = new ConfigSnapshot(zxid, was.values(), was.secretKeys());
       }
       return null;
@@ -170,6 +275,12 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     if (now == null) {
       return null;
     }
+    rejection =
+        changes.stream()
+            .filter(each -> invalid.contains(ConfigZnodes.keyOf(path(), each.path())))
+            .map(each -> each.path() + " is not UTF-8")
+            .findFirst()
+            .orElse(null);
     if (stored.keySet().containsAll(invalid)) {
       lastComplete = stored;
     }
@@ -182,9 +293,44 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     return isNews ? now : null;
   }
 
-  /** Returns null and keeps the whole snapshot if a text cannot be decrypted. */
+  /**
+   * Returns null and keeps the whole snapshot if a text cannot be decrypted, or the check fails.
+   */
   private @Nullable ConfigSnapshot show(long zxid, Map<String, String> texts) {
-    ConfigSnapshot was = snapshot;
+    try {
+      snapshot = validated(decrypted(zxid, texts, snapshot, true));
+    } catch (RuntimeException | Error e) {
+      isValid = false;
+      rejection = RolloutTexts.of(e);
+      checked(
+          "texts",
+          e instanceof InvalidValueException invalid
+              ? invalid
+              : new InvalidValueException(path(), zxid, rejection, e));
+      return null;
+    }
+    isValid = true;
+    checked("texts", null);
+    stored = texts;
+    return snapshot;
+  }
+
+  private ConfigSnapshot validated(ConfigSnapshot texts) {
+    try {
+      check.accept(texts);
+      return texts;
+    } catch (RuntimeException | Error e) {
+      // Binding hides secrets by itself.
+      if (texts.secretKeys().isEmpty() || e instanceof ConfigBindException) {
+        throw e;
+      }
+      throw Decryption.hidden(e);
+    }
+  }
+
+  /** Takes the unchanged texts from the snapshot {@code was}, if there is one. */
+  private ConfigSnapshot decrypted(
+      long zxid, Map<String, String> texts, @Nullable ConfigSnapshot was, boolean isKept) {
     SortedMap<String, String> values = new TreeMap<>(texts);
     Set<String> secretKeys = new HashSet<>();
     for (Map.Entry<String, String> entry : values.entrySet()) {
@@ -196,23 +342,16 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
         String at = ConfigZnodes.pathOf(path(), key);
         try {
           entry.setValue(
-              Decryption.of(client).read(at, Codec.TEXT.encode(text), Codec.TEXT::decode));
+              Decryption.of(client).read(at, Codec.TEXT.encode(text), isKept, Codec.TEXT::decode));
         } catch (RuntimeException e) {
-          isDecryptable = false;
-          checked(
-              "secrets", new InvalidValueException(at, zxid, String.valueOf(e.getMessage()), e));
-          return null;
+          throw new InvalidValueException(at, zxid, String.valueOf(e.getMessage()), e);
         }
       }
       if (!text.equals(entry.getValue())) {
         secretKeys.add(key);
       }
     }
-    isDecryptable = true;
-    checked("secrets", null);
-    stored = texts;
-    snapshot = new ConfigSnapshot(zxid, values, secretKeys);
-    return snapshot;
+    return new ConfigSnapshot(zxid, values, secretKeys);
   }
 
   @Override
@@ -226,7 +365,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     znodes.forEach(
         (at, znode) -> {
           String key = ConfigZnodes.keyOf(path(), at);
-          if (key.isEmpty() || ConfigZnodes.isSkipped(key) || znode.data() == null) {
+          if (!isKey(at) || znode.data() == null) {
             return;
           }
           if (isFolder(at, znode.stat(), znodes)) {

@@ -20,22 +20,37 @@ final class Decryption {
     return client.spi().shared(Decryption.class, Decryption::new);
   }
 
-  /** Decrypts the data for a reader, whose exceptions may quote it. */
-  <T> T read(String path, byte[] stored, Function<byte[], T> reader) {
+  /**
+   * Decrypts the data for a reader, whose exceptions may quote it.
+   *
+   * @param isKept false for a mere check, which must not restrict later writes
+   */
+  <T> T read(String path, byte[] stored, boolean isKept, Function<byte[], T> reader) {
     byte[] plain = secrets.decrypt(path, stored, secret -> secret);
     if (Arrays.equals(plain, stored)) {
       return reader.apply(stored);
     }
-    decrypted.add(path);
+    if (isKept) {
+      decrypted.add(path);
+    }
     try {
       return reader.apply(plain);
     } catch (RuntimeException | Error e) {
-      throw new CodecException(
-          "The codec or the check threw "
-              + e.getClass().getSimpleName()
-              + ". Its message is hidden, because the value contains a secret.",
-          withoutMessage(e));
+      throw hidden(e);
     }
+  }
+
+  /** Describes a failure of the application for other clients. */
+  String describe(Throwable failure) {
+    return decrypted.isEmpty() ? RolloutTexts.of(failure) : failure.getClass().getSimpleName();
+  }
+
+  static CodecException hidden(Throwable e) {
+    return new CodecException(
+        "The codec or the check threw "
+            + e.getClass().getSimpleName()
+            + ". Its message is hidden, because the value contains a secret.",
+        withoutMessage(e));
   }
 
   /** Returns an exception with only the class name and the stack trace of another. */

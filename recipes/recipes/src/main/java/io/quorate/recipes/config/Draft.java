@@ -35,6 +35,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,10 @@ public final class Draft {
   private String message = "";
   private String commit = "";
   private long after = -1;
+  private boolean forced;
+
+  /** The only keys that may differ, because the readers have checked no others. */
+  private Predicate<String> isChecked = key -> true;
 
   /**
    * @param number the change whose values are restored
@@ -67,8 +72,17 @@ public final class Draft {
 
   /**
    * @param zxid the newest change of the values that were read
+   * @param paths the path of each change
+   * @param found the znodes that were read, by key
+   * @param restores as in {@link Rollback#number}; -1 unless it is a rollback
    */
-  private record Plan(List<ValueChange> changes, List<Op> ops, long zxid) {}
+  record Plan(
+      List<ValueChange> changes,
+      List<Op> ops,
+      long zxid,
+      List<String> paths,
+      Map<String, Znode> found,
+      long restores) {}
 
   /**
    * @param zxid a reader that has reached it has the wanted values, or newer ones
@@ -93,6 +107,10 @@ public final class Draft {
   public Draft message(String text) {
     message = Objects.requireNonNull(text, "text");
     return this;
+  }
+
+  String message() {
+    return message;
   }
 
   /**
@@ -202,7 +220,7 @@ public final class Draft {
   }
 
   /**
-   * Stores all changes in one transaction.
+   * Stores all changes in one transaction, without asking any process. See also {@link #rollout}.
    *
    * @return the release; empty if no value differs
    * @throws ReleaseConflictException if a condition does not hold
@@ -211,6 +229,7 @@ public final class Draft {
    * @throws ReleaseNotFoundException if the history does not have the data
    * @throws NoAuthException if a permission is missing, or if a rollback would show the data of a
    *     deleted znode to more readers
+   * @throws io.quorate.client.RolloutRequiredException if a policy covers a value
    * @throws OutcomeUnknownException if the session ended before the answer
    * @throws InterruptedException if the thread is interrupted while it waits
    */
@@ -221,6 +240,70 @@ public final class Draft {
   /** {@return the result of {@link #publish} as a future} */
   public CompletableFuture<Optional<Release>> publishAsync() {
     return store().thenApply(Outcome::release);
+  }
+
+  /** {@return a rollout, which asks the running processes before it stores the changes} */
+  public Rollout rollout() {
+    return new Rollout(client, copy(false));
+  }
+
+  Releases releases() {
+    return releases;
+  }
+
+  boolean hasEdits() {
+    return !wanted.isEmpty();
+  }
+
+  Draft copy(boolean isForced) {
+    Draft copy = withConditions(new Draft(client, releases, rollback));
+    copy.wanted.putAll(wanted);
+    copy.after = after;
+    copy.forced = isForced;
+    return copy;
+  }
+
+  /** Refuses to change other values than those of a plan. */
+  Draft within(Plan plan) {
+    isChecked = plan.changes().stream().map(ValueChange::key).toList()::contains;
+    return this;
+  }
+
+  /**
+   * Returns a draft with the changes of a plan. Changes of other values since then do not matter.
+   */
+  Draft exactly(Plan plan) {
+    Draft copy = withConditions(fixed(new Rollback(plan.restores(), -1, false, plan.changes())));
+    for (ValueChange change : plan.changes()) {
+      Znode old = plan.found().get(change.key());
+      copy.expected.put(
+          change.key(),
+          old == null || change.before() == null ? Optional.empty() : Optional.of(old.stat()));
+    }
+    // Any condition makes the servers record later plain writes below the root.
+    copy.after = after < 0 ? after : Long.MAX_VALUE;
+    return copy;
+  }
+
+  /**
+   * As {@link Releases#undo}, but needs neither the history nor the permission to read the root.
+   */
+  Draft inverse(Plan plan, long release) {
+    List<ValueChange> back =
+        plan.changes().stream()
+            .map(each -> new ValueChange(each.key(), each.after(), each.before()))
+            .toList();
+    return fixed(new Rollback(release - 1, -1, true, back));
+  }
+
+  private Draft fixed(Rollback changes) {
+    return new Draft(client, releases, () -> client.syncAsync().thenApply(synced -> changes));
+  }
+
+  private Draft withConditions(Draft other) {
+    other.expected.putAll(expected);
+    other.further.addAll(further);
+    return other.message(message).commit(commit);
   }
 
   CompletableFuture<Outcome> store() {
@@ -263,12 +346,12 @@ public final class Draft {
                           commit,
                           keys,
                           false,
-                          false)),
+                          forced)),
                   done.zxid());
             });
   }
 
-  private CompletableFuture<Plan> plan(QuorateClient inTime) {
+  CompletableFuture<Plan> plan(QuorateClient inTime) {
     // A transaction cannot check that a znode is missing, but it can check the whole folder.
     // If this client may not read the folder, the servers refuse a release that needs the check.
     boolean needsNewest =
@@ -342,6 +425,9 @@ public final class Draft {
       }
       reliesOnFolder |= znode == null && !differs;
       if (differs) {
+        if (!isChecked.test(key)) {
+          throw changed(key, "the processes were asked");
+        }
         if (wanted.containsKey(key)) { // a rollback restores even a broken value
           Documents.check(key.isEmpty() ? path : key, old, data);
         }
@@ -359,7 +445,7 @@ public final class Draft {
             commit,
             after >= 0 ? Math.min(after, newest) : newest,
             restored.number(),
-            false));
+            forced));
     ops.addAll(writes);
     ops.addAll(further);
     if (!changes.isEmpty() && (bytes > BYTES_MAX || ops.size() > DataLimits.MULTI_OPS_MAX)) {
@@ -372,7 +458,10 @@ public final class Draft {
     return new Plan(
         changes,
         ops,
-        found.values().stream().mapToLong(each -> each.stat().mzxid()).max().orElse(0));
+        found.values().stream().mapToLong(each -> each.stat().mzxid()).max().orElse(0),
+        changes.stream().map(each -> releases.pathOf(each.key())).toList(),
+        found,
+        restored.number());
   }
 
   private void requireConditions(Rollback restored, Map<String, Znode> found) {

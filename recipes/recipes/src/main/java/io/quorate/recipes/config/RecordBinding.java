@@ -77,6 +77,22 @@ final class RecordBinding {
     }
   }
 
+  /** Returns whether a record has a component for a key. */
+  static boolean binds(Class<?> type, String key) {
+    for (RecordComponent component : type.getRecordComponents()) {
+      JavaType declared = MAPPER.constructType(component.getGenericType());
+      JavaType inner = declared.hasRawClass(Optional.class) ? declared.getContentType() : declared;
+      String name = component.getName();
+      if (inner.isRecordType()
+          ? key.startsWith(name + "/")
+              && binds(inner.getRawClass(), key.substring(name.length() + 1))
+          : key.equals(name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Follows the type and not the keys, because a key can have both a text and keys below it. */
   private static JsonNode record(JavaType record, String prefix, SortedMap<String, String> values) {
     ObjectNode fields = MAPPER.createObjectNode();

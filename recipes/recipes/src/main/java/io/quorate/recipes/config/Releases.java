@@ -6,12 +6,14 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.quorate.client.BadArgumentsException;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
+import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.ConfigZnodes;
 import io.quorate.data.DataLimits;
 import io.quorate.data.HistoryEntry;
+import io.quorate.data.Mirror;
 import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
@@ -31,6 +33,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -480,6 +483,207 @@ public final class Releases {
                 throw unknown(number);
               }
             });
+  }
+
+  /**
+   * {@return the running readers of the values that this client may see}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public List<ReaderStatus> readers() throws InterruptedException {
+    return Waits.forAnswer(client, toString(), this::readersAsync);
+  }
+
+  /** {@return the result of {@link #readers} as a future} */
+  public CompletableFuture<List<ReaderStatus>> readersAsync() {
+    return inspect(fleet -> fleet.readers(root));
+  }
+
+  /**
+   * {@return the running rollouts of the values that this client may see, the oldest first}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public List<RolloutStatus> rollouts() throws InterruptedException {
+    return Waits.forAnswer(client, toString(), this::rolloutsAsync);
+  }
+
+  /** {@return the result of {@link #rollouts} as a future} */
+  public CompletableFuture<List<RolloutStatus>> rolloutsAsync() {
+    return inspect(fleet -> fleet.rollouts(root));
+  }
+
+  /**
+   * Lets a waiting rollout go on. This needs the permission to write all its values.
+   *
+   * @param id the id of the rollout
+   * @param stage the stage that has passed, so that a repeated call cannot approve the next one
+   * @throws ReleaseNotFoundException if no such rollout is running
+   * @throws ReleaseConflictException if it does not wait after that stage
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public void approve(String id, int stage) throws InterruptedException {
+    Waits.forAnswer(client, toString(), () -> approveAsync(id, stage));
+  }
+
+  /**
+   * {@return a future that completes when {@link #approve} would return}
+   *
+   * @param id the id of the rollout
+   * @param stage the stage that has passed, so that a repeated call cannot approve the next one
+   */
+  public CompletableFuture<Void> approveAsync(String id, int stage) {
+    return Futures.recover(
+        NoNodeException.class,
+        ordersOf(id)
+            .thenCompose(
+                orders ->
+                    deleteAll(
+                        orders.stream()
+                            .map(
+                                it ->
+                                    Mirror.CANDIDATES.entry(
+                                        Mirror.subjectOf(it), id + RolloutZnodes.GATE + stage))
+                            .toList())),
+        () ->
+            failedFuture(
+                new ReleaseConflictException(
+                    "The rollout %s does not wait for the approval of stage %d."
+                        .formatted(id, stage))));
+  }
+
+  /**
+   * Withdraws the values of a rollout, even if its writer is frozen. In the last stage, the writer
+   * undoes the release. This needs the permission to write the values.
+   *
+   * @param id the id of the rollout
+   * @throws ReleaseNotFoundException if no such rollout is running
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public void abort(String id) throws InterruptedException {
+    Waits.forAnswer(client, toString(), () -> abortAsync(id));
+  }
+
+  /**
+   * {@return a future that completes when {@link #abort} would return}
+   *
+   * @param id the id of the rollout
+   */
+  public CompletableFuture<Void> abortAsync(String id) {
+    return ordersOf(id)
+        .thenCompose(
+            orders ->
+                Futures.recover(NoNodeException.class, deleteAll(orders), () -> abortAsync(id)));
+  }
+
+  private CompletableFuture<List<String>> ordersOf(String id) {
+    return inspect(fleet -> fleet.orders(root, id))
+        .thenCompose(
+            orders ->
+                orders.isEmpty()
+                    ? failedFuture(
+                        new ReleaseNotFoundException(
+                            "No rollout %s of %s is running.".formatted(id, root)))
+                    : completedFuture(orders));
+  }
+
+  private CompletableFuture<Void> deleteAll(List<String> paths) {
+    return client.multiAsync(paths.stream().map(Op::delete).toList()).thenAccept(done -> {});
+  }
+
+  /**
+   * {@return the nearest policy at or above a key}
+   *
+   * @param key the path of a value or a folder below the root
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public Optional<Stages> policy(String key) throws InterruptedException {
+    return Waits.forAnswer(client, toString(), () -> policyAsync(key));
+  }
+
+  /**
+   * {@return the result of {@link #policy} as a future}
+   *
+   * @param key the path of a value or a folder below the root
+   */
+  public CompletableFuture<Optional<Stages>> policyAsync(String key) {
+    return inspect(fleet -> fleet.policy(pathOf(key)));
+  }
+
+  /**
+   * {@return the policies at and below the root, by their paths}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public SortedMap<String, Stages> policies() throws InterruptedException {
+    return Waits.forAnswer(client, toString(), this::policiesAsync);
+  }
+
+  /** {@return the result of {@link #policies} as a future} */
+  public CompletableFuture<SortedMap<String, Stages>> policiesAsync() {
+    return inspect(fleet -> fleet.policies(root));
+  }
+
+  /**
+   * Requires stages for all values at and below a key. The servers then refuse each write that is
+   * not a {@link Rollout} or a rollback.
+   *
+   * @param key the path of a value or a folder below the root
+   * @param stages the least that each rollout must do
+   * @throws NoAuthException without the permission ADMIN there
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public void setPolicy(String key, Stages stages) throws InterruptedException {
+    Waits.forAnswer(client, toString(), () -> setPolicyAsync(key, stages));
+  }
+
+  /**
+   * {@return a future that completes when {@link #setPolicy} would return}
+   *
+   * @param key the path of a value or a folder below the root
+   * @param stages the least that each rollout must do
+   */
+  public CompletableFuture<Void> setPolicyAsync(String key, Stages stages) {
+    String path = policyOf(key);
+    byte[] data = Fleet.POLICIES.codec().encode(stages);
+    return Futures.recover(
+            NodeExistsException.class,
+            client.multiAsync(Op.create(path, data)),
+            () -> client.multiAsync(Op.set(path, data)))
+        .thenAccept(done -> {});
+  }
+
+  /**
+   * Removes the policy of exactly this key.
+   *
+   * @param key the path of a value or a folder below the root
+   * @return whether there was one
+   * @throws NoAuthException without the permission ADMIN there
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public boolean removePolicy(String key) throws InterruptedException {
+    return Waits.forAnswer(client, toString(), () -> removePolicyAsync(key));
+  }
+
+  /**
+   * {@return the result of {@link #removePolicy} as a future}
+   *
+   * @param key the path of a value or a folder below the root
+   */
+  public CompletableFuture<Boolean> removePolicyAsync(String key) {
+    return Futures.orIfGone(deleteAll(List.of(policyOf(key))).thenApply(done -> true), false);
+  }
+
+  private String policyOf(String key) {
+    return Mirror.policyOf(Mirror.absolute(client.namespace(), pathOf(key)));
+  }
+
+  private <T> CompletableFuture<T> inspect(Function<Fleet, T> question) {
+    return client
+        .syncAsync()
+        .thenCompose(
+            synced ->
+                RemoteTree.read(client, path -> true, tree -> question.apply(new Fleet(tree))));
   }
 
   private ReleaseNotFoundException unknown(long number) {

@@ -1,5 +1,7 @@
 package io.quorate.recipes.internal;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -16,6 +18,9 @@ public final class ConflatingListener<E> {
 
   /** Guarded by this. */
   private @Nullable E waiting;
+
+  /** Confined to the executor. */
+  private @Nullable Throwable failure;
 
   /**
    * @param executor runs tasks one after another
@@ -39,6 +44,17 @@ public final class ConflatingListener<E> {
     executor.execute(this::tell);
   }
 
+  /** Completes when the listener has heard all events so far, and fails if the last call threw. */
+  public CompletableFuture<Void> returned() {
+    return CompletableFuture.runAsync(
+        () -> {
+          if (failure != null) {
+            throw new CompletionException(failure);
+          }
+        },
+        executor);
+  }
+
   private void tell() {
     E event;
     synchronized (this) {
@@ -46,7 +62,13 @@ public final class ConflatingListener<E> {
       waiting = null;
     }
     if (event != null) {
-      listener.accept(event);
+      try {
+        failure = null;
+        listener.accept(event);
+      } catch (RuntimeException | Error e) {
+        failure = e;
+        throw e;
+      }
     }
   }
 }

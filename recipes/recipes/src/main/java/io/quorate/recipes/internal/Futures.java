@@ -53,6 +53,15 @@ public final class Futures {
     assert reported != null;
   }
 
+  /** Returns the future of a call, or a failed one if the call throws. */
+  public static <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> call) {
+    try {
+      return call.get();
+    } catch (RuntimeException | Error e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
   /** Returns the values of all futures, in their order. */
   public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
     return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))

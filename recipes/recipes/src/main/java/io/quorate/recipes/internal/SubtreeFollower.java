@@ -161,7 +161,10 @@ public final class SubtreeFollower {
   /** The newest zxid of an event or an answer. */
   private long heardZxid;
 
+  private final List<CompletableFuture<Void>> awaitNextRound = new ArrayList<>();
+
   // ---- the present round
+  private final List<CompletableFuture<Void>> awaitThisRound = new ArrayList<>();
   private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
   private int underWay;
   private boolean roundRuns;
@@ -216,6 +219,17 @@ public final class SubtreeFollower {
     executor.execute(this::nextRound);
   }
 
+  /** Completes when the owner has heard of all changes that earlier answers have shown. */
+  public CompletableFuture<Void> catchUp() {
+    CompletableFuture<Void> heard = new CompletableFuture<>();
+    executor.execute(
+        () -> {
+          awaitNextRound.add(heard);
+          nextRound();
+        });
+    return heard;
+  }
+
   public void close() {
     closed = true;
     staleness.close();
@@ -229,14 +243,14 @@ public final class SubtreeFollower {
   private boolean isWatched(String path) {
     // A watch above a mirror does not see into it.
     return watches.containsKey(path)
-        || (depth > 0
+        || (depthAt(path) > 0
             && !path.equals(ZnodePath.ROOT)
             && !path.equals(Mirror.AREA)
             && isWatched(ZnodePath.parent(path)));
   }
 
   private void register(String root) {
-    WatchScope scope = depth == 0 ? WatchScope.ZNODE : WatchScope.RECURSIVE;
+    WatchScope scope = depthAt(root) == 0 ? WatchScope.ZNODE : WatchScope.RECURSIVE;
     // Queued on the executor like the answers, so that both keep their order.
     Watch added = client.watch(root, scope, batcher);
     watches.put(root, added);
@@ -319,7 +333,14 @@ public final class SubtreeFollower {
         return false;
       }
     }
-    return levels <= depth;
+    // The last level of a mirror also has the folders of other subjects.
+    return levels < depthAt(path)
+        || (levels == depthAt(path) && (!Mirror.contains(path) || Mirror.isEntry(path)));
+  }
+
+  /** The entries about a subject are the children of its folder. */
+  private int depthAt(String path) {
+    return Mirror.contains(path) ? Math.max(1, depth) : depth;
   }
 
   private void nextRoundIn(Duration delay) {
@@ -340,6 +361,8 @@ public final class SubtreeFollower {
         register(root);
       }
     }
+    awaitThisRound.addAll(awaitNextRound);
+    awaitNextRound.clear();
     roundRuns = true;
     roundFailed = false;
     roundSentNanos = client.spi().nanoTime();
@@ -398,7 +421,7 @@ public final class SubtreeFollower {
       put(path, znode);
     }
     // An event announces each later child.
-    if (level < depth && (znode == null || znode.stat().numChildren() > 0)) {
+    if (level < depthAt(path) && (znode == null || znode.stat().numChildren() > 0)) {
       queue.add(() -> list(path, level, ""));
     }
   }
@@ -444,7 +467,7 @@ public final class SubtreeFollower {
   }
 
   private void afterRound() {
-    if (!unread.isEmpty() || reloadDue) {
+    if (!unread.isEmpty() || reloadDue || !awaitNextRound.isEmpty()) {
       nextRound();
     } else if (refused.isEmpty()) {
       pause.reset();
@@ -482,7 +505,9 @@ public final class SubtreeFollower {
   }
 
   private void onTold() {
-    if (refused.containsAll(roots)) {
+    awaitThisRound.forEach(heard -> heard.complete(null));
+    awaitThisRound.clear();
+    if (roots.stream().allMatch(root -> refused.contains(root) || Mirror.contains(root))) {
       staleness.doubtful();
     } else if (unread.isEmpty()) {
       staleness.confirmed(roundSentNanos);
@@ -515,8 +540,9 @@ public final class SubtreeFollower {
             queue.add(() -> list(path, level, last));
           }
           for (ChildrenData.Child child : page.children()) {
-            if (!RecipePaths.isInternal(child.name())) {
-              visit(ZnodePath.child(path, child.name()), level + 1, child.znode());
+            String below = ZnodePath.child(path, child.name());
+            if (isFollowed(below)) {
+              visit(below, level + 1, child.znode());
             }
           }
         },

@@ -1,0 +1,410 @@
+package io.quorate.recipes.config;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.Subscription;
+import io.quorate.client.Znode;
+import io.quorate.data.Mirror;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.ZnodeChange;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.SubtreeFollower;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows configuration for a framework, reports its state, and takes part in rollouts.
+ * Applications use {@link Config} or {@link ConfigTree}, which are built on this class.
+ *
+ * <p>Thread-safe; no method waits. Set the options before the first {@link #follow}.
+ */
+public final class ConfigReader implements AutoCloseable {
+  /**
+   * The user of the values. The calls come one after another, and must not block. An exception or a
+   * failed future is a rejection. The reader cancels each future that it no longer needs.
+   */
+  public interface Application {
+    /**
+     * {@return whether the values are valid} It must not put them into effect.
+     *
+     * @param values the stored values with the changes of a candidate
+     */
+    CompletableFuture<Verdict> check(Values values);
+
+    /**
+     * Puts values into effect if they are valid. The next call does not wait for the result.
+     *
+     * <p>Stored values end the use of a candidate even if they are invalid. The application then
+     * returns to its last valid stored values. It must never save a candidate for its next start.
+     *
+     * @param values the stored values, or a candidate that {@link #check} has accepted
+     * @return completes when the values are in effect or rejected
+     */
+    CompletableFuture<Verdict> apply(Values values);
+
+    /**
+     * Tells that the last values are still current.
+     *
+     * @param zxid the last transaction that the reader knows
+     */
+    default void unchanged(long zxid) {}
+
+    /**
+     * Tells that a znode cannot be read. Its last data stays.
+     *
+     * @param path the path of the znode
+     * @param refusal null if it can be read again. {@code ClientClosedException} is the last call
+     */
+    default void refused(String path, @Nullable QuorateException refusal) {}
+  }
+
+  /**
+   * The followed znodes at one moment, by path. Nothing is decrypted. Do not change the contents.
+   *
+   * @param zxid the last transaction that they include
+   * @param roots the followed paths, whether they exist or not
+   * @param znodes the stored znodes, including folders, with the changes of the candidate
+   * @param stored the same without these changes
+   * @param proposed the paths that the candidate creates, changes or deletes
+   * @param refused the reason for each path that this client may not read
+   */
+  public record Values(
+      long zxid,
+      Set<String> roots,
+      Map<String, Znode> znodes,
+      Map<String, Znode> stored,
+      Set<String> proposed,
+      Map<String, String> refused) {
+    /** {@return whether some of the values are not stored} */
+    public boolean isCandidate() {
+      return !proposed.isEmpty();
+    }
+  }
+
+  private final QuorateClient client;
+  private final Application application;
+  private final Executor executor;
+  private final ReaderContext context;
+  private final Reporter reporter;
+  private final RolloutZnodes places;
+  private int depth = Integer.MAX_VALUE;
+  private boolean passive;
+  private volatile @Nullable View view;
+  private volatile boolean closed;
+
+  // ---- confined to the executor
+  private final Map<String, Trial> trials = new TreeMap<>();
+  private @Nullable Subscription states;
+  private @Nullable Values stored;
+
+  /** The source of {@link #stored}. It differs from {@link #view} while new roots are loading. */
+  private @Nullable View loaded;
+
+  /** Rises with each change of the stored values. */
+  private long generation;
+
+  /** The path of the last change, whose history has the number of the release. */
+  private String lastChanged = "";
+
+  private @Nullable Delivery delivery;
+
+  /** One call of {@link Application#apply}. */
+  private record Delivery(
+      long generation, @Nullable Trial trial, CompletableFuture<Verdict> call) {}
+
+  /**
+   * Creates a reader that follows nothing yet.
+   *
+   * @param client its session is the process, which {@code Quorate.identify} describes
+   * @param application checks and applies the values
+   */
+  public ConfigReader(QuorateClient client, Application application) {
+    this(client, application, client.spi().forRecipes().spi().newSerialExecutor("a config reader"));
+  }
+
+  ConfigReader(QuorateClient client, Application application, Executor executor) {
+    this.client = client.spi().forRecipes();
+    this.application = application;
+    this.executor = executor;
+    this.context = new ReaderContext(this.client, executor, this::step);
+    this.reporter = new Reporter(context, trials.values());
+    this.places = new RolloutZnodes(client.namespace());
+  }
+
+  /**
+   * Follows only the roots themselves.
+   *
+   * @return this
+   */
+  public ConfigReader withoutChildren() {
+    depth = 0;
+    return this;
+  }
+
+  /**
+   * Only follows the stored values. The reader does not report, and no rollout counts it.
+   *
+   * @return this
+   */
+  public ConfigReader passive() {
+    passive = true;
+    return this;
+  }
+
+  /**
+   * Sets a health check, in addition to that of {@code Quorate.health}.
+   *
+   * @param failures returns a text for each failing component, and must not block
+   * @return this
+   */
+  public ConfigReader health(Supplier<CompletableFuture<Map<String, String>>> failures) {
+    context.health = failures;
+    return this;
+  }
+
+  /**
+   * Follows one path, and reports there.
+   *
+   * @param root a value or a folder
+   * @return this
+   */
+  public ConfigReader follow(String root) {
+    return follow(List.of(root), List.of(root));
+  }
+
+  /**
+   * Follows several paths as one, instead of the earlier ones. If they differ from those, the
+   * reader ignores the results of running calls, and repeats the calls with the new paths.
+   *
+   * @param roots values or folders
+   * @param subjects the paths at which to report. A rollout finds the reader only for the roots at
+   *     or below them
+   * @return this
+   */
+  public synchronized ConfigReader follow(Collection<String> roots, Collection<String> subjects) {
+    View old = view;
+    if (old == null
+        || !old.roots.equals(Set.copyOf(roots))
+        || !old.subjects.equals(Set.copyOf(subjects))) {
+      View next = new View(new TreeSet<>(roots), new TreeSet<>(subjects));
+      view = next;
+      if (old == null) {
+        executor.execute(next::start);
+      } else {
+        old.follower.close();
+        // The server of a new session can be behind the one that sent the last values.
+        Futures.then(client.syncAsync(), executor, synced -> next.start(), failure -> next.start());
+      }
+    }
+    return this;
+  }
+
+  /** Applies the present values once more, for an application that has overcome a failure. */
+  public void retry() {
+    executor.execute(
+        () -> {
+          generation++;
+          step();
+        });
+  }
+
+  /**
+   * {@return the time since the values were last known to be current} Call it after {@code follow}.
+   */
+  public Duration age() {
+    return Objects.requireNonNull(view, "The reader follows nothing.").follower.age();
+  }
+
+  /**
+   * Removes the report. If the application uses a candidate, it gets the stored values once more.
+   */
+  @Override
+  public void close() {
+    closed = true;
+    executor.execute(
+        () -> {
+          Optional.ofNullable(view).ifPresent(last -> last.follower.close());
+          Optional.ofNullable(states).ifPresent(Subscription::close);
+          reporter.close();
+          trials.values().forEach(Trial::end);
+          trials.clear();
+          if (stored != null && delivery != null && delivery.trial != null) {
+            deliver(stored, null);
+          }
+        });
+  }
+
+  /** Returns whether the last stage of a rollout observes the stored values. For the executor. */
+  boolean isObserved() {
+    return !trials.isEmpty()
+        && trials.values().stream().anyMatch(it -> it.order().staged() && it.order().stored());
+  }
+
+  /** Does whatever the present facts call for. Each event ends here. */
+  private void step() {
+    Values values = stored;
+    if (closed || values == null) {
+      return;
+    }
+    Trial wanted = null;
+    for (Trial trial : trials.values()) {
+      trial.update(generation, reporter.state());
+      wanted = trial.isWanted() ? trial : wanted;
+    }
+    if (delivery == null || delivery.generation != generation || delivery.trial != wanted) {
+      deliver(values, wanted);
+    }
+    View source = loaded;
+    if (!passive && source == view) {
+      trials.values().forEach(trial -> trial.work(values, application, () -> source == view));
+      reporter.changed();
+    }
+  }
+
+  private void deliver(Values base, @Nullable Trial trial) {
+    Values values = trial == null ? base : trial.candidate().over(base);
+    View source = loaded;
+    String changed = lastChanged;
+    Delivery next = new Delivery(generation, trial, Futures.call(() -> application.apply(values)));
+    if (delivery != null) {
+      delivery.call.cancel(false);
+    }
+    delivery = next;
+    reporter.applying(next.call);
+    context.whenJudged(
+        trial == null ? "stored" : "candidate",
+        next.call,
+        verdict -> {
+          if (source == view && trial != null) {
+            trial.applied(next.generation, verdict, values);
+          } else if (source == view) {
+            reporter.applied(new Reporter.Result(next.generation, verdict, values, changed));
+          }
+        });
+  }
+
+  /** Follows values and candidates together, so that a commit replaces one by the other. */
+  private final class View implements SubtreeFollower.Owner {
+    final Set<String> roots;
+    final Set<String> subjects;
+    final List<String> outermost;
+    final SubtreeFollower follower;
+    final Map<String, String> refused = new TreeMap<>();
+    private final Set<String> refusedCandidates = new HashSet<>();
+
+    View(Set<String> roots, Set<String> subjects) {
+      this.roots = roots;
+      this.subjects = subjects;
+      outermost =
+          roots.stream()
+              .filter(
+                  path ->
+                      depth == 0
+                          || roots.stream()
+                              .noneMatch(it -> !it.equals(path) && ZnodePath.isInSubtree(path, it)))
+              .toList();
+      List<String> followed = new ArrayList<>(outermost);
+      if (!passive) {
+        outermost.forEach(root -> followed.add(places.candidates(root)));
+      }
+      follower = new SubtreeFollower(client, followed, executor, this);
+    }
+
+    void start() {
+      if (!closed && view == this) {
+        if (states == null && !passive) {
+          states = client.onStateChange(now -> executor.execute(ConfigReader.this::step));
+        }
+        follower.start(depth);
+      }
+    }
+
+    @Override
+    public boolean acceptsUnreadableRoots() {
+      return true;
+    }
+
+    @Override
+    public void changed(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
+      boolean isRescoped = loaded != this || stored == null || !stored.refused().equals(refused);
+      int changedValues = 0;
+      long newest = 0;
+      for (ZnodeChange change : changes) {
+        if (!Mirror.contains(change.path())) {
+          changedValues++;
+          lastChanged = recency(change) > newest ? change.path() : lastChanged;
+          newest = Math.max(newest, recency(change));
+        }
+      }
+      if (isRescoped) {
+        context.subjects = subjects;
+        reporter.setRoots(
+            outermost.stream().filter(it -> !refused.containsKey(it)).toList(), depth > 0);
+      }
+      if (isRescoped || changedValues > 0) {
+        Map<String, Znode> values = new HashMap<>(znodes);
+        values.keySet().removeIf(Mirror::contains);
+        stored = new Values(zxid, roots, values, values, Set.of(), new TreeMap<>(refused));
+        generation++;
+      } else {
+        application.unchanged(zxid);
+      }
+      if (changedValues < changes.size() || !trials.isEmpty()) {
+        findTrials(znodes);
+      }
+      loaded = this;
+      step();
+    }
+
+    private void findTrials(Map<String, Znode> znodes) {
+      // No event tells of the end of a candidate that this client may no longer read.
+      Map<String, Candidate> found = Candidate.allIn(znodes, refusedCandidates, places);
+      trials.forEach(
+          (key, trial) -> {
+            Candidate now = found.get(key);
+            if (now == null) {
+              trial.end();
+            } else {
+              trial.see(now, loaded == this);
+            }
+          });
+      trials.keySet().retainAll(found.keySet());
+      found.forEach((key, now) -> trials.computeIfAbsent(key, any -> new Trial(context, now)));
+    }
+
+    @Override
+    public void refused(String path, @Nullable QuorateException refusal) {
+      if (!Mirror.contains(path)) {
+        refused.compute(path, (same, old) -> refusal == null ? null : RolloutTexts.of(refusal));
+        application.refused(path, refusal);
+      } else if (refusal == null) {
+        refusedCandidates.remove(path);
+      } else {
+        refusedCandidates.add(path);
+      }
+    }
+  }
+
+  /** A deletion has no zxid, and a folder has no history. */
+  private static long recency(ZnodeChange change) {
+    Znode now = change.now();
+    if (now != null && now.data() != null) {
+      return now.stat().mzxid();
+    }
+    return Releases.dataOf(change.was()) == null ? 0 : 1;
+  }
+}

@@ -1,0 +1,199 @@
+package io.quorate.recipes.config;
+
+import io.quorate.data.Mirror;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.CodecException;
+import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.internal.report.Reports.Filed;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads who runs which configuration, and the rollouts and policies. Applications use the methods
+ * of {@link Releases} instead.
+ */
+public final class Fleet {
+  private static final int PATHS_MAX = 10;
+  private static final int MARKS_MAX = 1_500;
+  private static final int LINE_CHARS_MAX = 2_500;
+  private static final Codec<RolloutStatus> JSON = RolloutZnodes.json(RolloutStatus.class);
+  private static final Reports<RolloutStatus> PROGRESS =
+      new Reports<>(
+          Mirror.ROLLOUTS,
+          Codec.of(
+              "a progress",
+              JSON::encode,
+              bytes -> copy(JSON.decode(bytes), RolloutTexts::reason, true)));
+  static final Reports<Stages> POLICIES =
+      new Reports<>(Mirror.POLICIES, RolloutZnodes.json(Stages.class));
+
+  private final ZnodeReader tree;
+  private final RolloutZnodes places;
+
+  /**
+   * Creates a view.
+   *
+   * @param tree the znodes that the user may read
+   */
+  public Fleet(ZnodeReader tree) {
+    this.tree = tree;
+    this.places = new RolloutZnodes(tree.namespace());
+  }
+
+  /**
+   * {@return the running readers of the values at and below a path}
+   *
+   * @param root a value or a folder
+   */
+  public List<ReaderStatus> readers(String root) {
+    String path = places.absolute(root);
+    return around(ReaderReport.ALL, root)
+        .filter(
+            it ->
+                it.value().follows(it.subject(), path)
+                    || it.value()
+                        .roots(it.subject())
+                        .anyMatch(at -> ZnodePath.isInSubtree(at, path)))
+        .map(it -> it.value().toStatus(places.relative(it.subject()), it.session()))
+        .sorted(
+            Comparator.comparing(ReaderStatus::application)
+                .thenComparing(ReaderStatus::name)
+                .thenComparing(ReaderStatus::path))
+        .toList();
+  }
+
+  /**
+   * {@return the running rollouts of the values at and below a path, the oldest first}
+   *
+   * @param root a value or a folder
+   */
+  public List<RolloutStatus> rollouts(String root) {
+    return around(PROGRESS, root)
+        .filter(
+            it ->
+                ZnodePath.isInSubtree(it.subject(), places.absolute(root))
+                    || !find(places.candidates(root), it.value().id() + RolloutZnodes.ORDER)
+                        .isEmpty())
+        .sorted(Comparator.comparingLong(it -> it.stat().czxid()))
+        .map(it -> copy(it.value(), places::relative, true))
+        .toList();
+  }
+
+  /**
+   * {@return the status in a znode; empty unless it is the progress of a rollout}
+   *
+   * @param path the path of any znode
+   * @param data its data
+   */
+  public static Optional<RolloutStatus> progressIn(String path, byte @Nullable [] data) {
+    try {
+      return Optional.ofNullable(data)
+          .filter(any -> Mirror.of(path) == Mirror.ROLLOUTS)
+          .map(PROGRESS.codec()::decode);
+    } catch (CodecException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * {@return the nearest policy at or above a path}
+   *
+   * @param path a value or a folder
+   */
+  public Optional<Stages> policy(String path) {
+    return places.upwards(path).stream()
+        .flatMap(
+            at -> RolloutZnodes.decode(POLICIES.codec(), tree.get(Mirror.policyOf(at))).stream())
+        .findFirst();
+  }
+
+  /**
+   * {@return the policies at and below a path, by their paths}
+   *
+   * @param root a value or a folder
+   */
+  public SortedMap<String, Stages> policies(String root) {
+    SortedMap<String, Stages> all = new TreeMap<>();
+    POLICIES
+        .readBelow(tree, places.absolute(root))
+        .forEach(it -> all.put(places.relative(it.subject()), it.value()));
+    return all;
+  }
+
+  /** Returns the paths of the orders of a rollout, also for its values outside the root. */
+  List<String> orders(String root, String id) {
+    return Stream.concat(
+            Stream.of(places.absolute(root)),
+            around(PROGRESS, root).filter(it -> it.value().id().equals(id)).map(Filed::subject))
+        .flatMap(
+            subject -> find(Mirror.CANDIDATES.folder(subject), id + RolloutZnodes.ORDER).stream())
+        .distinct()
+        .toList();
+  }
+
+  private List<String> find(String path, String name) {
+    if (Mirror.isEntry(path)) {
+      return Mirror.nameOf(path).equals(name) ? List.of(path) : List.of();
+    }
+    return tree.children(path).stream()
+        .flatMap(child -> find(ZnodePath.child(path, child), name).stream())
+        .toList();
+  }
+
+  /** Returns the entries about a path, its ancestors and its descendants. */
+  private <T> Stream<Filed<T>> around(Reports<T> reports, String root) {
+    return Stream.concat(
+        places.upwards(root).stream()
+            .skip(1)
+            .flatMap(at -> reports.read(tree, at, Integer.MAX_VALUE).stream()),
+        reports.readBelow(tree, places.absolute(root)).stream());
+  }
+
+  /**
+   * Returns the data that shows a status to other clients.
+   *
+   * @param isOpen whether all of them may read the values, which the texts can quote
+   */
+  static byte[] progressOf(RolloutStatus status, RolloutZnodes places, boolean isOpen) {
+    return JSON.encode(copy(status, places::absolute, isOpen));
+  }
+
+  /** Returns a status of limited size without control characters. */
+  private static RolloutStatus copy(RolloutStatus it, UnaryOperator<String> path, boolean isOpen) {
+    UnaryOperator<String> text = each -> isOpen ? RolloutTexts.clean(each, LINE_CHARS_MAX) : "";
+    UnaryOperator<List<String>> texts = all -> isOpen ? all.stream().map(text).toList() : List.of();
+    return new RolloutStatus(
+        RolloutTexts.name(it.id()),
+        text.apply(it.message()),
+        it.paths().stream().limit(PATHS_MAX).map(path).toList(),
+        it.stages().stream().map(RolloutTexts::reason).toList(),
+        it.stage(),
+        Objects.requireNonNull(it.phase()),
+        Objects.requireNonNull(it.outcome()),
+        text.apply(it.reason()),
+        it.release(),
+        it.processes().stream()
+            .limit(MARKS_MAX)
+            .map(
+                mark ->
+                    new RolloutStatus.Mark(
+                        mark.session(),
+                        RolloutTexts.name(mark.name()),
+                        RolloutTexts.name(mark.application()),
+                        Objects.requireNonNull(mark.state()),
+                        text.apply(mark.reason())))
+            .toList(),
+        texts.apply(RolloutTexts.names(it.restartKeys())),
+        texts.apply(RolloutTexts.names(it.unvalidatedKeys())),
+        texts.apply(it.lines()));
+  }
+}

@@ -1,0 +1,107 @@
+package io.quorate.recipes.config;
+
+import io.quorate.client.Subscription;
+import io.quorate.recipes.internal.Futures;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out whether a process becomes less healthy during a rollout. Confined to its reader. */
+final class HealthProbe {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private final ReaderContext context;
+
+  /** The components that have failed without a break since before the candidate. */
+  private @Nullable Set<String> failedBefore;
+
+  private List<CompletableFuture<Map<String, String>>> calls = List.of();
+  private @Nullable Subscription pause;
+  private int healthyRound;
+  private boolean running;
+  private boolean ended;
+
+  HealthProbe(ReaderContext context) {
+    this.context = context;
+  }
+
+  boolean hasBaseline() {
+    return failedBefore != null;
+  }
+
+  /** Returns whether there is a health check, and all of it passed before the candidate. */
+  boolean isConclusive() {
+    return failedBefore != null && failedBefore.isEmpty() && !context.healthChecks().isEmpty();
+  }
+
+  /** Returns whether a check that began in this round has passed. */
+  boolean hasPassed(int round) {
+    return healthyRound == round;
+  }
+
+  /**
+   * Runs the health checks if they are due.
+   *
+   * @param round 0 unless the new values are in effect
+   * @param onWorse gets the text of the new failures, at most once
+   */
+  void poll(int round, Consumer<String> onWorse) {
+    // A component that recovers before its stage must count again.
+    boolean isDue =
+        failedBefore == null
+            || healthyRound < round
+            || (pause == null && (round > 0 || !failedBefore.isEmpty()));
+    if (running || ended || !isDue) {
+      return;
+    }
+    running = true;
+    calls = context.healthChecks().stream().map(Futures::call).toList();
+    context.when(
+        Futures.all(calls),
+        failure -> List.of(Map.of("health check", RolloutTexts.of(failure))),
+        results -> {
+          running = false;
+          Map<String, String> failures = new TreeMap<>();
+          results.forEach(failures::putAll);
+          if (!ended) {
+            judge(failures, round, onWorse);
+          }
+        });
+  }
+
+  private void judge(Map<String, String> failures, int round, Consumer<String> onWorse) {
+    if (failedBefore == null) {
+      failedBefore = new HashSet<>(failures.keySet());
+    }
+    failedBefore.retainAll(failures.keySet());
+    failures.keySet().removeAll(failedBefore);
+    if (round > 0 && !failures.isEmpty()) {
+      end();
+      onWorse.accept(RolloutTexts.of(failures));
+      return;
+    }
+    healthyRound = round;
+    if (pause == null) {
+      pause =
+          context.after(
+              INTERVAL,
+              () -> {
+                pause = null;
+                context.step();
+              });
+    }
+  }
+
+  void end() {
+    ended = true;
+    calls.forEach(call -> call.cancel(false));
+    Optional.ofNullable(pause).ifPresent(Subscription::close);
+  }
+}

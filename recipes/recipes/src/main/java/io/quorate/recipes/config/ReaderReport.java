@@ -1,0 +1,123 @@
+package io.quorate.recipes.config;
+
+import io.quorate.data.ConfigZnodes;
+import io.quorate.data.Mirror;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.internal.report.Reports;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The report of a {@link ConfigReader}. Its texts come from another client, so they are cleaned.
+ *
+ * @param keys the followed paths, relative to the subject of the report
+ * @param deep whether it also follows all paths below them
+ * @param state the result of the newest stored values; null while they are being applied
+ * @param rollout the id of the candidate in use, or empty
+ */
+record ReaderReport(
+    String name,
+    String application,
+    Map<String, String> labels,
+    List<String> keys,
+    boolean deep,
+    long release,
+    @Nullable Verdict state,
+    String rollout,
+    List<Answer> answers) {
+  private static final Codec<ReaderReport> JSON = RolloutZnodes.json(ReaderReport.class);
+  static final Reports<ReaderReport> ALL =
+      new Reports<>(Mirror.READERS, Codec.of("a report", ReaderReport::encode, JSON::decode));
+
+  /**
+   * The answer to one rollout.
+   *
+   * @param proof see {@link Order#proof}
+   * @param via the index of an order that the reader follows
+   * @param round the last round for which the reader has done everything
+   * @param sickness how its health has become worse, or empty
+   * @param provisional whether the stored values that it has tested are, or may soon be, outdated
+   * @param monitored whether it has a health check that passed before the candidate
+   */
+  record Answer(
+      String proof,
+      int via,
+      int round,
+      Verdict verdict,
+      String sickness,
+      boolean provisional,
+      boolean monitored) {
+    Answer {
+      Objects.requireNonNull(proof, "proof");
+      Objects.requireNonNull(verdict, "verdict");
+      sickness = RolloutTexts.reason(sickness);
+    }
+  }
+
+  ReaderReport {
+    name = RolloutTexts.name(name);
+    application = RolloutTexts.name(application);
+    rollout = RolloutTexts.name(rollout);
+    Map<String, String> clean = new TreeMap<>();
+    labels.forEach((key, value) -> clean.put(RolloutTexts.name(key), RolloutTexts.name(value)));
+    labels = Collections.unmodifiableMap(clean);
+    keys = List.copyOf(keys);
+    answers = List.copyOf(answers);
+  }
+
+  /** If the report is too large, its last answers wait until earlier rollouts have ended. */
+  private byte[] encode() {
+    byte[] data = JSON.encode(this);
+    return data.length <= Mirror.READERS.entryBytesMax() || answers.isEmpty()
+        ? data
+        : new ReaderReport(
+                name,
+                application,
+                labels,
+                keys,
+                deep,
+                release,
+                state,
+                rollout,
+                answers.subList(0, answers.size() * 3 / 4))
+            .encode();
+  }
+
+  Stream<String> roots(String subject) {
+    return keys.stream().map(key -> ConfigZnodes.pathOf(subject, key));
+  }
+
+  boolean follows(String subject, String path) {
+    return roots(subject)
+        .anyMatch(root -> deep ? ZnodePath.isInSubtree(path, root) : path.equals(root));
+  }
+
+  ReaderStatus toStatus(String path, long session) {
+    Verdict verdict = Objects.requireNonNullElse(state, Verdict.ACCEPTED);
+    ReaderStatus.State shown = ReaderStatus.State.APPLIED;
+    if (state == null) {
+      shown = ReaderStatus.State.PENDING;
+    } else if (verdict.rejects()) {
+      shown = ReaderStatus.State.REJECTED;
+    } else if (!verdict.restartKeys().isEmpty()) {
+      shown = ReaderStatus.State.NEEDS_RESTART;
+    }
+    return new ReaderStatus(
+        path,
+        session,
+        name,
+        application,
+        labels,
+        release,
+        shown,
+        verdict.reason(),
+        verdict.restartKeys(),
+        rollout);
+  }
+}

@@ -1,0 +1,471 @@
+package io.quorate.recipes.config;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.quorate.client.NoAuthException;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.Subscription;
+import io.quorate.client.Znode;
+import io.quorate.data.Mirror;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.ZnodeChange;
+import io.quorate.recipes.config.RolloutMachine.Mode;
+import io.quorate.recipes.config.RolloutMachine.Position;
+import io.quorate.recipes.config.RolloutStatus.Outcome;
+import io.quorate.recipes.config.RolloutStatus.Phase;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.SubtreeFollower;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a {@link RolloutMachine} what happens, and performs the action of each phase that it
+ * enters. Confined to its executor.
+ */
+final class RolloutDriver implements SubtreeFollower.Owner {
+  private static final Duration PROGRESS_PAUSE = Duration.ofMillis(250);
+
+  private final QuorateClient client;
+  private final RolloutMachine machine;
+  private final Proposal proposal;
+  private final Function<RolloutStatus, CompletableFuture<?>> check;
+  private final Consumer<RolloutStatus> listener;
+  private final Executor executor;
+  private final SubtreeFollower follower;
+  private final long session;
+  private final CompletableFuture<RolloutStatus> result = new CompletableFuture<>();
+
+  /** The changed values by each path at which their readers can report. All paths are absolute. */
+  private final SortedMap<String, List<String>> subjects = new TreeMap<>();
+
+  /** The subjects whose readers can all read these values. */
+  private final Set<String> open = ConcurrentHashMap.newKeySet();
+
+  /** The subjects whose reports this client may not read. */
+  private final Set<String> hidden = new TreeSet<>();
+
+  /** The changed values for which no reader has appeared. */
+  private final Set<String> unread = new TreeSet<>();
+
+  /** By the path of the report. */
+  private final Map<String, Participant> readers = new TreeMap<>();
+
+  /** The changed values and all their candidates. */
+  private final Map<String, Znode> znodes = new HashMap<>();
+
+  /** The lowest subject above all values. The progress is published there. */
+  private final String home;
+
+  private Position at;
+
+  /** Whether the action of the phase is done, and the follower shows its effects. */
+  private boolean isWatching;
+
+  private boolean isAborted;
+  private Subscription losses = () -> {};
+  private Subscription timer = () -> {};
+  private CompletableFuture<?> checking = completedFuture(true);
+  private @Nullable Throwable thrown;
+  private @Nullable RolloutStatus told;
+  private @Nullable Subscription progressPause;
+  private volatile Optional<Release> release = Optional.empty();
+
+  RolloutDriver(
+      QuorateClient client,
+      RolloutMachine machine,
+      Proposal proposal,
+      Function<RolloutStatus, CompletableFuture<?>> check,
+      Consumer<RolloutStatus> listener) {
+    this.client = client;
+    this.machine = machine;
+    this.proposal = proposal;
+    this.check = check;
+    this.listener = listener;
+    this.executor = client.spi().newSerialExecutor("rollout " + proposal.id);
+    this.session = client.sessionId();
+    this.at = machine.position();
+    List<String> followed = new ArrayList<>();
+    for (String path : proposal.plan.paths()) {
+      String value = proposal.places.absolute(path);
+      unread.add(value);
+      proposal
+          .places
+          .upwards(path)
+          .forEach(
+              subject -> subjects.computeIfAbsent(subject, any -> new ArrayList<>()).add(value));
+      if (proposal.mode == Mode.STAGED) {
+        followed.add(path);
+      }
+    }
+    for (String subject : subjects.keySet()) {
+      followed.add(Mirror.READERS.folder(subject));
+      if (unread.contains(subject) && unread.size() <= Proposal.VALUES_MAX) {
+        followed.add(Mirror.CANDIDATES.folder(subject));
+      }
+    }
+    this.home =
+        subjects.entrySet().stream()
+            .filter(it -> it.getValue().size() == unread.size())
+            .map(Map.Entry::getKey)
+            .reduce(ZnodePath.ROOT, (above, below) -> below);
+    this.follower = new SubtreeFollower(client, followed, executor, this);
+  }
+
+  /** Any thread. */
+  CompletableFuture<RolloutStatus> run(CompletableFuture<?> aborted) {
+    executor.execute(
+        () -> {
+          losses = client.onSessionLost(loss -> executor.execute(this::advance));
+          if (subjects.isEmpty()) {
+            unchanged();
+          } else {
+            perform();
+          }
+          advance();
+        });
+    var unused =
+        aborted.thenRunAsync(
+            () -> {
+              isAborted = true;
+              advance();
+            },
+            executor);
+    return result;
+  }
+
+  /** Any thread. */
+  Optional<Release> release() {
+    return release;
+  }
+
+  // ---- events
+
+  @Override
+  public void changed(long zxid, Map<String, Znode> all, List<ZnodeChange> changes) {
+    for (ZnodeChange change : changes) {
+      if (Mirror.of(change.path()) == Mirror.READERS) {
+        readers.compute(change.path(), (path, old) -> readerOf(path, change.now()));
+      } else {
+        znodes.compute(change.path(), (path, old) -> change.now());
+      }
+    }
+    advance();
+  }
+
+  private @Nullable Participant readerOf(String path, @Nullable Znode znode) {
+    ReaderReport report = RolloutZnodes.decode(ReaderReport.ALL.codec(), znode).orElse(null);
+    String subject = Mirror.subjectOf(path);
+    if (znode == null
+        || report == null
+        || subjects.getOrDefault(subject, List.of()).stream()
+            .noneMatch(it -> report.follows(subject, it))) {
+      return null;
+    }
+    unread.removeIf(value -> report.follows(subject, value));
+    long owner = znode.stat().ephemeralOwner();
+    String proof = Order.proof(proposal.nonce, owner);
+    List<ReaderReport.Answer> proven =
+        report.answers().stream().filter(it -> it.proof().equals(proof)).limit(1).toList();
+    return new Participant(
+        owner,
+        report.name(),
+        report.application(),
+        report.labels(),
+        List.of(path),
+        proven,
+        !proven.isEmpty() || open.contains(subject));
+  }
+
+  @Override
+  public void refused(String path, @Nullable QuorateException refusal) {
+    if (refusal instanceof NoAuthException && Mirror.of(path) == Mirror.READERS) {
+      hidden.add(Mirror.subjectOf(path));
+    }
+  }
+
+  @Override
+  public boolean acceptsUnreadableRoots() {
+    return true;
+  }
+
+  /** Each event ends here. */
+  private void advance() {
+    if (at.phase() == Phase.ENDED) {
+      return;
+    }
+    boolean isWriting = at.phase() == Phase.STORING || at.phase() == Phase.UNDOING;
+    if (!hasMoved() && !isWriting) {
+      look();
+    }
+    if (hasMoved()) {
+      at = machine.position();
+      isWatching = false;
+      timer.close();
+      checking.cancel(false);
+      perform();
+      advance();
+    } else if (isWatching && progressPause == null) {
+      progressPause = after(PROGRESS_PAUSE, this::tell);
+    }
+  }
+
+  private boolean hasMoved() {
+    return machine.position().move() != at.move();
+  }
+
+  private void look() {
+    if (session == 0 || client.sessionId() != session) {
+      machine.giveUp("the writer lost its session");
+    } else if (isAborted || (isWatching && isWithdrawn())) {
+      machine.fail("the rollout was aborted");
+    } else if (isWatching) {
+      conflict().ifPresentOrElse(machine::giveUp, this::showProcesses);
+    }
+  }
+
+  private boolean isWithdrawn() {
+    return proposal.isAnnounced()
+        && !(znodes.keySet().containsAll(proposal.entries(RolloutZnodes.ORDER))
+            && (at.isStored() || znodes.keySet().containsAll(proposal.entries(""))));
+  }
+
+  private Optional<String> conflict() {
+    if (proposal.mode != Mode.STAGED) {
+      return Optional.empty();
+    }
+    return proposal
+        .overwritten(znodes, at.isStored())
+        .map(path -> "another writer has changed " + path)
+        .or(
+            () ->
+                Candidate.allIn(znodes, Set.of(), proposal.places).values().stream()
+                    .filter(it -> it.order().staged())
+                    .min(Comparator.comparingLong(Candidate::createdZxid))
+                    .filter(oldest -> !oldest.id().equals(proposal.id))
+                    .map(oldest -> RolloutTexts.busy(oldest.id())));
+  }
+
+  private void showProcesses() {
+    if (at.phase() == Phase.PREPARING) {
+      if (!hidden.isEmpty()) {
+        machine.note(
+            "Unchecked: this client may not see the readers of " + RolloutTexts.list(hidden) + ".");
+      }
+      if (!readers.isEmpty() && !unread.isEmpty()) {
+        machine.note(
+            "Not proven: no running process reads " + RolloutTexts.list(unreadPaths()) + ".");
+      }
+    }
+    Map<Long, Participant> processes = new TreeMap<>();
+    readers.values().forEach(it -> processes.merge(it.session(), it, Participant::and));
+    machine.see(processes.values(), client.spi().nanoTime());
+    if (machine.position().phase() == Phase.WAITING
+        && !hasMoved()
+        && proposal.entries(RolloutZnodes.GATE + at.stage()).stream()
+            .noneMatch(znodes::containsKey)) {
+      machine.approved();
+    }
+  }
+
+  // ---- actions
+
+  private void perform() {
+    switch (at.phase()) {
+      case PREPARING -> watchAfter(this::prepare);
+      case ASKING, APPLYING, CONFIRMING, OBSERVING ->
+          watchAfter(
+              () ->
+                  at.isStored() && machine.chosen().isEmpty()
+                      ? completedFuture(true)
+                      : proposal.announce(at, machine.chosen()));
+      case WAITING -> watchAfter(() -> proposal.awaitApproval(at.stage()));
+      case CHECKING -> {
+        watch();
+        try {
+          checking = check.apply(status());
+        } catch (RuntimeException e) {
+          checking = CompletableFuture.failedFuture(e);
+        }
+        then(
+            checking,
+            done -> machine.checked(),
+            failure ->
+                machine.fail(
+                    "the check failed (" + RolloutTexts.reason(RolloutTexts.of(failure)) + ")"));
+      }
+      case STORING -> {
+        then(
+            Futures.call(() -> proposal.store(at, machine.chosen())),
+            this::onStored,
+            this::onFailure);
+        tell();
+      }
+      case UNDOING -> {
+        then(
+            proposal.undo(release.orElseThrow().number()),
+            done -> machine.undone(),
+            failure -> machine.giveUp("the undo failed (" + RolloutTexts.of(failure) + ")"));
+        tell();
+      }
+      case ENDED -> finish();
+    }
+  }
+
+  private CompletableFuture<?> prepare() {
+    List<CompletableFuture<Boolean>> reads = new ArrayList<>();
+    subjects.forEach(
+        (subject, values) -> {
+          if (proposal.mode == Mode.STAGED
+              || (subject.equals(home) && values.size() <= Proposal.VALUES_MAX)) {
+            reads.add(
+                Disclosure.isOpen(client, subject, values)
+                    .thenApply(is -> is && open.add(subject)));
+          }
+        });
+    return Futures.all(reads)
+        .thenRunAsync(
+            () -> {
+              if (at.phase() == Phase.PREPARING) {
+                follower.start(0);
+              }
+            },
+            executor);
+  }
+
+  private void watchAfter(Supplier<CompletableFuture<?>> action) {
+    then(
+        Futures.call(() -> action.get().thenCompose(done -> follower.catchUp())),
+        shown -> watch(),
+        this::onFailure);
+  }
+
+  private void watch() {
+    isWatching = true;
+    tell();
+    CompletableFuture<Void> due = new CompletableFuture<>();
+    machine.timeout().ifPresent(time -> timer = after(time, () -> due.complete(null)));
+    // A driver that was paused or cut off must not take unread answers for silence.
+    then(
+        due.thenCompose(over -> client.spi().withoutRequestTimeout().syncAsync())
+            .thenCompose(synced -> follower.catchUp()),
+        shown -> machine.timedOut(),
+        this::onFailure);
+  }
+
+  private void onStored(Optional<Release> stored) {
+    release = stored;
+    stored.map(Release::number).ifPresentOrElse(machine::stored, this::unchanged);
+  }
+
+  private void unchanged() {
+    machine.end(Outcome.UNCHANGED, "No value differs. Nothing was changed.");
+  }
+
+  private void onFailure(Throwable failure) {
+    Mirror missing = failure instanceof NoNodeException absent ? Mirror.of(absent.path()) : null;
+    if (at.phase() == Phase.STORING && failure instanceof OutcomeUnknownException) {
+      machine.end(
+          Outcome.UNKNOWN,
+          "No server has told whether the release was stored. Look at the history before you repeat"
+              + " it.");
+    } else if (Futures.isSessionEnd(failure) || client.sessionId() != session) {
+      machine.giveUp("the writer lost its session");
+    } else if (missing != null) {
+      machine.fail(
+          missing == Mirror.READERS ? "a chosen process has stopped" : "the rollout was aborted");
+    } else if (at.isStored() && proposal.mode == Mode.FORCED) {
+      machine.end(
+          Outcome.RELEASED, "Unchecked: the processes could not be asked for their results.");
+    } else {
+      // Before the first stage, the caller gets the exception of a plain write.
+      thrown = at.stage() == 0 && !at.isStored() ? failure : null;
+      machine.fail(RolloutTexts.of(failure));
+    }
+  }
+
+  private void finish() {
+    losses.close();
+    follower.close();
+    RolloutStatus last = status();
+    tell();
+    // After a lost session, a late write can have created entries in the next one.
+    CompletableFuture<?> sent = proposal.withdraw();
+    CompletableFuture<?> withdrawn = client.sessionId() == session ? sent : completedFuture(true);
+    Throwable failure = thrown;
+    var unused =
+        withdrawn.thenApply(
+            done ->
+                failure == null ? result.complete(last) : result.completeExceptionally(failure));
+  }
+
+  /** Ignores a result that comes after its phase. */
+  private <T> void then(
+      CompletableFuture<T> action, Consumer<? super T> onValue, Consumer<Throwable> onFailure) {
+    int move = at.move();
+    Consumer<Runnable> inPhase =
+        reaction -> {
+          if (at.move() == move) {
+            reaction.run();
+            advance();
+          }
+        };
+    Futures.then(
+        action,
+        executor,
+        value -> inPhase.accept(() -> onValue.accept(value)),
+        failure -> inPhase.accept(() -> onFailure.accept(failure)));
+  }
+
+  private Subscription after(Duration delay, Runnable task) {
+    return client.spi().schedule(delay, () -> executor.execute(task));
+  }
+
+  // ---- progress
+
+  private List<String> unreadPaths() {
+    return unread.stream().map(proposal.places::relative).toList();
+  }
+
+  private RolloutStatus status() {
+    return machine.status(
+        proposal.id, proposal.draft.message(), proposal.plan.paths(), unreadPaths());
+  }
+
+  private void tell() {
+    Optional.ofNullable(progressPause).ifPresent(Subscription::close);
+    progressPause = null;
+    RolloutStatus now = status();
+    // Nobody may hear of a wait before its gates exist.
+    if (now.equals(told) || (now.phase() == Phase.WAITING && !isWatching)) {
+      return;
+    }
+    told = now;
+    if (thrown == null) {
+      listener.accept(now);
+    }
+    if (proposal.isAnnounced() && client.sessionId() == session) {
+      proposal.show(
+          Mirror.ROLLOUTS.entry(home, proposal.id),
+          Fleet.progressOf(now, proposal.places, open.contains(home)));
+    }
+  }
+}

@@ -1,0 +1,462 @@
+package io.quorate.recipes.config;
+
+import static io.quorate.recipes.config.RolloutTexts.sentence;
+import static io.quorate.recipes.config.RolloutTexts.time;
+
+import io.quorate.recipes.config.Order.Step;
+import io.quorate.recipes.config.RolloutStatus.Mark;
+import io.quorate.recipes.config.RolloutStatus.Outcome;
+import io.quorate.recipes.config.RolloutStatus.Phase;
+import io.quorate.recipes.config.RolloutStatus.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Makes all decisions of one rollout. It has no clock, thread or I/O.
+ *
+ * <p>The driver performs the action of each {@link Phase} that the machine enters, and reports what
+ * happens. The phases in brackets occur only with stages:
+ *
+ * <pre>
+ * [ASKING, and for each early stage: APPLYING OBSERVING CHECKING CONFIRMING WAITING]
+ * ASKING STORING APPLYING [OBSERVING CHECKING CONFIRMING]
+ * </pre>
+ */
+final class RolloutMachine {
+  private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
+
+  /** The ways to release. */
+  enum Mode {
+    DRY_RUN,
+    FORCED,
+    ASKED,
+    STAGED
+  }
+
+  private final Mode mode;
+  private final Stages stages;
+  private final Duration deadline;
+  private final boolean hasCheck;
+
+  private final SortedMap<Long, Participant> processes = new TreeMap<>();
+
+  /** The sessions that use the new values. None is ever removed or replaced. */
+  private final Set<Long> chosen = new TreeSet<>();
+
+  /** The sessions that certainly read a value, but have not answered. Some may have died of it. */
+  private final Set<Long> unheard = new HashSet<>();
+
+  private final List<String> lines = new ArrayList<>();
+  private Phase phase = Phase.PREPARING;
+  private Outcome outcome = Outcome.RUNNING;
+  private String reason = "";
+  private Step step = Step.ASK;
+  private int moves;
+  private int round;
+  private int stage;
+  private long release;
+  private long nowNanos;
+  private long stageNanos;
+  private boolean isOvertime;
+  private boolean isApproved;
+  private boolean isStored;
+  private int storedRound;
+
+  RolloutMachine(Mode mode, Stages stages, Duration deadline, boolean hasCheck) {
+    this.mode = mode;
+    this.stages = stages;
+    this.deadline = deadline;
+    this.hasCheck = hasCheck;
+  }
+
+  // ---- events
+
+  /** These processes read a changed value now. */
+  void see(Collection<Participant> running, long nanos) {
+    nowNanos = nanos;
+    processes.values().removeIf(it -> !isChosen(it) && it.rejection().isEmpty());
+    processes.replaceAll((session, it) -> it.gone());
+    for (Participant it : running) {
+      processes.put(it.session(), it);
+      if (it.hasAnswered(1)) {
+        unheard.remove(it.session());
+      } else if (it.isTrusted()) {
+        unheard.add(it.session());
+      }
+    }
+
+    Optional<String> fault = all().flatMap(it -> faultOf(it).stream()).findFirst();
+    if (stage > 0 && fault.isPresent()) {
+      fail(fault.get());
+    } else if (phase == Phase.PREPARING) {
+      begin();
+    } else if (phase == Phase.ASKING) {
+      if (all().allMatch(it -> it.hasDecided(round) || (isOvertime && !it.isProvisional()))) {
+        afterAsking();
+      }
+    } else if ((phase == Phase.APPLYING || phase == Phase.CONFIRMING) && silent().isEmpty()) {
+      afterAnswers();
+    }
+  }
+
+  /** The {@link #timeout} has passed, and {@link #see} has shown all answers up to then. */
+  void timedOut() {
+    switch (phase) {
+      case ASKING -> {
+        if (!isOvertime && all().anyMatch(Participant::isProvisional)) {
+          isOvertime = true; // another release came first, so the readers check again
+          enter(Phase.ASKING);
+        } else {
+          afterAsking();
+        }
+      }
+      case APPLYING, CONFIRMING -> afterAnswers();
+      case OBSERVING -> enter(Phase.CHECKING);
+      case CHECKING -> fail("the check did not finish within " + time(CHECK_TIMEOUT));
+      default -> throw new IllegalStateException(phase + " has no timeout.");
+    }
+  }
+
+  /** The writer's check has passed. */
+  void checked() {
+    order(step, Phase.CONFIRMING);
+  }
+
+  /** The approval can come hours later, so the stage must pass once more. */
+  void approved() {
+    isApproved = true;
+    if (chosen.isEmpty()) {
+      order(Step.DECIDE, Phase.ASKING);
+    } else {
+      enter(Phase.CHECKING);
+    }
+  }
+
+  void stored(long number) {
+    isStored = true;
+    storedRound = round;
+    release = number;
+    lines.add("Stored release " + number + ".");
+    // A process that has missed one deadline is not waited for again.
+    affected()
+        .filter(it -> mode == Mode.FORCED || it.hasAnswered(round - 1))
+        .forEach(it -> chosen.add(it.session()));
+    enter(Phase.APPLYING);
+  }
+
+  /** The values must not spread further. */
+  void fail(String why) {
+    if (isStored && mode == Mode.STAGED) {
+      explain(why);
+      enter(Phase.UNDOING);
+    } else {
+      giveUp(why);
+    }
+  }
+
+  /** As {@link #fail}, but a stored release must stay. */
+  void giveUp(String why) {
+    if (isStored) {
+      explain(why);
+      end(Outcome.FAILED, "Release " + release + " was not undone.");
+    } else if (chosen.isEmpty()) {
+      reason = sentence(why);
+      end(Outcome.REFUSED, reason + " Nothing was changed.");
+    } else {
+      explain(why);
+      end(
+          Outcome.ROLLED_BACK,
+          RolloutTexts.rolledBack(affected().filter(it -> !isChosen(it)).count()));
+    }
+  }
+
+  void undone() {
+    end(Outcome.ROLLED_BACK, "Rolled back. Release " + release + " was undone.");
+  }
+
+  void end(Outcome result, String line) {
+    outcome = result;
+    reason = result == Outcome.UNKNOWN ? line : reason;
+    lines.add(line);
+    enter(Phase.ENDED);
+  }
+
+  // ---- decisions
+
+  private void begin() {
+    if (mode == Mode.FORCED || (mode == Mode.ASKED && processes.isEmpty())) {
+      order(Step.STORED, Phase.STORING);
+    } else {
+      order(mode == Mode.ASKED ? Step.DECIDE : Step.ASK, Phase.ASKING);
+    }
+  }
+
+  private void afterAsking() {
+    if (all().anyMatch(it -> it.rejection().isPresent())) {
+      fail("Refused by " + RolloutTexts.rejections(affected().toList()));
+    } else if (!silent().isEmpty()) {
+      failForSilence();
+    } else if (stage > 0) {
+      order(Step.STORED, Phase.STORING);
+    } else {
+      lines.addAll(RolloutTexts.accepted(affected().toList(), round));
+      switch (mode) {
+        case DRY_RUN -> end(Outcome.CHECKED, RolloutTexts.dryRun(affected().count()));
+        case STAGED -> firstStage();
+        default -> order(Step.STORED, Phase.STORING);
+      }
+    }
+  }
+
+  private void firstStage() {
+    Optional<String> unmatched =
+        stages.steps().stream().filter(it -> select(it).isEmpty()).findFirst();
+    if (eligible().isEmpty() && !unheard.isEmpty()) {
+      fail("No process that could try the release has answered");
+    } else if (eligible().isEmpty()) {
+      lines.add("Not proven: no running process can try this release.");
+      enterStage(stages.steps().size());
+    } else if (unmatched.isPresent()) {
+      failForStep(unmatched.get());
+    } else {
+      enterStage(1);
+    }
+  }
+
+  private void enterStage(int number) {
+    stage = number;
+    stageNanos = nowNanos;
+    isApproved = false;
+    String wanted = stages.steps().get(stage - 1);
+    List<Long> sessions = select(wanted);
+    boolean isLast = stage == stages.steps().size();
+    if (isLast && chosen.isEmpty() && stages.needsApproval()) {
+      lines.add("Stage " + stage + " stores the release for all. Waiting for approval.");
+      enter(Phase.WAITING);
+    } else if (isLast) {
+      order(Step.DECIDE, Phase.ASKING);
+    } else if (sessions.isEmpty()) {
+      failForStep(wanted);
+    } else if (chosen.addAll(sessions)) {
+      order(Step.TRY, Phase.APPLYING);
+    } else {
+      enterStage(stage + 1);
+    }
+  }
+
+  private void afterAnswers() {
+    if (mode != Mode.STAGED) {
+      finish();
+    } else if (!silent().isEmpty()) {
+      failForSilence();
+    } else if (phase == Phase.APPLYING && isWorthObserving()) {
+      enter(Phase.OBSERVING);
+    } else if (isStored) {
+      finish();
+    } else if (stages.needsApproval() && !isApproved) {
+      lines.add(passed() + " Waiting for approval.");
+      enter(Phase.WAITING);
+    } else {
+      lines.add(isApproved ? "Stage " + stage + ": approved." : passed());
+      enterStage(stage + 1);
+    }
+  }
+
+  private boolean isWorthObserving() {
+    return hasCheck || chosen().stream().anyMatch(it -> it.canTry() || !it.needsRestart());
+  }
+
+  private void finish() {
+    if (all().anyMatch(it -> it.rejection().isPresent())) {
+      fail("Rejected by " + RolloutTexts.rejections(affected().toList()));
+    } else {
+      end(Outcome.RELEASED, RolloutTexts.applied(affected().toList(), round));
+    }
+  }
+
+  private Optional<String> faultOf(Participant it) {
+    String after = " after " + time(Duration.ofNanos(nowNanos - stageNanos));
+    if (it.rejection().isPresent() || !isChosen(it)) {
+      return it.rejection().map(why -> it.name() + " rejected the value (" + why + ")");
+    } else if (it.sickness().isPresent()) {
+      return it.sickness().map(why -> it.name() + " became unhealthy" + after + " (" + why + ")");
+    } else if (it.isGone()) {
+      return Optional.of(it.name() + " stopped or lost its session" + after);
+    } else if (!isStored && !it.canTry()) {
+      return Optional.of(it.name() + " returned to the old value" + after);
+    }
+    return Optional.empty();
+  }
+
+  private void failForSilence() {
+    List<Participant> silent = silent();
+    silent.forEach(it -> processes.put(it.session(), it.gone()));
+    fail(RolloutTexts.namesOf(silent) + " did not answer within " + time(timeout().orElseThrow()));
+  }
+
+  private void failForStep(String wanted) {
+    fail("no process that can try the release matches " + wanted);
+  }
+
+  // ---- the choice of processes
+
+  private List<Long> select(String wanted) {
+    List<Participant> eligible = eligible();
+    if (wanted.contains("=")) {
+      return eligible.stream().filter(it -> it.hasLabel(wanted)).map(Participant::session).toList();
+    }
+    long number = Long.parseLong(wanted.replace("%", ""));
+    long count = wanted.endsWith("%") ? (number * eligible.size() + 99) / 100 : number;
+    return eligible.stream().limit(count).map(Participant::session).toList();
+  }
+
+  /** Returns the chosen processes, and then the best one of each application in turn. */
+  private List<Participant> eligible() {
+    Comparator<Participant> chosenFirst = Comparator.comparing(it -> !isChosen(it));
+    List<Participant> best =
+        all()
+            .filter(it -> isChosen(it) || (it.hasAnswered(1) && it.canTry()))
+            .sorted(chosenFirst.thenComparingInt(Participant::weakness))
+            .toList();
+    Map<String, Integer> counts = new HashMap<>();
+    Map<Long, Integer> turns = new HashMap<>();
+    best.forEach(it -> turns.put(it.session(), counts.merge(it.application(), 1, Integer::sum)));
+    return best.stream()
+        .sorted(chosenFirst.thenComparingInt(it -> turns.getOrDefault(it.session(), 0)))
+        .toList();
+  }
+
+  private Stream<Participant> all() {
+    return processes.values().stream();
+  }
+
+  private Stream<Participant> affected() {
+    return all().filter(Participant::isAffected);
+  }
+
+  private boolean isChosen(Participant process) {
+    return chosen.contains(process.session());
+  }
+
+  /** Returns the chosen processes that owe a fresh answer. */
+  private List<Participant> silent() {
+    return all().filter(it -> isChosen(it) && !it.isGone() && !it.hasAnswered(round)).toList();
+  }
+
+  // ---- outputs
+
+  /** Begins a round, in which no earlier answer counts. */
+  private void order(Step next, Phase nextPhase) {
+    step = next;
+    round++;
+    isOvertime = false;
+    enter(nextPhase);
+  }
+
+  private void enter(Phase next) {
+    phase = next;
+    moves++;
+  }
+
+  private void explain(String why) {
+    String line = sentence(stage == 0 ? why : "Stage " + stage + ": " + why);
+    reason = reason.isEmpty() ? line : reason;
+    lines.add(line);
+  }
+
+  private String passed() {
+    return "Stage %d: %s ran it for %s without a fault."
+        .formatted(stage, RolloutTexts.namesOf(chosen()), time(stages.observation()));
+  }
+
+  void note(String line) {
+    lines.add(line);
+  }
+
+  /** Returns how long the present phase may last. */
+  Optional<Duration> timeout() {
+    return switch (phase) {
+      case ASKING, CONFIRMING -> Optional.of(deadline);
+      case APPLYING -> Optional.of(stage == 0 ? deadline : deadline.plus(stages.observation()));
+      case OBSERVING -> Optional.of(stages.observation());
+      case CHECKING -> Optional.of(CHECK_TIMEOUT);
+      default -> Optional.empty();
+    };
+  }
+
+  /**
+   * The place of the machine.
+   *
+   * @param move rises with each entry into a phase
+   */
+  record Position(int move, Phase phase, Step step, int round, int stage, boolean isStored) {}
+
+  Position position() {
+    return new Position(moves, phase, step, round, stage, isStored);
+  }
+
+  List<Participant> chosen() {
+    return all().filter(this::isChosen).toList();
+  }
+
+  /**
+   * Returns the status.
+   *
+   * @param unread the keys of the changed values that no process reads
+   */
+  RolloutStatus status(String id, String message, List<String> paths, List<String> unread) {
+    List<Participant> affected = affected().toList();
+    return new RolloutStatus(
+        id,
+        message,
+        paths,
+        mode == Mode.STAGED ? stages.steps() : List.of(),
+        stage,
+        phase,
+        outcome,
+        reason,
+        release,
+        all()
+            .map(
+                it ->
+                    new Mark(
+                        it.session(),
+                        it.name(),
+                        it.application(),
+                        stateOf(it),
+                        it.rejection().or(it::sickness).orElse("")))
+            .toList(),
+        RolloutTexts.keys(affected, Verdict::restartKeys),
+        Stream.concat(RolloutTexts.unvalidated(affected).stream(), unread.stream()).toList(),
+        List.copyOf(lines));
+  }
+
+  private State stateOf(Participant it) {
+    if (it.rejection().isPresent()) {
+      return State.REJECTED;
+    } else if (it.sickness().isPresent()) {
+      return State.UNHEALTHY;
+    } else if (!it.hasAnswered(1)) {
+      return it.isGone() ? State.LOST : State.UNCHECKED;
+    } else if (!it.isAffected()) {
+      return State.UNAFFECTED;
+    } else if (isChosen(it) && !isStored) {
+      return State.CHOSEN;
+    } else if (it.needsRestart()) {
+      return State.NEEDS_RESTART;
+    }
+    return isStored && it.hasAnswered(storedRound) ? State.APPLIED : State.ACCEPTED;
+  }
+}

@@ -1,0 +1,176 @@
+package io.quorate.recipes.config;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Writes the sentences about rollouts, and cleans the texts of other clients. */
+final class RolloutTexts {
+  private static final int NAME_CHARS_MAX = 100;
+  private static final int REASON_CHARS_MAX = 400;
+  private static final int KEYS_MAX = 20;
+  private static final int LISTED_MAX = 3;
+  private static final String UNUSED =
+      "Unchecked: no running process reports that it uses this change.";
+  private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]++");
+
+  private RolloutTexts() {}
+
+  static String clean(String text, int charsMax) {
+    String cut = text.length() > charsMax ? text.substring(0, charsMax - 3) + "..." : text;
+    return UNPRINTABLE.matcher(cut).replaceAll(" ");
+  }
+
+  static String name(String text) {
+    return clean(text, NAME_CHARS_MAX);
+  }
+
+  static String reason(String text) {
+    return clean(text, REASON_CHARS_MAX);
+  }
+
+  static List<String> names(List<String> keys) {
+    return keys.stream().map(RolloutTexts::name).distinct().sorted().limit(KEYS_MAX).toList();
+  }
+
+  static String of(Throwable failure) {
+    return Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getSimpleName());
+  }
+
+  static String of(Map<String, String> failingComponents) {
+    return failingComponents.entrySet().stream()
+        .map(
+            it ->
+                it.getKey()
+                    + (it.getKey().isEmpty() || it.getValue().isEmpty() ? "" : ": ")
+                    + it.getValue())
+        .map(text -> text.isEmpty() ? "unhealthy" : text)
+        .collect(Collectors.joining("; "));
+  }
+
+  static String sentence(String text) {
+    return Character.toUpperCase(text.charAt(0))
+        + text.substring(1)
+        + (text.endsWith(".") ? "" : ".");
+  }
+
+  static String time(Duration time) {
+    return time.toSeconds() > 0 ? time.toSeconds() + " s" : time.toMillis() + " ms";
+  }
+
+  static String list(Collection<String> items) {
+    return items.stream().limit(LISTED_MAX).collect(Collectors.joining(", "))
+        + (items.size() > LISTED_MAX ? " and " + (items.size() - LISTED_MAX) + " more" : "");
+  }
+
+  static String namesOf(List<Participant> processes) {
+    return list(processes.stream().map(Participant::name).toList());
+  }
+
+  static String busy(String rollout) {
+    return "the rollout " + name(rollout) + " is still running. Wait for it, or abort it";
+  }
+
+  /** Returns one reason for each application, such as "shop (2 of 3): too small". */
+  static String rejections(List<Participant> affected) {
+    List<String> parts = new ArrayList<>();
+    affected.stream()
+        .collect(Collectors.groupingBy(Participant::application, TreeMap::new, Collectors.toList()))
+        .forEach(
+            (application, all) -> {
+              List<Participant> against =
+                  all.stream().filter(it -> it.rejection().isPresent()).toList();
+              if (!against.isEmpty() && parts.size() < LISTED_MAX) {
+                parts.add(
+                    "%s (%d of %d): %s"
+                        .formatted(
+                            application.isEmpty() ? namesOf(against) : application,
+                            against.size(),
+                            all.size(),
+                            against.get(0).rejection().orElseThrow()));
+              }
+            });
+    return String.join("; and by ", parts);
+  }
+
+  static List<String> accepted(List<Participant> affected, int round) {
+    List<String> lines = new ArrayList<>();
+    List<Participant> silent = affected.stream().filter(it -> !it.hasDecided(round)).toList();
+    if (!affected.isEmpty()) {
+      lines.add(
+          "Accepted by "
+              + share(affected.size() - silent.size(), affected.size())
+              + (silent.isEmpty() ? "" : " Unchecked: " + namesOf(silent) + " did not answer."));
+    }
+    List<String> restart = keys(affected, Verdict::restartKeys);
+    if (!restart.isEmpty()) {
+      lines.add("Not proven: a restart is needed for " + String.join(", ", names(restart)) + ".");
+    }
+    List<String> unvalidated = unvalidated(affected);
+    if (!unvalidated.isEmpty()) {
+      lines.add("Not proven: nobody validates " + String.join(", ", names(unvalidated)) + ".");
+    }
+    return lines;
+  }
+
+  static String applied(List<Participant> affected, int round) {
+    if (affected.isEmpty()) {
+      return UNUSED;
+    }
+    List<Participant> silent = affected.stream().filter(it -> !it.hasAnswered(round)).toList();
+    List<Participant> stale =
+        affected.stream().filter(it -> it.hasAnswered(round) && it.needsRestart()).toList();
+    return "Applied by "
+        + share(affected.size() - silent.size() - stale.size(), affected.size())
+        + (stale.isEmpty()
+            ? ""
+            : " Restart "
+                + namesOf(stale)
+                + " for "
+                + list(keys(stale, Verdict::restartKeys))
+                + ".")
+        + (silent.isEmpty() ? "" : " No answer from " + namesOf(silent) + ".");
+  }
+
+  static String dryRun(long affected) {
+    return (affected == 0 ? UNUSED + " " : "") + "This was a dry run. Nothing was changed.";
+  }
+
+  static String rolledBack(long spared) {
+    return spared == 0
+        ? "Rolled back."
+        : "Rolled back. The other "
+            + (spared == 1 ? "process" : spared + " processes")
+            + " never used this value.";
+  }
+
+  private static String share(int part, int all) {
+    return part + " of " + all + (all == 1 ? " process." : " processes.");
+  }
+
+  static List<String> keys(List<Participant> processes, Function<Verdict, List<String>> which) {
+    return processes.stream()
+        .flatMap(Participant::verdicts)
+        .map(which)
+        .flatMap(List::stream)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  static List<String> unvalidated(List<Participant> processes) {
+    Set<String> validated = new HashSet<>(keys(processes, Verdict::validatedKeys));
+    return keys(processes, Verdict::unvalidatedKeys).stream()
+        .filter(key -> !validated.contains(key))
+        .toList();
+  }
+}

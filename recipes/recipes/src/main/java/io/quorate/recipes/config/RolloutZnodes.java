@@ -1,0 +1,70 @@
+package io.quorate.recipes.config;
+
+import io.quorate.client.Znode;
+import io.quorate.data.ConfigZnodes;
+import io.quorate.data.Mirror;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.CodecException;
+import io.quorate.recipes.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The paths of the znodes of rollouts, for a client with a namespace. */
+record RolloutZnodes(String namespace) {
+  /** Follows the id in the name of an {@link Order}. The id alone names the new data. */
+  static final String ORDER = ".order";
+
+  /** Follows the id, and precedes a stage. Deleting such a znode approves the stage. */
+  static final String GATE = ".gate-";
+
+  String absolute(String path) {
+    return Mirror.absolute(namespace, path);
+  }
+
+  /** Returns a path for this client. All paths outside its namespace become the root. */
+  String relative(String absolute) {
+    return "/"
+        + (ZnodePath.isInSubtree(absolute, namespace)
+            ? ConfigZnodes.keyOf(namespace, absolute)
+            : "");
+  }
+
+  String candidates(String path) {
+    return Mirror.CANDIDATES.folder(absolute(path));
+  }
+
+  String entry(String path, String name) {
+    return Mirror.CANDIDATES.entry(absolute(path), name);
+  }
+
+  /**
+   * Returns the absolute paths of a znode and its ancestors without the root, the nearest first.
+   */
+  List<String> upwards(String path) {
+    return Stream.iterate(absolute(path), at -> !at.equals(ZnodePath.ROOT), ZnodePath::parent)
+        .toList();
+  }
+
+  /** Returns a codec that loads Jackson on its first use, so that no value waits for that. */
+  static <T> Codec<T> json(Class<T> type) {
+    Map<Class<T>, Codec<T>> loaded = new ConcurrentHashMap<>();
+    return Codec.of(
+        type.getSimpleName(),
+        value -> loaded.computeIfAbsent(type, Json::of).encode(value),
+        bytes -> loaded.computeIfAbsent(type, Json::of).decode(bytes));
+  }
+
+  /** Returns empty for a missing znode, and for invalid data of another client. */
+  static <T> Optional<T> decode(Codec<T> codec, @Nullable Znode znode) {
+    try {
+      return Optional.ofNullable(znode).map(Znode::data).map(codec::decode);
+    } catch (CodecException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.quorate.recipes.config;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The answer of a {@link ConfigReader.Application} about new values. Other clients can read it, so
+ * it must not contain a secret. Long texts and lists are cut.
+ *
+ * @param kind the decision
+ * @param reason why the values are rejected; otherwise empty
+ * @param restartKeys the changed keys that take effect only after a restart
+ * @param unvalidatedKeys the changed keys that this reader did not validate
+ * @param validatedKeys the changed keys that it did validate. Other readers then need not
+ */
+public record Verdict(
+    Kind kind,
+    String reason,
+    List<String> restartKeys,
+    List<String> unvalidatedKeys,
+    List<String> validatedKeys) {
+  /** The values are valid. */
+  public static final Verdict ACCEPTED = of(Kind.ACCEPTED, "");
+
+  /** Nothing changes for this reader. */
+  public static final Verdict UNAFFECTED = of(Kind.UNAFFECTED, "");
+
+  /** The values are valid, but no stage can test them here. */
+  public static final Verdict UNTESTABLE = of(Kind.UNTESTABLE, "");
+
+  /** The decisions. */
+  public enum Kind {
+    /** Nothing changes for the reader. */
+    UNAFFECTED,
+    /** Valid, but all changes need a restart, or the reader could not return to its old values. */
+    UNTESTABLE,
+    /** Valid. */
+    ACCEPTED,
+    /** Invalid. */
+    REJECTED
+  }
+
+  /**
+   * Cuts the texts, and removes their control characters.
+   *
+   * @param kind the decision
+   * @param reason why the values are rejected
+   * @param restartKeys the keys that need a restart
+   * @param unvalidatedKeys the keys that were not validated
+   * @param validatedKeys the keys that were validated
+   */
+  public Verdict {
+    Objects.requireNonNull(kind, "kind");
+    reason = RolloutTexts.reason(reason);
+    restartKeys = RolloutTexts.names(restartKeys);
+    unvalidatedKeys = RolloutTexts.names(unvalidatedKeys);
+    validatedKeys = RolloutTexts.names(validatedKeys);
+  }
+
+  private static Verdict of(Kind kind, String reason) {
+    return new Verdict(kind, reason, List.of(), List.of(), List.of());
+  }
+
+  /**
+   * {@return a rejection}
+   *
+   * @param reason names the key and the fault
+   */
+  public static Verdict rejected(String reason) {
+    return of(Kind.REJECTED, reason);
+  }
+
+  /**
+   * {@return this verdict with other keys that need a restart}
+   *
+   * @param keys the names that users know
+   */
+  public Verdict needsRestart(Collection<String> keys) {
+    return new Verdict(kind, reason, List.copyOf(keys), unvalidatedKeys, validatedKeys);
+  }
+
+  /**
+   * {@return this verdict with other keys that were not validated}
+   *
+   * @param keys the names that users know
+   */
+  public Verdict unvalidated(Collection<String> keys) {
+    return new Verdict(kind, reason, restartKeys, List.copyOf(keys), validatedKeys);
+  }
+
+  /**
+   * {@return this verdict with other keys that were validated}
+   *
+   * @param keys the names that users know
+   */
+  public Verdict validated(Collection<String> keys) {
+    return new Verdict(kind, reason, restartKeys, unvalidatedKeys, List.copyOf(keys));
+  }
+
+  boolean rejects() {
+    return kind == Kind.REJECTED;
+  }
+}

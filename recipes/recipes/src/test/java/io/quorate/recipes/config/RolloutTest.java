@@ -1,0 +1,463 @@
+package io.quorate.recipes.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Quorate;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.RolloutRequiredException;
+import io.quorate.client.Subscription;
+import io.quorate.client.UnavailableException;
+import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
+import io.quorate.data.DataLimits;
+import io.quorate.data.Identity;
+import io.quorate.data.Mirror;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.Json;
+import io.quorate.recipes.config.RolloutStatus.Outcome;
+import io.quorate.recipes.config.RolloutStatus.Phase;
+import io.quorate.recipes.internal.EnsembleFixture;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Rollouts with real servers and readers. */
+@Tag("slow")
+class RolloutTest extends EnsembleFixture {
+  private static final Stages QUICK = Stages.parse("1").observe(Duration.ZERO);
+
+  private QuorateClient writer;
+  private Releases releases;
+
+  /** A process that is unhealthy with the value 0, and whose listener throws at 13. */
+  private record App(QuorateClient client, Config<Integer> config, List<Integer> heard) {}
+
+  record Range(int min, int max) {
+    Range {
+      if (min > max) {
+        throw new IllegalArgumentException("min exceeds max");
+      }
+    }
+  }
+
+  @BeforeEach
+  void store() throws InterruptedException {
+    writer = client("writer");
+    releases = Quorate.on(writer).releases(path);
+    put("pool", "1").publish();
+  }
+
+  private Draft put(String key, String text) {
+    return releases.draft().put(key, text.getBytes(UTF_8));
+  }
+
+  private Rollout pool(String text) {
+    return put("pool", text).rollout().deadline(LONG);
+  }
+
+  private String stored() throws InterruptedException {
+    return new String(releases.values().get("pool").data(), UTF_8);
+  }
+
+  /** Its namespace differs from the writer's. */
+  private App app(String name) {
+    QuorateClient client = client(ensemble.clientBuilder(name).namespace(path));
+    Config<Integer> config =
+        Quorate.on(client)
+            .identify("shop", Map.of("id", name))
+            .config("/pool", Json.of(Integer.class))
+            .initially(9);
+    List<Integer> heard = new CopyOnWriteArrayList<>();
+    config.onChange(
+        now -> {
+          heard.add(now);
+          if (now == 13) {
+            throw new IllegalStateException("unlucky");
+          }
+        });
+    config.health(() -> config.value() != 0).start();
+    awaitReport(name, 1);
+    return new App(client, config, heard);
+  }
+
+  private void awaitReport(String name, int count) {
+    await(
+        "the report of " + name,
+        () ->
+            releases.readers().stream()
+                    .filter(
+                        it -> it.name().equals(name) && it.state() != ReaderStatus.State.PENDING)
+                    .count()
+                == count);
+  }
+
+  private void awaitValue(App app, int value) {
+    await(
+        "the value " + value,
+        () -> app.config.value() == value && app.heard.get(app.heard.size() - 1) == value);
+  }
+
+  private static RolloutStatus end(Rollout rollout, Outcome expected) {
+    RolloutStatus status = get(rollout.start().awaitAsync());
+    assertThat(status.outcome()).as("%s", status.lines()).isEqualTo(expected);
+    return status;
+  }
+
+  private Rollout waiting(Rollout rollout) {
+    rollout.stages(QUICK.withApproval()).deadline(LONG).start();
+    await(
+        "the first stage",
+        () -> rollout.status().phase() == Phase.WAITING || rollout.awaitAsync().isDone());
+    assertThat(rollout.awaitAsync()).isNotDone();
+    return rollout;
+  }
+
+  @Test
+  void typo_reachesNobody_andAGoodValueEverybody() throws InterruptedException {
+    App a = app("a");
+    Quorate.on(client("tool")).config(path + "/pool", Codec.TEXT).passive().start().await(LONG);
+
+    assertThat(end(pool("sixty"), Outcome.REFUSED).reason()).contains("shop (1 of 1)", "sixty");
+    end(pool("3").dryRun(), Outcome.CHECKED);
+    end(pool("1"), Outcome.UNCHANGED);
+    assertThat(end(pool("2"), Outcome.RELEASED).lines())
+        .containsExactly(
+            "Accepted by 1 of 1 process.", "Stored release 2.", "Applied by 1 of 1 process.");
+
+    assertThat(a.heard).containsExactly(1, 2);
+    assertThat(releases.readers()).map(ReaderStatus::release).containsExactly(2L);
+    assertThat(writer.ephemerals()).isEmpty();
+  }
+
+  /**
+   * Received counts as applied (apolloconfig/apollo#2933). A write to AppConfig does not wait for
+   * its result (hashicorp/terraform-provider-aws#35516). Dead processes stay listed (apollo#3452).
+   */
+  @Test
+  void write_failsIfAProcessRejectsTheStoredValue() throws InterruptedException {
+    App a = app("a");
+
+    assertThat(end(pool("13"), Outcome.FAILED).reason()).contains("unlucky");
+    assertThat(end(pool("sixty").force(), Outcome.FAILED).reason()).contains("sixty");
+
+    ReaderStatus reader = releases.readers().get(0);
+    assertThat(reader.state()).isEqualTo(ReaderStatus.State.REJECTED);
+    assertThat(reader.release()).isEqualTo(1);
+    assertThat(releases.list().get(0).isForced()).isTrue();
+    a.config.close();
+    awaitReport("a", 0);
+  }
+
+  /**
+   * A rejected value is sent again and again (istio/istio#21111). After a stopped stage, a client
+   * misses all changes (alibaba/nacos#13057).
+   */
+  @Test
+  void harmfulValue_reachesOneProcessOnce() throws InterruptedException {
+    App a = app("a");
+    App b = app("b");
+
+    assertThat(end(pool("0").stages(QUICK), Outcome.ROLLED_BACK).reason())
+        .contains("a became unhealthy");
+    awaitValue(a, 1);
+    assertThat(end(pool("13").stages(QUICK), Outcome.ROLLED_BACK).reason()).contains("unlucky");
+    awaitValue(a, 1);
+    end(pool("2"), Outcome.RELEASED);
+
+    assertThat(a.heard).containsExactly(1, 0, 1, 13, 1, 2);
+    assertThat(b.heard).containsExactly(1, 2);
+  }
+
+  /**
+   * All clients get the candidate (alibaba/nacos#5701). The commit brings the old value (#5437).
+   */
+  @Test
+  void storedValue_staysUntilTheLastStage() throws InterruptedException {
+    App a = app("a");
+    Rollout rollout = waiting(put("pool", "2").after(1).rollout());
+    App late = app("late");
+    put("unrelated", "x").publish();
+
+    assertThat(List.of(a.config.value(), late.config.value())).containsExactly(2, 1);
+    assertThat(stored()).isEqualTo("1");
+    assertThat(releases.rollouts()).map(RolloutStatus::id).containsExactly(rollout.id());
+    assertThatThrownBy(() -> releases.approve(rollout.id(), 2))
+        .isInstanceOf(ReleaseConflictException.class);
+    Quorate.on(late.client).releases("/").approve(rollout.id(), 1);
+
+    end(rollout, Outcome.RELEASED);
+    assertThat(a.heard).containsOnlyOnce(1).endsWith(2);
+    assertThat(late.heard).containsExactly(1, 2);
+  }
+
+  /**
+   * argoproj/argo-rollouts#1152 and #4461: an abort is ignored during a pause or after an approval.
+   */
+  @Test
+  void abort_winsOverAnApproval_andNeedsNoWriter() throws InterruptedException {
+    App a = app("a");
+    Releases operator = Quorate.on(client("operator")).releases(path);
+    Rollout rollout = waiting(pool("2"));
+
+    try (Subscription frozen = ensemble.freeze(writer)) {
+      operator.approve(rollout.id(), 1);
+      operator.abort(rollout.id());
+      awaitValue(a, 1);
+    }
+
+    end(rollout, Outcome.ROLLED_BACK);
+    assertThatThrownBy(() -> operator.abort(rollout.id()))
+        .isInstanceOf(ReleaseNotFoundException.class);
+  }
+
+  /**
+   * apolloconfig/apollo#1677 and alibaba/nacos#3230: a write during a stage leaves wrong values.
+   */
+  @Test
+  void update_startsFromTheStoredValue_andEndsTheRollout() throws InterruptedException {
+    App a = app("a");
+    Rollout rollout = waiting(pool("5"));
+
+    assertThat(a.config.update(old -> old + 1)).isEqualTo(2);
+
+    assertThat(a.config.value()).isEqualTo(2);
+    assertThat(end(rollout, Outcome.ROLLED_BACK).reason()).contains("another writer");
+  }
+
+  @Test
+  void lostSession_ofEitherSide_bringsTheOldValueBack() throws InterruptedException {
+    App a = app("a");
+    for (Runnable fault :
+        List.<Runnable>of(
+            () -> ensemble.expireSession(writer),
+            () -> ensemble.expireSession(a.client),
+            writer::close)) {
+      awaitReport("a", 1);
+      Rollout rollout = waiting(pool("2"));
+      fault.run();
+      end(rollout, Outcome.ROLLED_BACK);
+      awaitValue(a, 1);
+    }
+  }
+
+  @Test
+  void failedLastStage_isUndone_evenToAMissingValue() throws InterruptedException {
+    put("other", "x").delete("pool").publish();
+    App a = app("a");
+
+    end(
+        pool("2")
+            .stages(QUICK)
+            .check(
+                now ->
+                    now.stage() == 1
+                        ? completedFuture(true)
+                        : failedFuture(new IOException("errors"))),
+        Outcome.ROLLED_BACK);
+
+    awaitValue(a, 9);
+    assertThat(releases.values()).containsOnlyKeys("other");
+  }
+
+  /** argoproj/argo-rollouts#1416: an unhealthy fleet cannot get its repair. */
+  @Test
+  void illnessFromBefore_doesNotCount() {
+    Quorate.on(app("a").client).health(() -> completedFuture(Map.of("mail", "down")));
+
+    end(pool("2").stages(QUICK), Outcome.RELEASED);
+    end(pool("0").stages(QUICK), Outcome.ROLLED_BACK);
+  }
+
+  /** hashicorp/terraform-provider-aws#36975: unrelated deployments of AppConfig conflict. */
+  @Test
+  void secondRollout_isRefusedOnlyIfItSharesAValueOrAProcess() {
+    Quorate.on(app("a").client).config("/shared", Codec.TEXT).initially("").start();
+    awaitReport("a", 2);
+    Rollout first = waiting(pool("2"));
+
+    assertThat(end(pool("3").stages(QUICK), Outcome.REFUSED).reason()).contains(first.id());
+    assertThat(end(put("shared", "x").rollout().stages(QUICK), Outcome.REFUSED).reason())
+        .contains(first.id());
+    end(put("other", "x").rollout().stages(QUICK), Outcome.RELEASED);
+    end(pool("4").dryRun(), Outcome.CHECKED);
+    assertThat(first.status().phase()).isEqualTo(Phase.WAITING);
+  }
+
+  @Test
+  void policy_addsStages_butHoldsUpNeitherRollbackNorForce() throws InterruptedException {
+    app("a");
+    releases.setPolicy("", QUICK);
+    assertThatThrownBy(() -> put("pool", "2").publish())
+        .isInstanceOf(RolloutRequiredException.class);
+    assertThat(end(pool("2"), Outcome.RELEASED).stage()).isEqualTo(2);
+
+    releases.setPolicy("", QUICK.withApproval());
+    assertThat(releases.policies()).isEqualTo(Map.of(path, QUICK.withApproval()));
+    end(releases.rollbackTo(1).rollout(), Outcome.RELEASED);
+    end(pool("3").force(), Outcome.RELEASED);
+    assertThat(releases.removePolicy("")).isTrue();
+    assertThat(releases.policy("pool")).isEmpty();
+  }
+
+  private ConfigTree range(QuorateClient client) throws InterruptedException {
+    put("min", "1").put("max", "9".getBytes(UTF_8)).publish();
+    client.sync();
+    ConfigTree tree = Quorate.on(client).configTree(path).validate(Range.class).start();
+    awaitReport(client.clientName(), 1);
+    return tree;
+  }
+
+  @Test
+  void twoChangesThatAreInvalidTogether_areNotBothStored() throws InterruptedException {
+    range(client("a"));
+
+    List<Rollout> both =
+        Stream.of(put("min", "7"), put("max", "3"))
+            .map(it -> it.rollout().deadline(LONG).start())
+            .toList();
+
+    assertThat(both)
+        .map(it -> get(it.awaitAsync()).outcome())
+        .containsExactlyInAnyOrder(Outcome.RELEASED, Outcome.REFUSED);
+    assertThat(end(pool("x").dryRun(), Outcome.CHECKED).unvalidatedKeys())
+        .containsExactly(path + "/pool");
+  }
+
+  @Test
+  void candidate_followsOtherKeys_untilTheyConflict() throws InterruptedException {
+    ConfigTree tree = range(client("a"));
+    Rollout rollout = waiting(put("min", "5").rollout());
+
+    tree.update(Map.of("max", "8"));
+    assertThat(tree.bind(Range.class)).isEqualTo(new Range(5, 8));
+    tree.update(Map.of("max", "3"));
+
+    assertThat(tree.bind(Range.class)).isEqualTo(new Range(1, 3));
+    end(rollout, Outcome.ROLLED_BACK);
+  }
+
+  @Test
+  void hangingCheck_delaysNoValue() throws InterruptedException {
+    CompletableFuture<Void> asked = new CompletableFuture<>();
+    CompletableFuture<Void> free = new CompletableFuture<>();
+    Config<String> config = Quorate.on(client("a")).config(path + "/pool", Codec.TEXT);
+    config
+        .validate(
+            text -> {
+              if (text.equals("slow")) {
+                asked.complete(null);
+                get(free);
+              }
+            })
+        .start();
+    awaitReport("a", 1);
+    Rollout slow = pool("slow").dryRun().start();
+    get(asked);
+
+    end(pool("2"), Outcome.RELEASED);
+
+    assertThat(config.value()).isEqualTo("2");
+    free.complete(null);
+    end(slow, Outcome.CHECKED);
+  }
+
+  @Test
+  void stranger_learnsNoReason_andCannotRefuse() throws InterruptedException {
+    writer.addCredential(Identity.DIGEST, "ann:a");
+    ConfigTree tree = range(writer);
+    writer.setAcl(path + "/min", Acl.CREATOR_ALL);
+    assertThat(end(put("min", "private").rollout().deadline(LONG), Outcome.REFUSED).reason())
+        .contains("/min: see the log")
+        .doesNotContain("private");
+    tree.close();
+    awaitReport("writer", 0);
+
+    Verdict no = Verdict.rejected("no");
+    ReaderReport forged =
+        new ReaderReport(
+            "stranger",
+            "",
+            Map.of(),
+            List.of(""),
+            true,
+            9,
+            no,
+            "",
+            List.of(new ReaderReport.Answer("guess", 0, 9, no, "", false, true)));
+    client("stranger")
+        .create(
+            Mirror.READERS.entry(path, "x"),
+            ReaderReport.ALL.codec().encode(forged),
+            CreateMode.EPHEMERAL);
+
+    end(put("min", "2").rollout().stages(QUICK).deadline(Duration.ofMillis(1)), Outcome.RELEASED);
+  }
+
+  @Test
+  void reason_hasNoDecryptedText(@TempDir Path directory) throws Exception {
+    TestKey key = TestKey.in(directory, "shop");
+    App a = app("a");
+    Quorate.on(a.client).decryptWith(Secrets.read(key.file()));
+    range(Quorate.on(client("b")).decryptWith(Secrets.read(key.file())).client());
+
+    for (String name : List.of("pool", "min")) {
+      assertThat(
+              end(put(name, key.encrypt("hunter2")).rollout().deadline(LONG), Outcome.REFUSED)
+                  .toString())
+          .doesNotContain("hunter2");
+    }
+    a.config.set(2); // a mere check does not make the value a secret
+  }
+
+  @Test
+  void largestReleases_fitIntoTheirTransactions() {
+    Quorate.on(client("a")).configTree(path).start();
+    awaitReport("a", 1);
+    Draft many = releases.draft();
+    for (String text : List.of("1", "2")) {
+      IntStream.range(0, Proposal.VALUES_MAX).forEach(i -> many.put("k" + i, text.getBytes(UTF_8)));
+      end(many.rollout().stages(QUICK).deadline(LONG), Outcome.RELEASED);
+    }
+    end(pool("x".repeat(DataLimits.DATA_BYTES_MAX)).stages(QUICK), Outcome.RELEASED);
+  }
+
+  @Test
+  void unansweredCommit_isLookedUp() throws InterruptedException {
+    for (boolean wasStored : List.of(false, true)) {
+      Draft draft = put("pool", "2");
+      Proposal proposal =
+          new Proposal(
+              writer, "id" + wasStored, draft, get(draft.plan(writer)), RolloutMachine.Mode.ASKED);
+      var at = new RolloutMachine.Position(1, Phase.ASKING, Order.Step.DECIDE, 1, 0, false);
+      get(proposal.announce(at, List.of()));
+      CompletableFuture<Optional<Release>> unknown =
+          failedFuture(new OutcomeUnknownException("sent"));
+      if (wasStored) {
+        Optional<Release> release = get(proposal.store(at, List.of()));
+        assertThat(get(proposal.settle(unknown))).isEqualTo(release);
+      } else {
+        assertThatThrownBy(() -> get(proposal.settle(unknown)))
+            .isInstanceOf(UnavailableException.class);
+        assertThatThrownBy(() -> get(proposal.store(at, List.of())))
+            .isInstanceOf(NoNodeException.class);
+      }
+    }
+  }
+}
