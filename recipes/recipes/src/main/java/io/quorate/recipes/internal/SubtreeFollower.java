@@ -222,11 +222,13 @@ public final class SubtreeFollower {
   /** Completes when the owner has heard of all changes that earlier answers have shown. */
   public CompletableFuture<Void> catchUp() {
     CompletableFuture<Void> heard = new CompletableFuture<>();
-    executor.execute(
+    Runnable await =
         () -> {
           awaitNextRound.add(heard);
           nextRound();
-        });
+        };
+    // The events before those answers also pass through the queue twice, see TransactionBatcher.
+    executor.execute(() -> executor.execute(await));
     return heard;
   }
 
