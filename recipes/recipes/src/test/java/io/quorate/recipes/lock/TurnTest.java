@@ -255,9 +255,13 @@ class TurnTest extends LockTestBase {
       assertThat(lock.tryAcquire()).isNull();
       assertThat(withoutAliases(ann.client().ephemerals())).hasSizeBetween(1, 8);
       long before = zxidNow(ann.client());
-      calls.forEach(call -> call.cancel(false));
+      // Each answer lets a further call send its request. On the I/O thread, none arrives between.
+      get(
+          CompletableFuture.runAsync(
+              () -> calls.forEach(call -> call.cancel(false)),
+              ann.client().spi().onIoThread().spi().executor()));
       await("no request", () -> ann.client().ephemerals().isEmpty());
-      assertThat(zxidNow(ann.client()) - before).as("writes to give up").isLessThan(2_500);
+      assertThat(zxidNow(ann.client()) - before).as("writes to give up").isLessThan(100);
     }
 
     assertThat(changes).isEmpty();
