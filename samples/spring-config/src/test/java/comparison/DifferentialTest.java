@@ -11,7 +11,9 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Rollout;
 import io.quorate.recipes.config.Secrets;
+import io.quorate.recipes.config.Stages;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import io.quorate.spring.QuorateAutoConfiguration;
@@ -23,6 +25,7 @@ import io.quorate.spring.config.Live;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,11 +43,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.actuate.env.EnvironmentEndpoint;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -53,9 +59,11 @@ import org.springframework.boot.env.PropertySourceLoader;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.config.server.EnableConfigServer;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
@@ -63,6 +71,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.Resource;
+import org.springframework.util.Assert;
 import org.springframework.web.client.RestClient;
 
 /** The same documents give the same application: as files, from Config Server, and from Quorate. */
@@ -274,6 +283,22 @@ class DifferentialTest {
   }
 
   private void publish(Map<String, String> documents) throws Exception {
+    draft(documents).publish();
+  }
+
+  private void awaitReport() {
+    ensemble.await("the report", () -> !releases.readersAsync().join().isEmpty());
+  }
+
+  private Rollout firstStage(Map<String, String> documents) throws Exception {
+    return draft(documents)
+        .rollout()
+        .deadline(Duration.ofSeconds(30))
+        .stages(Stages.parse("1"))
+        .start();
+  }
+
+  private Draft draft(Map<String, String> documents) throws Exception {
     Draft draft = releases.draft();
     for (String key : releases.values().keySet()) {
       if (!documents.containsKey(key)) {
@@ -283,7 +308,7 @@ class DifferentialTest {
     for (String key : documents.keySet()) {
       draft = draft.put(key, documents.get(key).getBytes(UTF_8));
     }
-    draft.publish();
+    return draft;
   }
 
   private String write(Map<String, String> documents) throws IOException {
@@ -320,6 +345,16 @@ class DifferentialTest {
     try (var application = start(it.imports().replace("@", "quorate:" + root), "prod")) {
       Shop shop = application.getBean(Shop.class);
       assertThat(shop.view()).isEqualTo(before).isNotEqualTo(after);
+
+      awaitReport();
+      Rollout rollout = firstStage(it.after());
+      shop.next(EnvironmentChangeEvent.class);
+      shop.next(ConfigurationChanged.class);
+      assertThat(shop.view()).as("the candidate").isEqualTo(after);
+      rollout.abort();
+      shop.next(EnvironmentChangeEvent.class);
+      shop.next(ConfigurationChanged.class);
+      assertThat(shop.view()).isEqualTo(before);
 
       publish(it.after());
       assertThat(shop.next(EnvironmentChangeEvent.class).getKeys())
@@ -373,6 +408,54 @@ class DifferentialTest {
     assertThatRuntimeException()
         .isThrownBy(() -> view("quorate:" + root, "prod"))
         .withMessageContaining("spring.profiles");
+  }
+
+  @RefreshScope
+  static class Pool {
+    private final int size;
+
+    Pool(@Value("${size}") int size) {
+      Assert.isTrue(size > 0, "the pool is empty");
+      this.size = size;
+    }
+
+    int size() {
+      return size;
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  static class Probed {
+    @Autowired ApplicationContext context;
+    @Autowired Environment environment;
+
+    @EventListener(ConfigurationChanged.class)
+    void changed() {
+      boolean works = !"1".equals(environment.getProperty("size"));
+      AvailabilityChangeEvent.publish(
+          context, works ? LivenessState.CORRECT : LivenessState.BROKEN);
+    }
+  }
+
+  /** Spring Cloud Commons #648: the refresh succeeded, and each later use of the bean failed. */
+  @Test
+  void brokenRefreshScopeBean_orWorseHealth_endsARollout() throws Exception {
+    publish(Map.of("shop.yml", "size: 5"));
+    try (var application =
+        new SpringApplication(Probed.class, Pool.class)
+            .run(
+                "--spring.config.import=quorate:" + root,
+                "--management.endpoint.health.probes.enabled=true",
+                "--quorate.connect=" + ensemble.connectString())) {
+      awaitReport();
+
+      assertThat(firstStage(Map.of("shop.yml", "size: 0")).await().reason())
+          .contains("the pool is empty");
+      assertThat(firstStage(Map.of("shop.yml", "size: 1")).await().reason())
+          .contains("livenessState: DOWN");
+      ensemble.await("the old pool", () -> application.getBean(Pool.class).size() == 5);
+    }
   }
 
   /** Spring Cloud Config #1567: a refresh brought the ciphertext back. */

@@ -144,7 +144,8 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
     }
     LOG.info("This process was deposed as leader of {}.", path);
     running.forEach(Hold::revoke);
-    CompletableFuture<Void> heard = events.publish(new LeaderDeposed(term));
+    CompletableFuture<Void> heard =
+        events.publish(new LeaderDeposed(term)).exceptionally(logged -> null);
     try {
       awaitCalls();
       heard.get(handOver.toMillis(), TimeUnit.MILLISECONDS);

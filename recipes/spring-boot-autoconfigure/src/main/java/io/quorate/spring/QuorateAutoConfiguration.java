@@ -6,20 +6,28 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.recipes.config.Secrets;
+import io.quorate.recipes.internal.ThisProcess;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
@@ -62,6 +70,10 @@ public class QuorateAutoConfiguration {
       @Override
       public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof Quorate quorate) {
+          if (ThisProcess.of(quorate.client()).application().isEmpty()) {
+            quorate.identify(
+                environment.getProperty("spring.application.name", ""), labels(environment));
+          }
           Secrets keys = SecretsPostProcessor.keys(Binder.get(environment));
           if (!keys.isEmpty()) {
             quorate.decryptWith(keys);
@@ -74,6 +86,33 @@ public class QuorateAutoConfiguration {
         return bean;
       }
     };
+  }
+
+  private static Map<String, String> labels(Environment environment) {
+    Map<String, String> labels = new TreeMap<>();
+    String zone = environment.getProperty("quorate.registration.zone", "");
+    if (!zone.isEmpty()) {
+      labels.put("zone", zone);
+    }
+    Binder.get(environment)
+        .bind("quorate.labels", Bindable.mapOf(String.class, String.class))
+        .ifBound(labels::putAll);
+    return labels;
+  }
+
+  /** Waits for all beans, because a health indicator can depend on the recipes. */
+  @Bean
+  SmartInitializingSingleton quorateProcessHealth(
+      ObjectProvider<Quorate> recipes, BeanFactory beans, ConfigurableEnvironment environment) {
+    SecretMask mask = beans.getBeanProvider(SecretMask.class).getIfAvailable(SecretMask::new);
+    return () ->
+        Actuator.of(beans)
+            .map(it -> new ProcessHealth(it, text -> mask.forReport(text, environment, List.of())))
+            .ifPresent(
+                health ->
+                    recipes.stream()
+                        .filter(each -> ThisProcess.of(each.client()).health() == null)
+                        .forEach(each -> each.health(health::failures)));
   }
 
   @Bean

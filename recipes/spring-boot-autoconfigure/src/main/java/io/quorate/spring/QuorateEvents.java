@@ -57,7 +57,8 @@ public final class QuorateEvents implements SmartLifecycle, AutoCloseable {
    * Queues an event.
    *
    * @param event the event for the listeners of the application
-   * @return a future that completes after the listeners or the shutdown, and never fails
+   * @return a future that completes after the listeners or the shutdown. It fails if a listener
+   *     throws
    */
   public CompletableFuture<Void> publish(Object event) {
     CompletableFuture<Void> heard = new CompletableFuture<>();
@@ -76,8 +77,9 @@ public final class QuorateEvents implements SmartLifecycle, AutoCloseable {
       if (started.join() && running) {
         application.publishEvent(event);
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOG.error("A listener of {} has failed.", event, e);
+      heard.completeExceptionally(e);
     } finally {
       heard.complete(null);
     }

@@ -24,6 +24,8 @@ import org.springframework.util.StringUtils;
  * @param requestTimeout Time limit of each operation, including reconnects and retries.
  * @param clientName Name that other clients and operators see. The default consists of the
  *     application name, the host and the process id.
+ * @param labels Labels of this process, by which a stage of a rollout can choose it. The label zone
+ *     defaults to the zone of the registration.
  * @param tls Directory with ca.crt and optionally tls.crt and tls.key, or a file with the trusted
  *     certificates. Setting it turns TLS on.
  * @param tokenFile File with the token for the login. The client reads it for each connection.
@@ -44,6 +46,7 @@ public record QuorateProperties(
     @DefaultValue("10s") Duration sessionTimeout,
     @DefaultValue("15s") Duration requestTimeout,
     @Nullable String clientName,
+    @DefaultValue Map<String, String> labels,
     @Nullable String tls,
     @Nullable String tokenFile,
     @DefaultValue Map<String, String> credentials,

@@ -1,9 +1,14 @@
 package io.quorate.spring;
 
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -12,6 +17,7 @@ import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.StringUtils;
@@ -22,6 +28,10 @@ import org.springframework.util.StringUtils;
  */
 public final class SecretMask {
   private static final int PART_LENGTH_MIN = 4;
+  private static final Pattern SECRET_KEY =
+      Pattern.compile("(?i)passw|passphrase|[._-](pass|pwd)$|secret|key|token|credential");
+  private static final Pattern LOGIN_IN_URL =
+      Pattern.compile("(?i)(?<=://)[^/\\s]+(?=@)|(?<=(password|pwd|secret|key|token)=)[^&;\\s\"]+");
 
   /** The longest comes first, so that its parts cannot hide it from the search. */
   private final Set<String> texts =
@@ -29,6 +39,15 @@ public final class SecretMask {
           Comparator.comparing(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
   SecretMask() {}
+
+  /**
+   * {@return a new mask for the secrets of an environment}
+   *
+   * @param environment the present environment, or a proposed one
+   */
+  public static SecretMask of(ConfigurableEnvironment environment) {
+    return new SecretMask().add(environment);
+  }
 
   /**
    * Learns the secrets of an environment. It keeps the earlier ones, which beans can still hold.
@@ -70,6 +89,51 @@ public final class SecretMask {
     return masked;
   }
 
+  /**
+   * {@return a text that may leave this process} It also hides passwords that were never encrypted,
+   * and logins in URLs. This mask learns nothing.
+   *
+   * @param text a message
+   * @param environment the present environment, or a proposed one
+   * @param hidden further values to hide
+   */
+  public String forReport(String text, ConfigurableEnvironment environment, List<String> hidden) {
+    List<String> values = new ArrayList<>(hidden);
+    for (PropertySource<?> source : environment.getPropertySources()) {
+      if (source instanceof EnumerablePropertySource<?> listed) {
+        Stream.of(listed.getPropertyNames())
+            .filter(key -> isSecretKey(key) || isOfJasypt(source, key))
+            .forEach(key -> values.add(valueOf(environment, source, key)));
+      }
+    }
+    SecretMask wider = of(environment);
+    wider.texts.addAll(texts);
+    values.stream().filter(it -> it.strip().length() >= PART_LENGTH_MIN).forEach(wider::add);
+    return LOGIN_IN_URL.matcher(wider.apply(text)).replaceAll("******");
+  }
+
+  /**
+   * {@return whether the name of a property suggests a secret}
+   *
+   * @param key the name
+   */
+  public static boolean isSecretKey(String key) {
+    return SECRET_KEY.matcher(key).find();
+  }
+
+  private static boolean isOfJasypt(PropertySource<?> source, String key) {
+    return source.getSource() instanceof Map<?, ?> raw
+        && String.valueOf(raw.get(key)).contains("ENC(");
+  }
+
+  private static String valueOf(Environment environment, PropertySource<?> source, String key) {
+    try {
+      return environment.resolvePlaceholders(Objects.toString(source.getProperty(key), ""));
+    } catch (RuntimeException e) {
+      return ""; // No message can quote a value that cannot be read.
+    }
+  }
+
   /** Replaces Spring Boot's report of a failed start if that would quote a secret. */
   @Order(Ordered.HIGHEST_PRECEDENCE)
   record StartFailure(@Nullable Environment environment) implements FailureAnalyzer {
@@ -85,7 +149,7 @@ public final class SecretMask {
           report.add("Value: " + binding.getProperty().getValue());
         }
       }
-      String masked = new SecretMask().add(sources).apply(report.toString());
+      String masked = of(sources).apply(report.toString());
       return masked.equals(report.toString()) ? null : new FailureAnalysis(masked, null, null);
     }
   }

@@ -46,7 +46,7 @@ public class SecretsAutoConfiguration {
   @Bean
   @Lazy(false)
   SecretMask quorateSecretMask(ConfigurableEnvironment environment) {
-    return new SecretMask().add(environment);
+    return SecretMask.of(environment);
   }
 
   @Configuration(proxyBeanMethods = false)

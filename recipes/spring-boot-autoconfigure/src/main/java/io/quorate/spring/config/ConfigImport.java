@@ -61,7 +61,7 @@ final class ConfigImport implements Lookup.Provider {
   @Nullable String outage;
 
   /** Gives a snapshot that has at least these roots. */
-  interface Reader {
+  private interface Reader {
     Snapshot read(Set<String> roots) throws InterruptedException;
   }
 
@@ -126,9 +126,9 @@ final class ConfigImport implements Lookup.Provider {
     return CopyDirectory.of(client).map(directory -> directory.file(copyName));
   }
 
-  /** Lets Spring Boot load the values of a reader, without any effect on the application. */
-  Loading.Result load(Reader reader) throws InterruptedException {
-    return load(reader, accepted().lookup().asked, hint());
+  /** Lets Spring Boot load a snapshot, without any effect on the application. */
+  Loading.Result load(Snapshot snapshot) {
+    return loading.run(new Lookup(snapshot, application, hint()));
   }
 
   /** A document can name further imports and profiles, which need a larger snapshot. */
@@ -193,14 +193,14 @@ final class ConfigImport implements Lookup.Provider {
       throws InterruptedException {
     Optional<CopyFile> file = localCopy(client);
     Optional<CopyFile.Content> copy = Optional.empty();
-    try (Snapshots snapshots = new Snapshots(client, () -> {})) {
+    try {
       if (file.isPresent()) {
         CompletableFuture<Optional<CopyFile.Content>> answer =
             client.syncAsync().thenApply(done -> Optional.empty());
         copy = client.join(file.get().fallBack(answer, Optional::of));
       }
       if (copy.isEmpty()) {
-        return load(snapshots::read, first, hint());
+        return load(new Snapshots(client)::read, first, hint());
       }
     } catch (UnavailableException | SessionLostException e) {
       copy = file.flatMap(CopyFile::read);

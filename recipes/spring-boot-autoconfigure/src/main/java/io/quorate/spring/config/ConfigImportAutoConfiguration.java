@@ -82,6 +82,8 @@ public class ConfigImportAutoConfiguration {
           "The import has read the namespace %s, but the application's client uses %s. Set it with quorate.namespace."
               .formatted(imported.namespace, quorate.client().namespace()));
     }
-    return new Reloader(imported, environment, beans, propertiesBeans, quorate.client(), events);
+    LiveEnvironment live =
+        new LiveEnvironment(imported, environment, beans, propertiesBeans, events);
+    return new Reloader(imported, live, quorate.client(), events);
   }
 }

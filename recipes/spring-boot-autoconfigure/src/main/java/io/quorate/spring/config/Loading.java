@@ -51,6 +51,11 @@ final class Loading {
       List<PropertySource<?>> added,
       Map<String, @Nullable Object> systemProperties,
       @Nullable RuntimeException failure) {
+    /** Returns the part of the snapshot that the run has asked for. */
+    Snapshot used() {
+      return lookup.snapshot.within(lookup.asked);
+    }
+
     /** Returns the names of the properties that differ in any source. */
     Set<String> difference(Result other) {
       Map<String, List<String>> ours = values();
@@ -58,13 +63,20 @@ final class Loading {
       Set<String> keys = new TreeSet<>(ours.keySet());
       keys.addAll(theirs.keySet());
       keys.removeIf(key -> Objects.equals(ours.get(key), theirs.get(key)));
+      keys.addAll(reordered(other));
+      return Collections.unmodifiableSet(keys);
+    }
+
+    /** Returns the names of the properties that have moved within a document. */
+    Set<String> reordered(Result other) {
+      Set<String> keys = new TreeSet<>();
       for (PropertySource<?> source : added) {
         int index = other.added.indexOf(source);
         if (index >= 0 && ZnodeResource.isCentral(source)) {
           keys.addAll(reordered(keysOf(source), keysOf(other.added.get(index))));
         }
       }
-      return Collections.unmodifiableSet(keys);
+      return keys;
     }
 
     /** A bound map has the order of its document. */

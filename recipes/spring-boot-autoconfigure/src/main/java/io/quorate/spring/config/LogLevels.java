@@ -1,6 +1,8 @@
 package io.quorate.spring.config;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -10,54 +12,68 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggerGroup;
 import org.springframework.boot.logging.LoggerGroups;
 import org.springframework.boot.logging.LoggingSystem;
-import org.springframework.core.env.Environment;
 
 /** Changes of the properties {@code logging.level.*}. */
 final class LogLevels {
   private static final String PREFIX = "logging.level.";
 
-  /** By logger or group. Null lets a logger inherit its level again. */
-  private final Map<String, @Nullable LogLevel> levels = new HashMap<>();
+  /** The level that each logger had before a new property set it, for example from logback.xml. */
+  private final Map<String, @Nullable LogLevel> original = new HashMap<>();
 
-  private LogLevels() {}
+  /**
+   * @param name of a logger or a group
+   * @param level null if the property is deleted
+   */
+  record Level(String name, @Nullable LogLevel level, boolean isNew) {}
 
   /**
    * Reads the levels among the changed keys.
    *
    * @throws org.springframework.boot.context.properties.bind.BindException if one is invalid
    */
-  static LogLevels of(Environment environment, Set<String> changedKeys) {
-    LogLevels changes = new LogLevels();
-    for (String key : changedKeys) {
+  static List<Level> of(Trial trial) {
+    List<Level> levels = new ArrayList<>();
+    for (String key : trial.keys()) {
       if (key.startsWith(PREFIX)) {
         BindResult<LogLevel> level =
-            Binder.get(environment)
+            Binder.get(trial.environment())
                 .bind(ConfigurationPropertyName.adapt(key, '.'), Bindable.of(LogLevel.class));
-        changes.levels.put(key.substring(PREFIX.length()), level.isBound() ? level.get() : null);
+        levels.add(
+            new Level(
+                key.substring(PREFIX.length()),
+                level.isBound() ? level.get() : null,
+                trial.oldValue(key).isEmpty()));
+        trial.uses.add(new Trial.Use(trial.withSources(Set.of(key)), true, ""));
       }
     }
-    return changes;
+    return levels;
   }
 
-  void apply(BeanFactory beans) {
-    if (levels.isEmpty()) {
-      return;
+  void apply(List<Level> levels, BeanFactory beans) {
+    for (Level each : levels) {
+      LoggerGroups groups = beans.getBeanProvider(LoggerGroups.class).getIfAvailable();
+      LoggerGroup group = groups == null ? null : groups.get(each.name());
+      if (group != null) {
+        group.configureLogLevel(each.level(), (member, same) -> set(member, each));
+      } else {
+        set(each.name(), each);
+      }
     }
+  }
+
+  private void set(String name, Level change) {
     LoggingSystem logging = LoggingSystem.get(LogLevels.class.getClassLoader());
-    LoggerGroups groups = beans.getBeanProvider(LoggerGroups.class).getIfAvailable();
-    levels.forEach(
-        (name, level) -> {
-          LoggerGroup group = groups == null ? null : groups.get(name);
-          if (group != null) {
-            group.configureLogLevel(level, logging::setLogLevel);
-          } else if (name.equalsIgnoreCase(LoggingSystem.ROOT_LOGGER_NAME)) {
-            logging.setLogLevel(null, level == null ? LogLevel.INFO : level);
-          } else {
-            logging.setLogLevel(name, level);
-          }
-        });
+    boolean isRoot = name.equalsIgnoreCase(LoggingSystem.ROOT_LOGGER_NAME);
+    String logger = isRoot ? LoggingSystem.ROOT_LOGGER_NAME : name;
+    if (change.isNew() && !original.containsKey(logger)) {
+      LoggerConfiguration old = logging.getLoggerConfiguration(logger);
+      original.put(logger, old == null ? null : old.getConfiguredLevel());
+    }
+    LogLevel level = change.level() == null ? original.remove(logger) : change.level();
+    logging.setLogLevel(logger, level == null && isRoot ? LogLevel.INFO : level);
   }
 }

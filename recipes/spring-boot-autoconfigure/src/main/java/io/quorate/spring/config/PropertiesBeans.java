@@ -2,8 +2,10 @@ package io.quorate.spring.config;
 
 import io.quorate.spring.QuorateProperties;
 import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import org.springframework.aop.TargetSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -70,7 +73,7 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    if (!ConfigImport.isUsed(environment) || prefix(name) == null) {
+    if (!ConfigImport.isUsed(environment) || annotation(name) == null) {
       return bean;
     }
     Class<?> type = ClassUtils.getUserClass(bean);
@@ -131,7 +134,7 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
   }
 
   /** Returns null unless the bean has {@code @ConfigurationProperties}. */
-  private @Nullable String prefix(String name) {
+  private @Nullable ConfigurationProperties annotation(String name) {
     if (!beans.containsBeanDefinition(name)
         || beans.getBeanDefinition(name).isAbstract()
         || beans.isFactoryBean(name)) {
@@ -148,7 +151,7 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
     if (annotation == null) {
       annotation = beans.findAnnotationOnBean(name, ConfigurationProperties.class, false);
     }
-    return annotation == null ? null : annotation.prefix();
+    return annotation;
   }
 
   private static boolean hasRoutes(Class<?> type) {
@@ -227,7 +230,7 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
   /** Returns a view of the one bean of this type. */
   <T> Live<T> live(Class<T> type) {
     String[] names = beans.getBeanNamesForType(type);
-    if (names.length != 1 || prefix(names[0]) == null) {
+    if (names.length != 1 || annotation(names[0]) == null) {
       throw new IllegalStateException(
           "Live<%s> needs one @ConfigurationProperties bean of this type, found %s. Add @ConfigurationPropertiesScan to the application."
               .formatted(type.getSimpleName(), List.of(names)));
@@ -248,34 +251,89 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
   /**
    * Creates the beans that a change affects, by name.
    *
-   * @param stale gets a description of each bean that keeps its old values
+   * @param isQuestion whether the application must not notice it
    */
-  Map<String, Object> createAffected(Trial trial, List<String> stale) {
+  Map<String, Object> createAffected(Trial trial, boolean isQuestion) {
     Map<String, Object> created = new HashMap<>();
     for (String name : beans.getBeanDefinitionNames()) {
-      String prefix = prefix(name);
-      Class<?> found = prefix == null ? null : beans.getType(name, false);
-      if (prefix == null || found == null || !trial.changesBelow(prefix)) {
+      ConfigurationProperties annotation = annotation(name);
+      Class<?> found = annotation == null ? null : beans.getType(name, false);
+      Set<String> keys = annotation == null ? Set.of() : trial.keysBelow(annotation.prefix());
+      if (annotation == null || found == null || keys.isEmpty()) {
         continue;
       }
       Class<?> type = ClassUtils.getUserClass(found);
-      if (isTestable(name, type)) {
+      boolean isTested = isTestable(name, type) && (!isQuestion || isIsolated(name, type));
+      if (isTested) {
         Object bean = trial.create(name, type);
+        keys = trial.boundAmong(keys);
         if (isReplaceable(name, type)) {
           created.put(name, bean);
         }
+      } else if (!annotation.ignoreInvalidFields()) {
+        trial.checkTypes(annotation.prefix(), type);
       }
-      List<String> holders = List.of(beans.getDependentBeans(name));
-      boolean live = proxies.containsKey(name) || (followed.contains(name) && holders.isEmpty());
-      if (beans.containsSingleton(name) && !live) {
-        stale.add(
-            isFramework(type) || !isReplaceable(name, type)
-                ? type.getSimpleName()
-                : "%1$s in the beans %2$s (inject Live<%1$s> instead)"
-                    .formatted(type.getSimpleName(), holders));
+      keys = trial.withSources(keys);
+      trial.uses.add(new Trial.Use(keys, isTested, staleness(name, type)));
+      if (followed.contains(name) || (isTestable(name, type) && !isIsolated(name, type))) {
+        trial.uses.add(new Trial.Use(keys, false, ""));
       }
     }
     return created;
+  }
+
+  /** Describes a bean that keeps its old values. Returns an empty text for other beans. */
+  private String staleness(String name, Class<?> type) {
+    List<String> holders = List.of(beans.getDependentBeans(name));
+    boolean live = proxies.containsKey(name) || (followed.contains(name) && holders.isEmpty());
+    if (live || !beans.containsSingleton(name)) {
+      return "";
+    }
+    return isFramework(type) || !isReplaceable(name, type)
+        ? type.getSimpleName()
+        : "%1$s in the beans %2$s (inject Live<%1$s> instead)"
+            .formatted(type.getSimpleName(), holders);
+  }
+
+  /** Returns false if a new object is likely to pass its values to static fields or other beans. */
+  private boolean isIsolated(String name, Class<?> type) {
+    boolean onlyValidates =
+        AnnotatedElementUtils.hasAnnotation(type, Validated.class)
+            && !InitializingBean.class.isAssignableFrom(type)
+            && !hasMemberWith(type, "jakarta.annotation.PostConstruct")
+            && beans.getMergedBeanDefinition(name).getInitMethodName() == null;
+    return isFramework(type)
+        || (staticFields(type).isEmpty() && (isReplaceable(name, type) || onlyValidates));
+  }
+
+  private static List<Field> staticFields(Class<?> type) {
+    List<Field> fields = new ArrayList<>();
+    ReflectionUtils.doWithFields(
+        type,
+        fields::add,
+        field ->
+            Modifier.isStatic(field.getModifiers())
+                && !Modifier.isFinal(field.getModifiers())
+                && !field.isSynthetic()
+                && !field.getType().getSimpleName().equals("Logger")
+                && field.trySetAccessible());
+    return fields;
+  }
+
+  /** Returns an action that brings back the present objects and their static fields. */
+  Runnable checkpoint() {
+    Map<String, Object> saved = current;
+    Map<Field, @Nullable Object> statics = new HashMap<>();
+    for (Object bean : saved.values()) {
+      staticFields(ClassUtils.getUserClass(bean))
+          .forEach(field -> statics.put(field, ReflectionUtils.getField(field, null)));
+    }
+    return () -> {
+      Map<String, Object> replaced = new HashMap<>(saved);
+      replaced.values().removeIf(this::isCurrent);
+      replace(replaced);
+      statics.forEach((field, value) -> ReflectionUtils.setField(field, null, value));
+    };
   }
 
   synchronized void replace(Map<String, Object> created) {

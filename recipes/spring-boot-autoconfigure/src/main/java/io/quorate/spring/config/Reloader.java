@@ -1,252 +1,232 @@
 package io.quorate.spring.config;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.QuorateException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
+import io.quorate.recipes.config.ConfigReader;
+import io.quorate.recipes.config.ConfigReader.Values;
+import io.quorate.recipes.config.Verdict;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.spring.ProblemSource;
 import io.quorate.spring.QuorateEvents;
-import io.quorate.spring.SecretMask;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.BeansException;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.validation.BindValidationException;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.NestedExceptionUtils;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
-import org.springframework.util.ClassUtils;
-import org.springframework.validation.FieldError;
-import org.springframework.validation.ObjectError;
 
 /**
- * Follows the imported znodes, and applies each valid change. An invalid one changes nothing, and
- * remains a problem until somebody corrects it. All work happens on one thread.
+ * Follows the imported znodes, applies each valid change, and takes part in rollouts. An invalid
+ * change has no effect, and remains a problem until somebody corrects it.
+ *
+ * <p>One thread applies values. Others answer questions, so a slow validation delays no change.
  */
-final class Reloader implements SmartLifecycle, ProblemSource {
+final class Reloader
+    implements ConfigReader.Application, SmartLifecycle, ProblemSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
 
-  private static final Pattern SECRET = Pattern.compile("(?i)password|secret|key|token|credential");
-  private static final Pattern READ_ONCE =
-      Pattern.compile(
-          "(spring\\.(main|profiles)\\.|spring\\.application\\.name$|logging\\.(?!level\\.)).*");
-  private static final String JASYPT = "encryptablePropertySourceConverter";
-  private static final String CLOUD_EVENT =
-      "org.springframework.cloud.context.environment.EnvironmentChangeEvent";
   private static final Duration RETRY = Duration.ofSeconds(2);
+  private static final int CHECKS_MAX = 4;
 
-  private final ConfigurableEnvironment environment;
-  private final ConfigurableListableBeanFactory beans;
-  private final PropertiesBeans propertiesBeans;
-  private final QuorateClient client;
   private final ConfigImport imported;
+  private final LiveEnvironment live;
+  private final QuorateClient client;
   private final QuorateEvents events;
-  private final SecretMask mask;
+  private final Snapshots snapshots;
+  private final ExecutorService applier = threads("quorate-config-", 1);
+  private final ExecutorService checkers = threads("quorate-config-check-", CHECKS_MAX);
+  private volatile @Nullable ImportReader reader;
 
-  private final AtomicBoolean due = new AtomicBoolean();
-  private volatile Snapshots snapshots;
-  private volatile @Nullable ExecutorService thread;
+  /** The last valid stored values. They are in effect unless a candidate is. */
+  private volatile Loading.Result stored;
 
-  /** Why the configuration is not current or not valid. */
+  /** Why the stored configuration is not current or not valid. */
   private volatile @Nullable String problem;
 
   private volatile @Nullable String copyProblem;
 
   Reloader(
-      ConfigImport imported,
-      ConfigurableEnvironment environment,
-      ConfigurableListableBeanFactory beans,
-      PropertiesBeans propertiesBeans,
-      QuorateClient client,
-      QuorateEvents events) {
+      ConfigImport imported, LiveEnvironment live, QuorateClient client, QuorateEvents events) {
     this.imported = imported;
-    this.environment = environment;
-    this.beans = beans;
-    this.propertiesBeans = propertiesBeans;
+    this.live = live;
     this.client = client;
-    this.snapshots = new Snapshots(client, this::request);
     this.events = events;
-    this.mask = beans.getBean(SecretMask.class);
+    this.snapshots = new Snapshots(client);
+    this.stored = imported.accepted();
+  }
+
+  /** After the shutdown, the pool drops its tasks. */
+  private static ExecutorService threads(String name, int count) {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    ThreadFactory named = new CustomizableThreadFactory(name);
+    return new ThreadPoolExecutor(
+        count,
+        count,
+        0,
+        TimeUnit.SECONDS,
+        new LinkedBlockingQueue<>(),
+        task -> {
+          Thread thread = named.newThread(task);
+          thread.setDaemon(true);
+          thread.setContextClassLoader(loader);
+          return thread;
+        },
+        new ThreadPoolExecutor.DiscardPolicy());
   }
 
   @Override
   public void start() {
+    reader = new ImportReader(client, this);
     // The beans have accepted the imported values by now.
     if (imported.outage == null) {
       saveCopy();
     }
-    CustomizableThreadFactory threads = new CustomizableThreadFactory("quorate-config-");
-    threads.setDaemon(true);
-    thread = Executors.newSingleThreadExecutor(threads);
-    snapshots = new Snapshots(client, this::request);
-    request();
+    connect();
   }
 
-  /** Changes that arrive during a reload lead to one more reload. */
-  private void request() {
-    ExecutorService running = thread;
-    if (running != null && due.compareAndSet(false, true)) {
-      try {
-        running.execute(this::reload);
-      } catch (RejectedExecutionException e) {
-        LOG.debug("The application has stopped, so it ignores a change.");
-      }
+  /** The server of this client can be behind the one that the import has read. */
+  private void connect() {
+    QuorateClient own = client.spi().forRecipes();
+    Futures.then(
+        own.syncAsync(),
+        applier,
+        synced -> {
+          var unused = follow(stored, Set.of());
+        },
+        failure -> {
+          if (isRunning() && !(failure instanceof ClientClosedException)) {
+            // The client reports an outage itself.
+            if (!(failure instanceof UnavailableException
+                || failure instanceof SessionLostException)) {
+              report(Reasons.of(failure));
+            }
+            own.spi().schedule(RETRY, this::connect);
+          }
+        });
+  }
+
+  /** If the roots are new, the reader ignores the result and repeats its call. */
+  private CompletableFuture<Verdict> follow(Loading.Result loaded, Set<String> existing) {
+    ImportReader running = reader;
+    return running == null
+        ? completedFuture(Verdict.UNAFFECTED)
+        : running.follow(loaded.lookup().asked, existing).thenApply(done -> Verdict.UNAFFECTED);
+  }
+
+  @Override
+  public CompletableFuture<Verdict> check(Values values) {
+    // Earlier stored values must be in effect first, because the answer compares with them.
+    return CompletableFuture.supplyAsync(() -> snapshots.of(values), applier)
+        .thenComposeAsync(snapshot -> check(snapshot, values.proposed()), checkers);
+  }
+
+  private CompletableFuture<Verdict> check(Snapshot snapshot, Set<String> proposed) {
+    Loading.Result next = live.load(snapshot);
+    if (!next.lookup().isComplete()) {
+      return follow(next, Set.of());
     }
-  }
-
-  private void reload() {
-    due.set(false);
+    if (proposed.stream().noneMatch(next.used()::covers)) {
+      return completedFuture(Verdict.UNAFFECTED);
+    }
     try {
-      Lookup last = imported.accepted().lookup();
-      Snapshot now = snapshots.read(last.asked);
-      if (!now.values().equals(last.snapshot.values()) || !now.refused().isEmpty()) {
-        apply(check(snapshots::read));
+      Verdict verdict = live.ask(stored, next);
+      boolean repairs = problem != null && verdict.equals(Verdict.UNAFFECTED);
+      return completedFuture(repairs ? Verdict.ACCEPTED : verdict);
+    } catch (RuntimeException | Error e) {
+      return completedFuture(refuse(live.reason(e, next)));
+    }
+  }
+
+  private static Verdict refuse(String reason) {
+    LOG.info("This process refuses a proposed configuration: {}", reason);
+    return Verdict.rejected(reason);
+  }
+
+  /** The reader cancels the result if newer values arrive. A waiting task then does not run. */
+  @Override
+  public CompletableFuture<Verdict> apply(Values values) {
+    return completedFuture(values)
+        .thenComposeAsync(it -> it.isCandidate() ? applyCandidate(it) : applyStored(it), applier);
+  }
+
+  private CompletableFuture<Verdict> applyCandidate(Values values) {
+    Loading.Result next = live.load(snapshots.of(values));
+    if (!next.lookup().isComplete()) {
+      return follow(next, Set.of());
+    }
+    try {
+      live.apply(next, true, () -> {});
+    } catch (RuntimeException | Error e) {
+      return completedFuture(refuse(live.reason(e, next)));
+    }
+    return live.state()
+        .thenCombine(
+            CompletableFuture.runAsync(live::createRefreshedBeans, checkers),
+            (state, done) -> state)
+        .exceptionally(e -> refuse(live.reason(Futures.unwrap(e), next)));
+  }
+
+  private CompletableFuture<Verdict> applyStored(Values values) {
+    Snapshot snapshot = snapshots.of(values);
+    boolean isSame = snapshot.within(stored.lookup().asked).equals(stored.used());
+    Loading.Result next = isSame ? stored : live.load(snapshot);
+    try {
+      if (!next.lookup().isComplete()) {
+        return follow(next, Set.of());
       }
-      if (problem != null) {
-        LOG.info("The configuration is valid again.");
+      if (isSame) {
+        accept(next);
+      } else {
+        live.apply(next, false, () -> accept(next));
       }
-      problem = null;
-      saveCopy();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (UnavailableException | SessionLostException | ClientClosedException e) {
-      // The client reports an outage itself.
-      client.spi().forRecipes().spi().schedule(RETRY, this::request);
-    } catch (QuorateException e) {
-      report(e);
-      client.spi().forRecipes().spi().schedule(RETRY, this::request);
-    } catch (RuntimeException | LinkageError e) {
-      report(e);
+    } catch (RuntimeException | Error e) {
+      String reason = live.reason(e, next);
+      report(reason);
+      return completedFuture(Verdict.rejected(reason));
+    } finally {
+      live.returnTo(stored);
+      var unused = follow(next, values.stored().keySet());
     }
+    saveCopy();
+    return live.state()
+        .exceptionally(
+            e ->
+                Verdict.rejected("A listener has failed: " + live.reason(Futures.unwrap(e), next)));
   }
 
-  /**
-   * A valid change that is not in effect yet.
-   *
-   * @param created the new properties beans by name
-   * @param stale the places that would keep their old values until a restart
-   */
-  record Change(
-      Loading.Result loaded,
-      Set<String> keys,
-      Map<String, Object> created,
-      LogLevels logLevels,
-      List<String> stale) {}
-
-  /**
-   * Tests candidate values without applying them.
-   *
-   * @throws RuntimeException if they are invalid
-   */
-  Change check(ConfigImport.Reader candidate) throws InterruptedException {
-    Loading.Result next = imported.load(candidate);
-    mask.add(next.environment());
-    RuntimeException failure = next.failure();
-    if (failure != null) {
-      throw failure;
-    }
-    Set<String> keys = next.difference(imported.accepted());
-    Trial trial =
-        new Trial(environment, environmentWith(next), keys, beans, propertiesBeans::isCurrent);
-    List<String> stale =
-        new ArrayList<>(keys.stream().filter(READ_ONCE.asMatchPredicate()).toList());
-    Map<String, Object> created = propertiesBeans.createAffected(trial, stale);
-    ValueInjections.check(beans, trial, stale);
-    return new Change(next, keys, created, LogLevels.of(trial.environment(), trial.keys()), stale);
-  }
-
-  private ConfigurableEnvironment environmentWith(Loading.Result next) {
-    ConfigurableEnvironment result =
-        Sources.environment(Sources.merge(environment, imported.accepted(), next));
-    result.setActiveProfiles(environment.getActiveProfiles());
-    // Jasypt is no post-processor of the environment. One of its beans wraps the sources.
-    if (beans.containsBean(JASYPT)) {
-      Loading.call(beans.getBean(JASYPT), "convertPropertySources", result.getPropertySources());
-    }
-    return result;
-  }
-
-  private void apply(Change change) {
-    // The application can have added a source since the check.
-    Sources.replace(environment, () -> Sources.of(environmentWith(change.loaded())));
-    change
-        .loaded()
-        .systemProperties()
-        .forEach(
-            (key, value) -> environment.getSystemProperties().compute(key, (same, old) -> value));
-    followProfiles(change.loaded());
-    imported.accept(change.loaded());
-    propertiesBeans.replace(change.created());
-    Set<String> keys = change.keys();
-    if (keys.isEmpty()) {
-      return;
+  private void accept(Loading.Result valid) {
+    stored = valid;
+    if (problem != null) {
+      LOG.info("The configuration is valid again.");
     }
     problem = null;
-    change.logLevels().apply(beans);
-    notifySpringCloud(keys);
-    LOG.info("The configuration has changed: {}", keys);
-    if (!change.stale().isEmpty()) {
-      LOG.warn(
-          "These keep their old values until the application restarts: {}",
-          String.join(", ", change.stale()));
-    }
-    imported.warnOfOverrides(environment, keys::contains);
-    var unused = events.publish(new ConfigurationChanged(keys));
   }
 
-  /** Spring Cloud's own refresh would bring back the values of a profile that stayed active. */
-  private void followProfiles(Loading.Result next) {
-    List<String> before = List.of(imported.accepted().environment().getActiveProfiles());
-    List<String> now = List.of(next.environment().getActiveProfiles());
-    if (!now.equals(before)) {
-      Stream<String> own =
-          Stream.of(environment.getActiveProfiles()).filter(it -> !before.contains(it));
-      environment.setActiveProfiles(Stream.concat(now.stream(), own).toArray(String[]::new));
-    }
-  }
-
-  /** Renews {@code @RefreshScope} beans and gateway routes. We do not depend on Spring Cloud. */
-  private void notifySpringCloud(Set<String> keys) {
-    try {
-      ClassLoader loader = beans.getBeanClassLoader();
-      if (ClassUtils.isPresent(CLOUD_EVENT, loader)) {
-        // With the context as the source, Spring Cloud would modify the beans that are in use.
-        Object event =
-            ClassUtils.forName(CLOUD_EVENT, loader)
-                .getConstructor(Object.class, Set.class)
-                .newInstance(environment, keys);
-        Optional.ofNullable(beans.getRegisteredScope("refresh"))
-            .ifPresent(scope -> Loading.call(scope, "refreshAll"));
-        var unused = events.publish(event);
-      }
-    } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.error("The configuration has changed, but the refresh of Spring Cloud has failed.", e);
-    }
+  /** Renews the age of the local copy. */
+  @Override
+  public void unchanged(long zxid) {
+    applier.execute(this::saveCopy);
   }
 
   private void saveCopy() {
+    if (problem != null) {
+      return;
+    }
     try {
-      imported
-          .localCopy(client)
-          .ifPresent(file -> file.write(imported.accepted().lookup().snapshot.toCopy()));
+      imported.localCopy(client).ifPresent(file -> file.write(stored.used().toCopy()));
       copyProblem = null;
     } catch (UncheckedIOException e) {
       LOG.warn("{}", e.getMessage());
@@ -254,43 +234,13 @@ final class Reloader implements SmartLifecycle, ProblemSource {
     }
   }
 
-  private void report(Throwable failure) {
-    String reason = mask.apply(describe(failure));
+  private void report(String reason) {
     String text = "The configuration was rejected, and the last valid values stay: " + reason;
-    if (thread != null && !text.equals(problem)) {
+    if (isRunning() && !text.equals(problem)) {
       problem = text;
       LOG.error("{}", text);
       var unused = events.publish(new ConfigurationRejected(reason));
     }
-  }
-
-  /** Returns one line. Spring puts the useful part deep into a chain of causes. */
-  private static String describe(Throwable failure) {
-    String text = String.valueOf(failure.getMessage());
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof BindValidationException invalid) {
-        return invalid.getValidationErrors().getAllErrors().stream()
-            .map(Reloader::describe)
-            .collect(Collectors.joining("; "));
-      }
-      if (each instanceof BindException || each instanceof BeansException) {
-        text =
-            (each instanceof BindException ? each.getMessage() + ": " : "")
-                + NestedExceptionUtils.getMostSpecificCause(each).getMessage();
-      }
-    }
-    return text.replaceAll("\\s+", " ");
-  }
-
-  private static String describe(ObjectError error) {
-    return error instanceof FieldError field
-        ? "%s.%s %s, found '%s'"
-            .formatted(
-                field.getObjectName(),
-                field.getField(),
-                field.getDefaultMessage(),
-                SECRET.matcher(field.getField()).find() ? "******" : field.getRejectedValue())
-        : error.getObjectName() + " " + error.getDefaultMessage();
   }
 
   @Override
@@ -300,17 +250,18 @@ final class Reloader implements SmartLifecycle, ProblemSource {
 
   @Override
   public void stop() {
-    ExecutorService running = thread;
-    thread = null;
-    snapshots.close();
-    if (running != null) {
-      running.shutdownNow();
-    }
-    due.set(false);
+    Optional.ofNullable(reader).ifPresent(ImportReader::close);
+    reader = null;
   }
 
   @Override
   public boolean isRunning() {
-    return thread != null;
+    return reader != null;
+  }
+
+  @Override
+  public void close() {
+    applier.shutdownNow();
+    checkers.shutdownNow();
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.spring.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.quorate.data.ZnodePath;
 import io.quorate.recipes.internal.disk.CopyFile;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,9 +21,11 @@ record Snapshot(Set<String> roots, Map<String, Value> values, Map<String, String
 
   /**
    * @param data one character for each byte, because Spring Boot chooses the encoding
-   * @param release the release that wrote the value, or 0
+   * @param release the release that wrote the value, 0 if none did, or {@link #CANDIDATE}
    */
   record Value(String data, long release) {
+    static final long CANDIDATE = -1;
+
     byte[] bytes() {
       return data.getBytes(ISO_8859_1);
     }
@@ -36,6 +39,18 @@ record Snapshot(Set<String> roots, Map<String, Value> values, Map<String, String
           values.put(path, new Value(parts[1], Long.parseLong(parts[0])));
         });
     return new Snapshot(roots, values, Map.of());
+  }
+
+  /** Returns the part at and below these paths. */
+  Snapshot within(Set<String> paths) {
+    Snapshot part = new Snapshot(paths, new HashMap<>(values), new HashMap<>(refused));
+    part.values.keySet().removeIf(path -> !part.covers(path));
+    part.refused.keySet().removeIf(path -> !part.covers(path));
+    return part;
+  }
+
+  boolean covers(String path) {
+    return roots.stream().anyMatch(root -> ZnodePath.isInSubtree(path, root));
   }
 
   CopyFile.Content toCopy() {

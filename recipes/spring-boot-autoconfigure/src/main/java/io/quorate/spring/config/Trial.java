@@ -1,26 +1,39 @@
 package io.quorate.spring.config;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.boot.context.properties.ConstructorBound;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.annotation.AnnotationConfigUtils;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** An environment with a change that is not in effect yet. It binds new objects to test it. */
@@ -32,6 +45,17 @@ final class Trial {
   private final Predicate<Object> isLive;
   private final Set<String> changed = new HashSet<>();
   private final Supplier<GenericApplicationContext> context = SingletonSupplier.of(this::context);
+
+  /** The properties that Spring Boot has bound for the last bean. */
+  private final Set<ConfigurationPropertyName> bound = new HashSet<>();
+
+  /** The places that use changed keys, as far as the tests have found them. */
+  final List<Use> uses = new ArrayList<>();
+
+  /**
+   * @param stale describes the place if it keeps its old values until a restart; otherwise empty
+   */
+  record Use(Set<String> keys, boolean validates, String stale) {}
 
   Trial(
       ConfigurableEnvironment before,
@@ -112,12 +136,70 @@ final class Trial {
     return changed;
   }
 
-  /** Returns whether a property at or below this prefix changes. */
-  boolean changesBelow(String prefix) {
+  /** Returns the changed keys at or below a prefix. */
+  Set<String> keysBelow(String prefix) {
     ConfigurationPropertyName root = ConfigurationPropertyName.of(prefix);
     return changed.stream()
-        .map(key -> ConfigurationPropertyName.adapt(key, '.'))
-        .anyMatch(name -> root.equals(name) || root.isAncestorOf(name));
+        .filter(key -> root.equals(nameOf(key)) || root.isAncestorOf(nameOf(key)))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the changed keys to which the placeholders of a text refer, directly or not. */
+  Set<String> keysIn(String text) {
+    Set<ConfigurationPropertyName> read = new HashSet<>();
+    ConfigurableEnvironment recording = withoutRandom(after);
+    recording
+        .getPropertySources()
+        .addFirst(
+            new PropertySource<Object>("recorder") {
+              @Override
+              public @Nullable Object getProperty(String key) {
+                read.add(nameOf(key));
+                return null;
+              }
+            });
+    var unused = resolve(recording, text);
+    return changed.stream().filter(key -> read.contains(nameOf(key))).collect(Collectors.toSet());
+  }
+
+  /** Adds the changed keys from which these keys get their values. */
+  Set<String> withSources(Set<String> keys) {
+    Set<String> all = new HashSet<>(keys);
+    all.addAll(keysIn(keys.stream().map(key -> "${" + key + "}").collect(Collectors.joining())));
+    return all;
+  }
+
+  List<String> oldValue(String key) {
+    return effectiveValue(before, key);
+  }
+
+  List<String> newValue(String key) {
+    return effectiveValue(afterWithoutRandom, key);
+  }
+
+  /** Returns the texts that a placeholder and a binding get. It is empty if the key is not set. */
+  private static List<String> effectiveValue(ConfigurableEnvironment environment, String key) {
+    List<String> texts = new ArrayList<>();
+    environment.getPropertySources().stream()
+        .flatMap(source -> Stream.ofNullable(valueOf(source, key)))
+        .findFirst()
+        .ifPresent(value -> texts.add(resolve(environment, value.toString())));
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+      ConfigurationProperty property = source.getConfigurationProperty(nameOf(key));
+      if (property != null) {
+        texts.add(resolve(environment, property.getValue().toString()));
+        // A list comes from only one source, so it matters which source has an element.
+        if (key.contains("[") && source.getUnderlyingSource() instanceof PropertySource<?> owner) {
+          texts.add(owner.getName());
+        }
+        break;
+      }
+    }
+    return texts;
+  }
+
+  static ConfigurationPropertyName nameOf(String key) {
+    return ConfigurationPropertyName.adapt(key, '.');
   }
 
   /**
@@ -135,8 +217,57 @@ final class Trial {
       definition.setInstanceSupplier(
           () -> ConstructorBound.from(scratch.getBeanFactory(), name, type));
     }
+    bound.clear();
     scratch.registerBeanDefinition(name, definition);
     return scratch.getBean(name);
+  }
+
+  /** Returns those of the keys that the last created bean has bound, or that no longer exist. */
+  Set<String> boundAmong(Set<String> keys) {
+    return keys.stream()
+        .filter(key -> bound.contains(nameOf(key)) || newValue(key).isEmpty())
+        .collect(Collectors.toSet());
+  }
+
+  private final class Recorder extends AbstractBindHandler {
+    Recorder(BindHandler parent) {
+      super(parent);
+    }
+
+    @Override
+    public Object onSuccess(
+        ConfigurationPropertyName name, Bindable<?> target, BindContext binding, Object result) {
+      bound.add(name);
+      return super.onSuccess(name, target, binding, result);
+    }
+  }
+
+  /** Converts the numbers and booleans of a bean, without creating it or calling a setter. */
+  void checkTypes(String prefix, Class<?> type) {
+    BindHandler withoutObjects =
+        new BindHandler() {
+          @Override
+          public <T> @Nullable Bindable<T> onStart(
+              ConfigurationPropertyName name, Bindable<T> target, BindContext binding) {
+            // The application can have converters for the other types.
+            boolean isPlain = ClassUtils.isPrimitiveOrWrapper(target.getType().toClass());
+            return isPlain || binding.getDepth() == 0
+                ? Bindable.<T>of(target.getType())
+                    .withAnnotations(target.getAnnotations())
+                    .withBindMethod(BindMethod.JAVA_BEAN)
+                : null;
+          }
+
+          @Override
+          public @Nullable Object onSuccess(
+              ConfigurationPropertyName name,
+              Bindable<?> target,
+              BindContext binding,
+              Object result) {
+            return null;
+          }
+        };
+    Binder.get(after).bind(prefix, Bindable.of(type), withoutObjects);
   }
 
   /** It has no parent context, because its events must not reach the application. */
@@ -148,6 +279,8 @@ final class Trial {
     scratch.getBeanFactory().setConversionService(beans.getConversionService());
     AnnotationConfigUtils.registerAnnotationConfigProcessors(scratch);
     ConfigurationPropertiesBindingPostProcessor.register(scratch);
+    ConfigurationPropertiesBindHandlerAdvisor recorder = Recorder::new;
+    scratch.getBeanFactory().registerSingleton("quorateBoundKeys", recorder);
     scratch.refresh();
     scratch
         .getBeanFactory()

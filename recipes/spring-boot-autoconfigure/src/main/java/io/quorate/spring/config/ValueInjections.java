@@ -4,7 +4,7 @@ import io.quorate.spring.SecretMask;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
-import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +13,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.convert.TypeDescriptor;
@@ -31,20 +32,17 @@ import org.springframework.util.ReflectionUtils;
 final class ValueInjections {
   private final ConfigurableListableBeanFactory beans;
   private final Trial trial;
-  private final List<String> stale;
 
-  private ValueInjections(ConfigurableListableBeanFactory beans, Trial trial, List<String> stale) {
+  private ValueInjections(ConfigurableListableBeanFactory beans, Trial trial) {
     this.beans = beans;
     this.trial = trial;
-    this.stale = stale;
   }
 
   /**
-   * @param stale gets a description of each place that keeps its old value
    * @throws IllegalArgumentException if Spring could not inject a new value
    */
-  static void check(ConfigurableListableBeanFactory beans, Trial trial, List<String> stale) {
-    ValueInjections injections = new ValueInjections(beans, trial, stale);
+  static void check(ConfigurableListableBeanFactory beans, Trial trial) {
+    ValueInjections injections = new ValueInjections(beans, trial);
     for (String name : beans.getBeanDefinitionNames()) {
       if (beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
           && !definition.isAbstract()
@@ -80,6 +78,18 @@ final class ValueInjections {
 
   /** Covers, for example, {@code @Scheduled(cron = "${job.cron}")}. */
   private void checkAnnotations(String bean, Method method) {
+    EventListener listener = method.getAnnotation(EventListener.class);
+    if (Stream.concat(
+            Stream.of(method.getParameterTypes()),
+            Stream.ofNullable(listener)
+                .flatMap(it -> Stream.concat(Stream.of(it.value()), Stream.of(it.classes()))))
+        .anyMatch(
+            it ->
+                it == ConfigurationChanged.class
+                    || it.getName().equals(LiveEnvironment.CLOUD_EVENT))) {
+      // A listener can put any key into effect, for example by resizing a pool.
+      trial.uses.add(new Trial.Use(trial.keys(), false, ""));
+    }
     for (Annotation annotation : method.getAnnotations()) {
       AnnotationUtils.getAnnotationAttributes(annotation)
           .forEach(
@@ -135,18 +145,26 @@ final class ValueInjections {
       return;
     }
     String place = "@%s(\"%s\") in the bean %s".formatted(annotation, template, bean);
+    Set<String> keys = trial.keysIn(template);
+    boolean validates = annotation.equals("Value") || annotation.equals("Scheduled");
     try {
       String text = trial.environment().resolveRequiredPlaceholders(template);
-      if (beans.getBean(SecretMask.class).apply(text).contains("#{")) {
+      if (text.contains("#{") && SecretMask.of(trial.environment()).apply(text).contains("#{")) {
         new SpelExpressionParser().parseExpression(text, new TemplateParserContext());
+        validates = false;
       } else {
         parser.accept(text);
       }
-    } catch (IllegalArgumentException | TypeMismatchException | ExpressionException e) {
+    } catch (TypeMismatchException e) {
+      throw new IllegalArgumentException(
+          Reasons.mismatch(
+              keys.isEmpty() ? place : String.join(", ", keys),
+              e.getValue(),
+              e.getRequiredType(),
+              e));
+    } catch (IllegalArgumentException | ExpressionException e) {
       throw new IllegalArgumentException("%s would fail: %s".formatted(place, e.getMessage()));
     }
-    if (beans.containsSingleton(bean)) {
-      stale.add(place);
-    }
+    trial.uses.add(new Trial.Use(keys, validates, beans.containsSingleton(bean) ? place : ""));
   }
 }

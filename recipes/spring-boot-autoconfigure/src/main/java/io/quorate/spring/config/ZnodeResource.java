@@ -33,6 +33,9 @@ final class ZnodeResource extends ByteArrayResource {
   /** Appears as the origin of each property. */
   @Override
   public String getDescription() {
+    if (value != null && value.release() == Snapshot.Value.CANDIDATE) {
+      return this + ", candidate of a rollout";
+    }
     return this
         + (value == null || value.release() == 0
             ? ", outside a release"

@@ -4,7 +4,6 @@ import io.quorate.Quorate;
 import io.quorate.recipes.discovery.Strategy;
 import io.quorate.spring.QuorateAutoConfiguration;
 import io.quorate.spring.QuorateProperties;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -34,18 +33,6 @@ public class DiscoveryAutoConfiguration {
   @Bean
   SelfRegistration.ContextListener quorateShutdownListener(SelfRegistration self) {
     return new SelfRegistration.ContextListener(self);
-  }
-
-  @Bean
-  @ConditionalOnClass(name = Boot3HealthGroups.ENDPOINT)
-  HealthWatch.Groups quorateBoot3HealthGroups(BeanFactory beans) {
-    return new Boot3HealthGroups(beans);
-  }
-
-  @Bean
-  @ConditionalOnClass(name = Boot4HealthGroups.ENDPOINT)
-  HealthWatch.Groups quorateBoot4HealthGroups(BeanFactory beans) {
-    return new Boot4HealthGroups(beans);
   }
 
   @Bean

@@ -1,5 +1,6 @@
 package io.quorate.spring.discovery;
 
+import io.quorate.spring.Actuator;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -20,17 +21,9 @@ final class HealthWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   /** A check that never returns must not keep the instance out for ever. */
   private static final int TIMEOUTS_UNTIL_INTERRUPT = 10;
-
-  /** The health groups, whose classes differ between Spring Boot 3 and 4. */
-  @FunctionalInterface
-  interface Groups {
-    /** Returns a check that tells whether the group passes, or empty if there is no such group. */
-    Optional<BooleanSupplier> find(String name);
-  }
 
   private final String name;
   private final BooleanSupplier group;
@@ -85,9 +78,9 @@ final class HealthWatch implements AutoCloseable {
       running = checks.submit(group::getAsBoolean);
       timeouts = 0;
     }
-    Optional<String> late = Optional.of("needs more than " + TIMEOUT.toSeconds() + " s");
+    Optional<String> late = Optional.of("needs more than " + Actuator.TIMEOUT.toSeconds() + " s");
     try {
-      if (!running.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!running.get(Actuator.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         return Optional.of("fails");
       }
       return timeouts == 0 ? Optional.empty() : late;

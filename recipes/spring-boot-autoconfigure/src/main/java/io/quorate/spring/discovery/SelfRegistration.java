@@ -4,6 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.spring.Actuator;
 import io.quorate.spring.ProblemSource;
 import io.quorate.spring.QuorateProperties;
 import java.time.Duration;
@@ -232,10 +233,7 @@ final class SelfRegistration
 
   private void watchHealth() {
     String name = settings.healthGroup();
-    Optional<BooleanSupplier> group =
-        application.getBeanProvider(HealthWatch.Groups.class).stream()
-            .flatMap(groups -> groups.find(name).stream())
-            .findFirst();
+    Optional<BooleanSupplier> group = Actuator.of(application).flatMap(it -> it.group(name));
     if (group.isPresent()) {
       health = new HealthWatch(name, group.get());
       health.start(this::update);

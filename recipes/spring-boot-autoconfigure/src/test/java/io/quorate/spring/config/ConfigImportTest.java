@@ -297,7 +297,7 @@ class ConfigImportTest {
       delimiter = '|',
       textBlock =
           """
-          shop/limits.max         | -5             | limits.max must be greater than or equal to 1, found '-5'
+          shop/limits.max         | -5             | limits.max: "-5" must be greater than or equal to 1
           shop/limits.max         | many           | limits.max
           shop/pool.size          | 100            | the pool is too large
           shop/retry.size         | x              | retry.size
@@ -552,20 +552,6 @@ class ConfigImportTest {
     set("shop.yml", "spring.main.banner-mode: log");
     next(ConfigurationChanged.class);
     assertThat(shop.getEnvironment().getProperty("spring.main.banner-mode")).isEqualTo("log");
-  }
-
-  @Test
-  void check_appliesNothing() throws Exception {
-    start(IMPORT);
-    var values =
-        Map.of("/config/shop.yml", new Snapshot.Value("{limits.max: 6, logging.file.name: x}", 0));
-
-    Reloader.Change change =
-        shop.getBean(Reloader.class).check(roots -> new Snapshot(roots, values, Map.of()));
-
-    assertThat(change.stale()).containsExactly("logging.file.name");
-    assertThat(limits().max()).isEqualTo(10);
-    assertThat(shop.getEnvironment().getProperty("limits.max")).isNull();
   }
 
   @Test

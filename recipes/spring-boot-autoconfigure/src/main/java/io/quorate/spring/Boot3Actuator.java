@@ -1,0 +1,59 @@
+package io.quorate.spring;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.actuate.health.CompositeHealth;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthComponent;
+import org.springframework.boot.actuate.health.HealthContributorRegistry;
+import org.springframework.boot.actuate.health.HealthEndpoint;
+import org.springframework.boot.actuate.health.HealthEndpointGroups;
+
+/** The health endpoint of Spring Boot 3. */
+record Boot3Actuator(BeanFactory beans, HealthEndpoint endpoint) implements Actuator {
+  static final String ENDPOINT = "org.springframework.boot.actuate.health.HealthEndpoint";
+
+  static Optional<Actuator> of(BeanFactory beans) {
+    return Optional.ofNullable(beans.getBeanProvider(HealthEndpoint.class).getIfUnique())
+        .map(endpoint -> new Boot3Actuator(beans, endpoint));
+  }
+
+  @Override
+  public Optional<BooleanSupplier> group(String name) {
+    var group = beans.getBean(HealthEndpointGroups.class).get(name);
+    if (group == null) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        () -> {
+          var health = endpoint.healthForPath(name);
+          return health == null
+              || group.getHttpCodeStatusMapper().getStatusCode(health.getStatus()) < 400;
+        });
+  }
+
+  @Override
+  public List<String> components() {
+    return beans.getBean(HealthContributorRegistry.class).stream().map(it -> it.getName()).toList();
+  }
+
+  @Override
+  public List<Indicator> check(String component) {
+    return indicators(component, endpoint.healthForPath(component)).toList();
+  }
+
+  private static Stream<Indicator> indicators(String path, @Nullable HealthComponent health) {
+    if (health instanceof CompositeHealth composite) {
+      return Stream.ofNullable(composite.getComponents())
+          .flatMap(parts -> parts.entrySet().stream())
+          .flatMap(part -> indicators(path + "/" + part.getKey(), part.getValue()));
+    }
+    return health instanceof Health one
+        ? Stream.of(new Indicator(path, one.getStatus().getCode(), one.getDetails()))
+        : Stream.empty();
+  }
+}

@@ -1,0 +1,482 @@
+package io.quorate.spring.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.Acl;
+import io.quorate.data.Identity;
+import io.quorate.recipes.config.Draft;
+import io.quorate.recipes.config.ReaderStatus;
+import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Rollout;
+import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.config.RolloutStatus.Outcome;
+import io.quorate.recipes.config.RolloutStatus.Phase;
+import io.quorate.recipes.config.Stages;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.embedded.QuorateEnsemble;
+import io.quorate.spring.Applications;
+import io.quorate.spring.config.ConfigImportTest.Limits;
+import io.quorate.spring.config.ConfigImportTest.Shop;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.actuate.autoconfigure.health.HealthEndpointAutoConfiguration;
+import org.springframework.boot.actuate.health.CompositeHealthContributor;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.ReactiveHealthIndicator;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
+import org.springframework.util.Assert;
+import reactor.core.publisher.Mono;
+
+/**
+ * Goal: an application takes part in rollouts without any code. Method: a real server and driver.
+ */
+@QuorateEnsemble(servers = 1)
+@Tag("slow")
+class ImportRolloutTest {
+  private static final Stages ONE = Stages.parse("1").observe(Duration.ofMillis(1));
+
+  @RegisterExtension final Applications applications = new Applications();
+  @TempDir Path directory;
+
+  private EmbeddedEnsemble ensemble;
+  private Releases releases;
+  private ConfigurableApplicationContext shop;
+
+  @BeforeEach
+  void connect(EmbeddedEnsemble servers, QuorateClient operator) throws Exception {
+    ensemble = servers;
+    releases = Quorate.on(operator).releases("/" + directory.getFileName() + "/config");
+    document("limits.max: 5").publish();
+  }
+
+  private void start(Object... more) {
+    Stream<Object> common =
+        Stream.of(
+            Shop.class,
+            "spring.application.name=shop",
+            "spring.config.import=quorate:" + releases.root(),
+            "logging.level.root=OFF");
+    shop = applications.start(ensemble, Stream.concat(common, Stream.of(more)).toArray());
+    ensemble.await("the report", () -> !readers().isEmpty());
+  }
+
+  private List<ReaderStatus> readers() {
+    return releases.readersAsync().join();
+  }
+
+  private Draft document(String text) {
+    return releases.draft().put("shop.yml", text.getBytes(UTF_8));
+  }
+
+  private static Rollout rollout(Draft draft) {
+    return draft.rollout().deadline(Applications.TIMEOUT);
+  }
+
+  private RolloutStatus ask(String text) throws InterruptedException {
+    return rollout(document(text)).dryRun().start().await();
+  }
+
+  /** Returns when the application uses the candidate. */
+  private Rollout hold(Draft draft) {
+    Rollout rollout = rollout(draft).stages(ONE.withApproval()).start();
+    ensemble.await(
+        "the first stage",
+        () -> Set.of(Phase.WAITING, Phase.ENDED).contains(rollout.status().phase()));
+    assertThat(rollout.status().phase()).as("%s", rollout.status()).isEqualTo(Phase.WAITING);
+    return rollout;
+  }
+
+  private String failureOf(Draft draft) throws InterruptedException {
+    RolloutStatus status = rollout(draft).stages(ONE).start().await();
+    assertThat(status.outcome()).as("%s", status).isEqualTo(Outcome.ROLLED_BACK);
+    awaitMax(5);
+    return status.reason();
+  }
+
+  private Limits limits() {
+    return shop.getBean(Shop.class).limits.get();
+  }
+
+  private void awaitMax(int max) {
+    ensemble.await("the limit " + max, () -> limits().max() == max);
+  }
+
+  static class Listener {
+    final List<Object> heard = new CopyOnWriteArrayList<>();
+
+    @EventListener({ConfigurationChanged.class, ConfigurationRejected.class})
+    void hear(Object event) {
+      heard.add(event);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  static class Database {
+    @Bean
+    @ConfigurationProperties("db")
+    HikariDataSource database() {
+      return new HikariDataSource();
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = "feature.on", havingValue = "true")
+    String feature() {
+      return "";
+    }
+  }
+
+  /** Nacos #337 and #6687. */
+  @Test
+  void invalidValue_isRefusedWithAReason_thatHasNoSecret() throws Exception {
+    start(Database.class, "local=only-here");
+    Map<String, String> reasons =
+        Map.of(
+            "limits.max: sixty", "limits.max: \"sixty\" is not a number",
+            "limits.max: 0", "limits.max: \"0\" must be greater than or equal to 1",
+            "greeting.count: x", "greeting.count: \"x\" is not a number",
+            "db.maximum-pool-size: ten", "db.maximum-pool-size: \"ten\" is not a number",
+            "logging.level.a: loud", "logging.level.a: \"loud\" is not one of [TRACE,",
+            "pool.size: 100", "the pool is too large",
+            "limits.max: ${local}", "limits.max: \"******\" is not a number",
+            "spring.config.import: ${local}.yml", "******.yml",
+            "spring.config.import: missing.yml", "missing.yml");
+    for (var each : reasons.entrySet()) {
+      RolloutStatus status = rollout(document(each.getKey())).start().await();
+
+      assertThat(status.outcome()).as(each.getKey()).isEqualTo(Outcome.REFUSED);
+      assertThat(String.join("\n", status.lines()))
+          .contains("shop (1 of 1)", each.getValue())
+          .doesNotContain("only-here");
+    }
+    assertThat(rollout(releases.draft().delete("shop.yml")).start().await().reason())
+        .contains("found no configuration");
+    assertThat(shop.getBean(Reloader.class).problem()).isEmpty();
+  }
+
+  @ConfigurationProperties("global")
+  public static class Global {
+    private static volatile int rate;
+
+    public void setRate(int next) {
+      rate = next;
+    }
+  }
+
+  @ConfigurationProperties("wired")
+  public static class Wired {
+    @Autowired Listener other;
+
+    public void setRate(int rate) {
+      other.heard.add(rate);
+    }
+  }
+
+  /** Spring Cloud Commons #260 and Apollo #3792: a refresh touched loggers and data sources. */
+  @Test
+  void asking_changesNothing() throws Exception {
+    start(Listener.class, Global.class, Wired.class, Database.class);
+    Limits before = limits();
+
+    RolloutStatus status =
+        ask(
+            "{limits.max: 6, global.rate: 1, wired.rate: 1, db.minimum-idle: 3,"
+                + " logging.level.asked: debug, spring.profiles.include: sale}");
+
+    assertThat(status.outcome()).isEqualTo(Outcome.CHECKED);
+    assertThat(status.unvalidatedKeys()).contains("global.rate", "wired.rate");
+    assertThat(ask("global.rate: x").outcome()).isEqualTo(Outcome.REFUSED);
+    assertThat(limits()).isSameAs(before);
+    assertThat(Global.rate).isZero();
+    assertThat(shop.getBean(HikariDataSource.class).getMinimumIdle()).isNotEqualTo(3);
+    assertThat(shop.getEnvironment().getProperty("limits.max")).isEqualTo("5");
+    assertThat(shop.getEnvironment().getActiveProfiles()).isEmpty();
+    assertThat(LoggerFactory.getLogger("asked").isDebugEnabled()).isFalse();
+    assertThat(shop.getBean(Listener.class).heard).isEmpty();
+  }
+
+  @Test
+  void keysThatNeedARestart_orThatNobodyValidates_areNamed() throws Exception {
+    start(Database.class, "limits.min=${low:1}", "pool.size=4");
+
+    RolloutStatus status =
+        ask(
+            "{limits: {mxa: 6, hosts: [a], labels.Big: b}, low: 2, greeting.count: 2, feature.on:"
+                + " true, db.minimum-idle: 1}");
+
+    assertThat(status.restartKeys())
+        .containsOnly("greeting.count", "feature.on", "db.minimum-idle");
+    assertThat(status.unvalidatedKeys())
+        .containsOnly("limits.mxa", "feature.on", "db.minimum-idle");
+    assertThat(ask("{limits.max: 5, pool.size: 9}").processes())
+        .extracting(RolloutStatus.Mark::state)
+        .containsExactly(RolloutStatus.State.UNAFFECTED);
+
+    status = rollout(document("{limits.max: 5, greeting.count: 2}")).stages(ONE).start().await();
+    assertThat(String.join("\n", status.lines())).containsIgnoringCase("not proven");
+    rollout(document("{limits.max: 6, greeting.count: 2}")).start().await();
+    assertThat(readers().get(0).restartKeys()).containsExactly("greeting.count");
+    assertThat(rollout(document("limits.max: 6")).start().await().restartKeys()).isEmpty();
+    assertThat(readers().get(0).state()).isEqualTo(ReaderStatus.State.APPLIED);
+  }
+
+  /** Apollo #4539 and #5581: no deletion in a stage. Nacos #13057: deaf after an abort. */
+  @Test
+  void candidate_addsDeletesAndImportsFiles_andLeavesNoTrace() throws Exception {
+    releases
+        .draft()
+        .put("application.yml", "limits.min: 1".getBytes(UTF_8))
+        .put("shop-sale.yml", "limits.hosts: [sale]".getBytes(UTF_8))
+        .publish();
+    start(Listener.class, Global.class, "quorate.local-copy=" + directory);
+    LoggingSystem logging = shop.getBean(LoggingSystem.class);
+    logging.setLogLevel("tried", LogLevel.WARN);
+    Limits before = limits();
+    Draft draft =
+        document(
+                "{spring.config.import: sub/db.yml, spring.profiles.include: sale,"
+                    + " logging.level.tried: debug}")
+            .put("sub/db.yml", "limits.max: 77".getBytes(UTF_8))
+            .put("shop/global.rate", "3".getBytes(UTF_8))
+            .delete("application.yml");
+
+    Rollout rollout = hold(draft);
+
+    assertThat(limits()).isEqualTo(new Limits(77, 10, List.of("sale"), Map.of()));
+    assertThat(Global.rate).isEqualTo(3);
+    assertThat(LoggerFactory.getLogger("tried").isDebugEnabled()).isTrue();
+    assertThat(
+            shop.getBean(ConfigImport.class)
+                .localCopy(shop.getBean(QuorateClient.class))
+                .orElseThrow()
+                .read()
+                .orElseThrow()
+                .entries()
+                .toString())
+        .contains("limits.max: 5")
+        .doesNotContain("db.yml");
+
+    rollout.abort();
+
+    ensemble.await("the second event", () -> shop.getBean(Listener.class).heard.size() == 2);
+    assertThat(limits()).isSameAs(before);
+    assertThat(Global.rate).isZero();
+    assertThat(shop.getEnvironment().getActiveProfiles()).isEmpty();
+    assertThat(logging.getLoggerConfiguration("tried").getConfiguredLevel())
+        .isEqualTo(LogLevel.WARN);
+    document("limits.max: 6").publish();
+    awaitMax(6);
+  }
+
+  /** Apollo #2932: stages by label. */
+  @Test
+  void goodValue_reachesTheLabelledProcessFirst_withOneEvent() throws Exception {
+    start();
+    Live<Limits> other = shop.getBean(Shop.class).limits;
+    start(Listener.class, "quorate.labels.ring=1", "quorate.registration.zone=a");
+    ensemble.await("both reports", () -> readers().size() == 2);
+    assertThat(readers())
+        .extracting(ReaderStatus::labels)
+        .contains(Map.of("ring", "1", "zone", "a"));
+
+    Rollout rollout =
+        rollout(document("limits.max: 6"))
+            .stages(Stages.parse("ring=1").observe(ONE.observation()).withApproval())
+            .start();
+    ensemble.await("the first stage", () -> rollout.status().phase() == Phase.WAITING);
+    assertThat(List.of(limits().max(), other.get().max())).containsExactly(6, 5);
+    releases.approve(rollout.id(), 1);
+
+    assertThat(rollout.await().outcome()).isEqualTo(Outcome.RELEASED);
+    assertThat(other.get().max()).isEqualTo(6);
+    assertThat(shop.getBean(Listener.class).heard).hasSize(1);
+    assertThat(readers()).extracting(ReaderStatus::release).containsOnly(2L);
+  }
+
+  /** Apollo #1677: a write during a rollout. */
+  @Test
+  void candidate_endsWithTheSession_andWithAnInvalidWrite() throws Exception {
+    start();
+    Rollout first = hold(document("limits.max: 6"));
+    ensemble.expireSession(shop.getBean(QuorateClient.class));
+    assertThat(first.await().outcome()).isEqualTo(Outcome.ROLLED_BACK);
+    awaitMax(5);
+    ensemble.await("the new report", () -> !readers().isEmpty());
+
+    hold(document("limits.max: 7"));
+    document("limits.max: many").publish();
+
+    awaitMax(5);
+    ensemble.await(
+        "the rejection", () -> readers().get(0).reason().contains("\"many\" is not a number"));
+    assertThat(rollout(document("limits.max: 5")).start().await().outcome())
+        .isEqualTo(Outcome.RELEASED);
+    assertThat(readers().get(0).state()).isEqualTo(ReaderStatus.State.APPLIED);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ImportAutoConfiguration(HealthEndpointAutoConfiguration.class)
+  static class Fragile {
+    final AtomicBoolean broken = new AtomicBoolean();
+    final CompletableFuture<Health> late = new CompletableFuture<>();
+    @Autowired Live<Limits> limits;
+
+    private Health failAt(int max, String message) {
+      return (limits.get().max() == max
+              ? Health.down(new IllegalStateException(message))
+              : Health.up())
+          .build();
+    }
+
+    @Bean
+    CompositeHealthContributor db() {
+      HealthIndicator orders =
+          () -> failAt(1, "hunter2 fails at db://ann:tiger@host?password=lion");
+      return CompositeHealthContributor.fromMap(Map.of("orders", orders));
+    }
+
+    @Bean
+    ReactiveHealthIndicator cache() {
+      return () -> limits.get().max() == 4 ? Mono.fromFuture(late) : Mono.just(failAt(2, "full"));
+    }
+
+    @Bean
+    HealthIndicator mail() {
+      return () -> Health.down().build();
+    }
+
+    @Bean
+    HealthIndicator flags() {
+      return () -> (broken.get() ? Health.outOfService() : Health.up()).build();
+    }
+
+    @EventListener
+    void resize(ConfigurationChanged event) {
+      Assert.state(limits.get().max() != 3, "cannot resize");
+    }
+  }
+
+  /** Apollo #2933: received is not applied. */
+  @Test
+  void worseHealth_orAFailingListener_rollsBack() throws Exception {
+    start(Fragile.class, "db.password=hunter2");
+
+    assertThat(failureOf(document("limits.max: 1")))
+        .contains("db/orders: ****** fails at")
+        .doesNotContain("tiger", "lion", "mail");
+    assertThat(failureOf(document("limits.max: 2"))).contains("(cache: full)");
+    assertThat(failureOf(document("limits.max: 3"))).contains("cannot resize");
+    assertThat(rollout(document("limits.max: 6")).stages(ONE).start().await().outcome())
+        .isEqualTo(Outcome.RELEASED);
+  }
+
+  @Test
+  @Tag("long")
+  void componentThatHangs_isNamed() throws Exception {
+    start(Fragile.class);
+    assertThat(failureOf(document("limits.max: 4"))).contains("cache: no answer within 3 s");
+    shop.getBean(Fragile.class).late.complete(Health.up().build());
+  }
+
+  @Test
+  void configTree_hasTheNameAndTheHealthOfItsApplication() throws Exception {
+    releases.draft().put("flags/a", "1".getBytes(UTF_8)).publish();
+    start(Fragile.class);
+    try (var tree = shop.getBean(Quorate.class).configTree(releases.root() + "/flags").start()) {
+      tree.await(Applications.TIMEOUT);
+      ensemble.await("both reports", () -> readers().size() == 2);
+      assertThat(readers()).extracting(ReaderStatus::application).containsOnly("shop");
+      Rollout rollout = hold(releases.draft().put("flags/a", "2".getBytes(UTF_8)));
+
+      shop.getBean(Fragile.class).broken.set(true);
+
+      assertThat(rollout.await().reason()).contains("flags: OUT_OF_SERVICE");
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  static class OwnValidation {
+    final CompletableFuture<Boolean> entered = new CompletableFuture<>();
+    final CompletableFuture<Boolean> proceed = new CompletableFuture<>();
+    final AtomicBoolean failing = new AtomicBoolean();
+
+    @Bean
+    @ConfigurationProperties("limits")
+    Gate gate() {
+      return new Gate();
+    }
+
+    public final class Gate {
+      public void setMax(int max) {
+        Assert.state(!failing.get(), "the validation is broken");
+        if (max == 9) {
+          entered.complete(true);
+          proceed.join();
+        }
+      }
+    }
+  }
+
+  @Test
+  void validationThatHangsOrBreaks_holdsUpNeitherAStoredValueNorTheReturnToIt() throws Exception {
+    start(OwnValidation.class);
+    OwnValidation validation = shop.getBean(OwnValidation.class);
+    Rollout question =
+        rollout(releases.draft().put("shop/limits.max", "9".getBytes(UTF_8))).dryRun().start();
+    validation.entered.join();
+    document("limits.max: 6").publish();
+    awaitMax(6);
+    validation.proceed.complete(true);
+    question.await();
+
+    Rollout rollout = hold(document("limits.max: 7"));
+    validation.failing.set(true);
+    rollout.abort();
+    awaitMax(6);
+  }
+
+  @Test
+  void applicationThatMayReadOnlyItsDocument_takesPart() throws Exception {
+    try (QuorateClient owner =
+        QuorateClient.builder(ensemble.connectString()).credential("digest", "ann:x").build()) {
+      Acl all = new Acl(Acl.ALL, new Identity("auth", ""));
+      owner.setAcl(
+          releases.root() + "/shop.yml",
+          List.of(all, new Acl(Acl.READ, new Identity("world", "anyone"))));
+      owner.setAcl(releases.root(), List.of(all));
+      releases = Quorate.on(owner).releases(releases.root());
+      start();
+
+      assertThat(ask("limits.max: x").outcome()).isEqualTo(Outcome.REFUSED);
+      hold(document("limits.max: 6"));
+      assertThat(limits().max()).isEqualTo(6);
+    }
+    awaitMax(5);
+  }
+}
