@@ -49,10 +49,6 @@ final class Configs {
     }
   }
 
-  record Revision(long version, long storedMillis, int bytes) {}
-
-  record History(String path, List<Revision> versions) {}
-
   Configs(FairScheduler scheduler, LocalClients clients) {
     this.clients = clients;
     view = new View(scheduler, clients, WatchScope.ZNODE, true, Configs::read);
@@ -111,7 +107,7 @@ final class Configs {
                 path,
                 ZnodeRevision.of(old.stat()),
                 old.data(),
-                current.missed() == null ? null : Long.valueOf(old.stat().version() - next));
+                old.stat().version() - next);
     CompletableFuture<State> stored =
         earlier(client, path, now)
             .thenCompose(
@@ -127,60 +123,7 @@ final class Configs {
   }
 
   CompletableFuture<?> get(ApiRequest request, Parameters in) {
-    String path = in.recipePath("path");
-    if (!in.has("version")) {
-      return view.answer(request, in, path);
-    }
-    if (View.isFollowed(request, in) || request.headers().containsKey("last-event-id")) {
-      throw HttpProblem.Code.INVALID_REQUEST.because(
-          "A version never changes, so it cannot be followed.");
-    }
-    int wanted = in.number("version");
-    return clients
-        .readLatest(
-            request.user(),
-            client ->
-                client
-                    .getAsync(path)
-                    .thenCompose(
-                        now ->
-                            fromHistory(
-                                client,
-                                now.stat(),
-                                wanted,
-                                State.of(path, ZnodeRevision.of(now.stat()), now.data(), null))))
-        .thenApply(
-            found -> {
-              if (!Objects.equals(found.version(), wanted)) {
-                throw HttpProblem.Code.NOT_FOUND.because(
-                    "The history of %s has no version %d.", path, wanted);
-              }
-              return found;
-            });
-  }
-
-  CompletableFuture<History> history(ApiRequest request, Parameters in) {
-    String path = in.recipePath("path");
-    return clients
-        .readLatest(
-            request.user(),
-            client ->
-                client
-                    .getAsync(path)
-                    .thenCompose(
-                        now ->
-                            earlier(client, path, now.stat())
-                                .thenApply(
-                                    all ->
-                                        Stream.concat(all.values().stream(), Stream.of(now.stat()))
-                                            .map(
-                                                stat ->
-                                                    new Revision(
-                                                        stat.version(),
-                                                        stat.mtimeMillis(),
-                                                        stat.dataLength()))
-                                            .toList())))
-        .thenApply(versions -> new History(path, versions));
+    return view.answer(request, in, in.recipePath("path"));
   }
 
   CompletableFuture<Write.Written> set(ApiRequest request, Parameters in) {

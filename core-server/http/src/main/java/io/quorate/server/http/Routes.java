@@ -43,7 +43,6 @@ final class Routes {
     Configs configs = new Configs(scheduler, clients);
     endpoints.put("getConfig", configs::get);
     endpoints.put("setConfig", configs::set);
-    endpoints.put("getHistory", configs::history);
     ConfigReleases releases = new ConfigReleases(clients);
     endpoints.put("getReleases", releases::list);
     endpoints.put("getChanges", releases::changes);

@@ -57,27 +57,6 @@ class DataTest extends HttpFixture {
                 .map(Codec.TEXT::decode)
                 .orElseThrow())
         .isEqualTo("größer");
-    assertThat(http.get("config/history?path=/app/limit").ok().path("versions")).hasSize(16);
-    assertThat(http.get("config?path=/app/limit&version=1").text("value")).isEqualTo("2");
-    assertThat(http.get("config?path=/app/limit&version=99").code()).isEqualTo("not-found");
-  }
-
-  @Test
-  void history_hasTheTimeOfEachWrite() throws InterruptedException {
-    Caller http = start(1);
-    http.post("config/set", "path", "/app/limit", "value", "1").ok();
-    QuorateClient client = java("app").client();
-    long first = client.get("/app/limit").stat().mtimeMillis();
-    Await.until("a later time", () -> System.currentTimeMillis() > first + 10);
-    http.post("config/set", "path", "/app/limit", "value", "2").ok();
-    long second = client.get("/app/limit").stat().mtimeMillis();
-    long plain = client.set("/app/limit", new byte[] {'3'}).mtimeMillis();
-    http.post("config/set", "path", "/app/limit", "value", "4").ok();
-    long last = client.get("/app/limit").stat().mtimeMillis();
-
-    assertThat(http.get("config/history?path=/app/limit").ok().path("versions"))
-        .extracting(it -> it.path("storedMillis").asLong())
-        .containsExactly(first, second, plain, last);
   }
 
   @Test

@@ -35,7 +35,6 @@ final class HttpAccessMatrix {
       revokeLease       closeSession ok         ok        -
       setConfig         set          forbidden  forbidden /billing/config
       getConfig         -            ok         forbidden /billing/config
-      getHistory        -            ok         forbidden /billing/config
       publish           release      forbidden  forbidden /billing/config
       getReleases       -            ok         forbidden /billing/config
       getChanges        -            ok         forbidden /billing/config
