@@ -3,15 +3,17 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
+import { hostname } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual as same } from 'node:util';
 
 /** A request has failed. After a temporary problem, you can start over. */
 export class Problem extends Error {
   constructor(code, detail) {
     super(`${code}: ${detail}`);
     this.code = code;
-    this.temporary = ['unavailable', 'grant-lost', 'lease-ended'].includes(code);
+    this.temporary = ['unavailable', 'grant-lost', 'lease-ended', 'other-server'].includes(code);
   }
 }
 
@@ -25,14 +27,27 @@ export class Quorate {
     this.ttlMillis = ttlMillis;
   }
 
-  /** Sends a POST, or a GET without a body. Tries the servers in turn for the time wait + timeout. */
-  async call(endpoint, body, { timeout = 30_000, wait = 0 } = {}) {
+  /**
+   * Sends a POST, or a GET without a body. Tries the servers in turn for the time wait + timeout.
+   * If a write starts a rollout, this also waits for its end.
+   */
+  async call(endpoint, body, times) {
+    const isRelease = /^\/v1\/config\/(set|publish|rollback)$/.test(endpoint);
+    let answer = await this.#request(endpoint, isRelease ? { ...body, waitMillis: 0 } : body, times);
+    while (answer.ticket) {
+      answer = await this.#request('/v1/config/rollouts/wait', { ticket: answer.ticket }, { wait: 15_000 });
+    }
+    return answer;
+  }
+
+  async #request(endpoint, body, { timeout = 30_000, wait = 0 } = {}) {
     const headers = { 'Content-Type': 'application/json' };
     // All copies of the request have the same key, so a write takes effect once.
-    if (body && /^\/v1\/(config|znodes)\//.test(endpoint)) headers['Idempotency-Key'] = randomUUID();
+    if (body && /^\/v1\/(config\/set|znodes\/)/.test(endpoint)) headers['Idempotency-Key'] = randomUUID();
     if (this.#tokenFile) headers.Authorization = `Bearer ${readFileSync(this.#tokenFile, 'utf8').trim()}`;
     const end = performance.now() + wait + timeout;
     let failure = 'no time was left';
+    let detours = 0;
     for (let sent = performance.now(); sent < end; sent = performance.now()) {
       const index = this.#current;
       const limit = Math.min(wait + Math.min(2000, timeout / 3), end - sent);
@@ -40,9 +55,14 @@ export class Quorate {
         503,
         error.message,
       ]);
+      // A load balancer can miss the right server many times.
+      if (status === 421 && ++detours < 50) {
+        this.#current = (index + 1) % this.#servers.length;
+        continue;
+      }
       if (![502, 503, 504].includes(status)) {
         const answer = JSON.parse(reply);
-        if (status !== 200) throw new Problem(answer.code, answer.detail);
+        if (status !== 200 && status !== 202) throw new Problem(answer.code, answer.detail);
         if ('safeForMillis' in answer) answer.safeUntil = sent + answer.safeForMillis;
         return answer;
       }
@@ -85,6 +105,28 @@ export class Quorate {
         query = { ...query, after: state.revision, waitMillis: 10_000 };
         yield state;
       }
+    }
+  }
+
+  /**
+   * Calls apply with the values by path, now and after each change. Takes part in rollouts, and never returns.
+   * A callback can be async, and refuses by throwing or returning false. Further options: name, application, labels.
+   */
+  async configure(paths, apply, { validate, health, ...options } = {}) {
+    const reader = new Reader(this, { apply, validate, health });
+    const name = `${hostname()}-${process.pid}`;
+    const body = { paths, name, ttlMillis: this.ttlMillis, validates: !!validate, checksHealth: !!health, ...options };
+    for (;;) {
+      const pause = sleep(1000);
+      try {
+        const opened = await this.call('/v1/config/readers/open', body, { wait: 5000 });
+        if (opened.warning) console.error(opened.warning);
+        await (opened.reader ? reader.run(opened) : reader.use(opened));
+      } catch (problem) {
+        if (!problem.temporary && problem.code !== 'limit-reached') throw problem;
+        console.error(problem.message);
+      }
+      await pause;
     }
   }
 
@@ -155,6 +197,68 @@ export class Quorate {
       });
     }
     return working;
+  }
+}
+
+class Reader {
+  #quorate;
+  #callbacks;
+  #inUse;
+  #lastValid;
+  #stored; // only while a candidate is in use
+
+  constructor(quorate, callbacks) {
+    this.#quorate = quorate;
+    this.#callbacks = callbacks;
+  }
+
+  /** Performs tasks until it loses contact. Then it stops using a candidate. */
+  async run({ reader, safeUntil }) {
+    const send = (to, fields, times) => this.#quorate.call(`/v1/config/readers/${to}`, { reader, ...fields }, times);
+    try {
+      for (let afterTask = 0, task; ; ) {
+        const wait = Math.floor((safeUntil - performance.now()) / 3);
+        ({ safeUntil, task } = await send('poll', { afterTask, waitMillis: wait }, { timeout: 2 * wait, wait }));
+        if (!task || performance.now() >= safeUntil) continue;
+        const { id, kind, values } = task;
+        afterTask = id;
+        const done = kind === 'apply' ? this.use(task) : this.#problemOf(kind === 'check' ? 'validate' : kind, values);
+        done.then((problem) => send('answer', { task: id, problem })).catch(() => {}); // the next poll fails too
+        if (kind === 'apply') await done;
+      }
+    } finally {
+      if (this.#stored) await this.use({ values: this.#stored });
+      await send('close', {}, { timeout: 300 }).catch(() => {}); // the reader also ends by itself
+    }
+  }
+
+  /** Applies values. If they are refused, restores the last valid stored ones and returns the reason. */
+  async use({ values, stored }) {
+    this.#stored = stored;
+    const isKnown = same(values, this.#inUse) || same(values, this.#lastValid);
+    const problem = (!isKnown && (await this.#problemOf('validate', values))) || (await this.#switch(values));
+    if (!problem && !stored) this.#lastValid = values;
+    if (problem && this.#lastValid) await this.#switch(this.#lastValid);
+    return problem;
+  }
+
+  async #switch(values) {
+    const problem = same(values, this.#inUse) ? undefined : await this.#problemOf('apply', values);
+    this.#inUse = problem ? undefined : values;
+    return problem;
+  }
+
+  async #problemOf(callback, values = {}) {
+    const decode = ([path, it]) => [path, it.value ?? Buffer.from(it.valueBase64, 'base64')];
+    try {
+      const result = await this.#callbacks[callback]?.(Object.fromEntries(Object.entries(values).map(decode)));
+      if (result === false) throw new Error(`${callback} has returned false`);
+    } catch (error) {
+      const problem = Buffer.from(String(error?.message || error) || 'no reason').toString(); // valid Unicode
+      console.error('A configuration callback has failed:', problem);
+      // A shortened text could end with part of a password, which the server would not recognize.
+      return problem.length <= 1000 ? problem : 'see the log of the process';
+    }
   }
 }
 

@@ -1,4 +1,19 @@
+import os
+
 from quorate import Quorate
 
-for config in Quorate().follow("/v1/config", path="/config/limit"):
-    print("the limit is", config.get("value", "not set"), flush=True)
+
+def validate(values):
+    if not values.get("/config/limit", "0").isdigit():
+        raise ValueError("the limit is not a number")
+
+
+def apply(values):
+    print("the limit is", values.get("/config/limit", "not set"), flush=True)
+
+
+def health():
+    return not os.path.exists("overloaded")
+
+
+Quorate().configure(["/config/limit"], apply, validate, health, application="shop", labels={"language": "python"})

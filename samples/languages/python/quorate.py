@@ -1,10 +1,12 @@
 """A client for Quorate's HTTP API. Threads can share it."""
+import base64
 import concurrent.futures
 import contextlib
 import http.client
 import json
 import os
 import pathlib
+import socket
 import ssl
 import sys
 import threading
@@ -19,7 +21,7 @@ class Problem(Exception):
     def __init__(self, code, detail):
         super().__init__(f"{code}: {detail}")
         self.code = code
-        self.temporary = code in ("unavailable", "grant-lost", "lease-ended")
+        self.temporary = code in ("unavailable", "grant-lost", "lease-ended", "other-server")
 
 
 class Quorate:
@@ -32,13 +34,24 @@ class Quorate:
         self._current = 0
 
     def call(self, endpoint, body=None, timeout=30, wait=0):
-        """Sends a POST, or a GET without a body. Tries the servers in turn for wait + timeout seconds."""
+        """Sends a POST, or a GET without a body. Tries the servers in turn for wait + timeout seconds.
+
+        If a write starts a rollout, this also waits for its end.
+        """
+        if endpoint in ("/v1/config/set", "/v1/config/publish", "/v1/config/rollback"):
+            body = {**body, "waitMillis": 0}
+        answer = self._request(endpoint, body, timeout, wait)
+        while "ticket" in answer:
+            answer = self._request("/v1/config/rollouts/wait", {"ticket": answer["ticket"]}, 30, 15)
+        return answer
+
+    def _request(self, endpoint, body, timeout, wait):
         headers = {"Content-Type": "application/json"}
-        if body and endpoint.startswith(("/v1/config/", "/v1/znodes/")):
+        if body and endpoint.startswith(("/v1/config/set", "/v1/znodes/")):
             headers["Idempotency-Key"] = str(uuid.uuid4())  # all copies have this key, so the write happens once
         if self._token_file:
             headers["Authorization"] = "Bearer " + pathlib.Path(self._token_file).read_text().strip()
-        end, failure = time.monotonic() + wait + timeout, "no time was left"
+        end, failure, detours = time.monotonic() + wait + timeout, "no time was left", 0
         while (sent := time.monotonic()) < end:
             server = self._servers[index := self._current]
             limit = min(wait + min(2, timeout / 3), end - sent)
@@ -46,9 +59,12 @@ class Quorate:
                 status, text = self._send(server, endpoint, body, headers, limit)
             except (OSError, http.client.HTTPException) as error:
                 status, text = 503, str(error)
+            if status == 421 and (detours := detours + 1) < 50:  # a load balancer can miss the server many times
+                self._current = (index + 1) % len(self._servers)
+                continue
             if status not in (502, 503, 504):
                 answer = json.loads(text)
-                if status != 200:
+                if status not in (200, 202):
                     raise Problem(answer["code"], answer["detail"])
                 if "safeForMillis" in answer:
                     answer["safeUntil"] = sent + answer["safeForMillis"] / 1000
@@ -90,6 +106,30 @@ class Quorate:
             if state["revision"] != query.get("after"):
                 query.update(after=state["revision"], waitMillis=10_000)
                 yield state
+
+    def configure(self, paths, apply, validate=None, health=None, **process):
+        """Calls apply with the values by path, now and after each change. Takes part in rollouts, and never returns.
+
+        A callback refuses by raising an exception or returning False. validate and health also run on other threads.
+        The process can have a name, an application and labels.
+        """
+        reader = _Reader(self, apply, validate, health)
+        body = {"paths": paths, "name": f"{socket.gethostname()}-{os.getpid()}", "ttlMillis": self.ttl_millis,
+                "validates": bool(validate), "checksHealth": bool(health), **process}
+        while True:
+            earliest = time.monotonic() + 1
+            try:
+                opened = self.call("/v1/config/readers/open", body, wait=5)
+                if "reader" in opened:
+                    reader.run(opened["reader"], opened["safeUntil"])
+                else:
+                    print(opened["warning"], file=sys.stderr)
+                    reader.use(opened["values"])
+            except Problem as problem:
+                if not problem.temporary and problem.code != "limit-reached":
+                    raise
+                print(problem, file=sys.stderr)
+            time.sleep(max(0, earliest - time.monotonic()))
 
     @contextlib.contextmanager
     def lease(self, name, timeout=30):
@@ -174,6 +214,72 @@ class Quorate:
         finally:
             stopping.set()
             thread.join()
+
+
+class _Reader:
+    def __init__(self, quorate, apply, validate, health):
+        self._quorate, self._apply, self._validate, self._health = quorate, apply, validate, health
+        self._in_use = self._last_valid = None
+        self._stored = None  # only while a candidate is in use
+
+    def run(self, reader, safe_until):
+        """Performs tasks until it loses contact. Then it stops using a candidate."""
+        def send(action, timeout, wait=0, **fields):
+            return self._quorate.call(f"/v1/config/readers/{action}", {"reader": reader, **fields}, timeout, wait)
+
+        def answer(task, problem):
+            if task["kind"] == "check":
+                problem = self._problem_of(self._validate, task["values"])
+            elif task["kind"] == "health":
+                problem = self._problem_of(self._health)
+            with contextlib.suppress(Problem):  # the next poll fails too
+                send("answer", 30, task=task["id"], **({"problem": problem} if problem else {}))
+
+        last = 0
+        try:
+            while True:
+                wait = (safe_until - time.monotonic()) / 3
+                polled = send("poll", 2 * wait, wait, afterTask=last, waitMillis=int(1000 * wait))
+                safe_until, task = polled["safeUntil"], polled.get("task")
+                if task and time.monotonic() < safe_until:
+                    last = task["id"]
+                    problem = task["kind"] == "apply" and self.use(task["values"], task.get("stored"))
+                    threading.Thread(target=answer, args=(task, problem), daemon=True).start()
+        finally:
+            if self._stored is not None:
+                self.use(self._stored)
+            with contextlib.suppress(Problem):  # the reader also ends by itself
+                send("close", 0.3)
+
+    def use(self, values, stored=None):
+        """Applies values. If they are refused, restores the last valid stored ones and returns the reason."""
+        self._stored = stored
+        problem = values not in (self._in_use, self._last_valid) and self._problem_of(self._validate, values)
+        problem = problem or self._switch(values)
+        if not problem and stored is None:
+            self._last_valid = values
+        elif problem and self._last_valid is not None:
+            self._switch(self._last_valid)
+        return problem
+
+    def _switch(self, values):
+        problem = values != self._in_use and self._problem_of(self._apply, values)
+        self._in_use = None if problem else values
+        return problem
+
+    @staticmethod
+    def _problem_of(callback, *arguments):
+        decoded = [{path: it["value"] if "value" in it else base64.b64decode(it["valueBase64"])
+                    for path, it in values.items()} for values in arguments]
+        try:
+            if callback and callback(*decoded) is False:
+                raise ValueError("the callback has returned False")
+        except Exception as error:
+            problem = (str(error) or type(error).__name__).encode(errors="replace").decode()
+            print("A configuration callback has failed:", problem, file=sys.stderr)
+            # A shortened text could end with part of a password, which the server would not recognize.
+            return problem if len(problem) <= 1000 else "see the log of the process"
+        return None
 
 
 class Grant:

@@ -2,6 +2,8 @@
 set -euo pipefail
 source "$(dirname "$0")/quorate.sh"
 
-show() { echo "the limit is $(field 'value // "not set"')"; }
+validate() { [[ $(value /config/limit 0) =~ ^[0-9]+$ ]] || { echo 'the limit is not a number' && false; }; }
+apply() { echo "the limit is $(value /config/limit 'not set')"; }
+health() { [[ ! -e overloaded ]]; }
 
-follow '/v1/config?path=/config/limit' show
+configure '{"paths": ["/config/limit"], "application": "shop", "labels": {"language": "shell"}}' apply validate health

@@ -21,18 +21,29 @@ field() { jq -r ".$1" <<<"$ANSWER"; }
 # These report the last problem. After a temporary one, you can start over.
 warn() { echo "$CODE: $DETAIL" >&2; }
 die() { warn; exit 1; }
-die_unless_temporary() { if [[ $CODE =~ ^(unavailable|grant-lost|lease-ended)$ ]]; then warn; else die; fi; }
+die_unless_temporary() {
+  if [[ $CODE =~ ^(unavailable|grant-lost|lease-ended|other-server)$ ]]; then warn; else die; fi
+}
 
 # call ENDPOINT [BODY [TIMEOUT [WAIT]]]: sends a POST, or a GET without a body, and sets ANSWER and SENT.
-# Tries the servers in turn for the time WAIT + TIMEOUT.
+# Tries the servers in turn for the time WAIT + TIMEOUT. If a write starts a rollout, this also waits for its end.
 call() {
-  local timeout=${3:-30000} wait=${4:-0} failure='no time was left' end limit status headers
+  [[ ! $1 =~ ^/v1/config/(set|publish|rollback)$ ]] || set -- "$1" "$(jq '.waitMillis = 0' <<<"$2")" "${@:3}"
+  send_request "$@" || return
+  while [[ $ANSWER == '{"ticket":'* ]]; do
+    send_request /v1/config/rollouts/wait "$(jq '{ticket}' <<<"$ANSWER")" 30000 15000 || return
+  done
+}
+
+send_request() {
+  local timeout=${3:-30000} wait=${4:-0} failure='no time was left' detours=0 end limit status headers
   local options=(--silent --show-error --stderr - --globoff --noproxy '*' --write-out '%{http_code}')
   [[ -z ${2:-} ]] || options+=(--data-binary @-)
   [[ -z ${QUORATE_TLS:-} ]] || options+=(--cacert "$QUORATE_TLS")
   headers='Content-Type: application/json'
   # All copies of the request have the same key, so a write takes effect once.
-  [[ -z ${2:-} || ! $1 =~ ^/v1/(config|znodes)/ ]] || headers+=$'\n'"Idempotency-Key: $(</proc/sys/kernel/random/uuid)"
+  [[ -z ${2:-} || ! $1 =~ ^/v1/(config/set|znodes/) ]] ||
+    headers+=$'\n'"Idempotency-Key: $(</proc/sys/kernel/random/uuid)"
   [[ -z ${QUORATE_TOKEN_FILE:-} ]] || headers+=$'\n'"Authorization: Bearer $(<"$QUORATE_TOKEN_FILE")"
   end=$(($(now) + wait + timeout))
   while SENT=$(now) && ((SENT < end)); do
@@ -42,8 +53,12 @@ call() {
     ANSWER=$(curl "${options[@]}" --max-time "$(seconds $limit)" --header @<(echo "$headers") \
       "http${QUORATE_TLS:+s}://${servers[current]}$1" <<<"${2:-}") || ANSWER=${ANSWER%???}503
     status=${ANSWER: -3} ANSWER=${ANSWER%???}
+    if ((status == 421 && ++detours < 50)); then # a load balancer can miss the right server many times
+      current=$(((current + 1) % ${#servers[@]}))
+      continue
+    fi
     case $status in
-      200) return 0 ;;
+      200 | 202) return 0 ;;
       502 | 503 | 504) failure="${servers[current]}: $ANSWER" current=$(((current + 1) % ${#servers[@]})) ;;
       *) CODE=$(field code) DETAIL=$(field detail); return 1 ;;
     esac
@@ -69,6 +84,76 @@ follow() {
       "${@:2}"
     fi
   done
+}
+
+# configure BODY APPLY [VALIDATE [HEALTH]]: runs APPLY now and after each change, takes part in rollouts, and never
+# returns. BODY is JSON with paths, and optionally name, application and labels. A command refuses with a status other
+# than 0. The output of VALIDATE and HEALTH is then the reason. These two run in a subshell.
+configure() {
+  local on_apply=$2 on_check=${3:-true} on_health=${4:-true} opening opened_at
+  local values_in_use='' valid_values='' stored_values=null
+  opening=$(jq --arg name "$HOSTNAME-$$" --arg check "${3:-}" --arg health "${4:-}" \
+    '{$name, validates: ($check != ""), checksHealth: ($health != "")} + .' <<<"$1")
+  while opened_at=$(now); do
+    if call /v1/config/readers/open "$opening" 30000 5000; then
+      if [[ $(field reader) == null ]]; then
+        CODE=limit-reached DETAIL=$(field warning)
+        use_values "$(field values)" null
+      else
+        perform_tasks "$(field reader)"
+      fi
+    fi
+    if [[ $CODE == limit-reached ]]; then warn; else die_unless_temporary; fi
+    (($(now) > opened_at + 1000)) || sleep 1
+  done
+}
+
+# value PATH [DEFAULT]: prints a value, in APPLY or VALIDATE. Data that is not UTF-8 is printed in Base64.
+value() { jq -j --arg path "$1" --arg other "${2:-}" '.[$path] | .value // .valueBase64 // $other' <<<"$VALUES"; }
+
+# perform_tasks READER: runs until it loses contact. Then it stops using a candidate.
+perform_tasks() {
+  local safe_until=$((SENT + $(field safeForMillis))) poll_time safe_for last_task=0 task_id task_kind
+  while poll_time=$(((safe_until - $(now)) / 3)) && call /v1/config/readers/poll \
+    "{\"reader\":\"$1\",\"afterTask\":$last_task,\"waitMillis\":$poll_time}" $((2 * poll_time)) $poll_time; do
+    read -r safe_for task_id task_kind < <(jq -r '[.safeForMillis, .task.id, .task.kind] | @tsv' <<<"$ANSWER")
+    safe_until=$((SENT + safe_for))
+    [[ -n $task_id && $(now) -lt $safe_until ]] || continue
+    last_task=$task_id
+    [[ $task_kind != apply ]] || use_values "$(field task.values)" "$(field task.stored)"
+    (answer_task "$1" "$task_id" "$task_kind" &)
+  done
+  [[ $stored_values == null ]] || use_values "$stored_values" null
+  (call /v1/config/readers/close "{\"reader\":\"$1\"}" 300) || true # the reader also ends by itself
+}
+
+# answer_task READER ID KIND: runs a check if the task is one, and sends PROBLEM.
+answer_task() {
+  case $3 in
+    check) VALUES=$(field task.values) run_check "$on_check" ;;
+    health) run_check "$on_health" ;;
+  esac
+  # A shortened text could end with part of a password, which the server would not recognize.
+  ((${#PROBLEM} <= 1000)) || PROBLEM='see the log of the process'
+  [[ -z $PROBLEM ]] || PROBLEM=",\"problem\":$(printf %s "$PROBLEM" | jq -Rs .)"
+  [[ ! -e /proc/$$ ]] || call /v1/config/readers/answer "{\"reader\":\"$1\",\"task\":$2$PROBLEM}"
+}
+
+run_check() {
+  if PROBLEM=$("$1" 2>&1); then PROBLEM=''; else echo "$1 has failed: ${PROBLEM:=exit status $?}" >&2; fi
+}
+
+# use_values VALUES STORED: applies values. If they are refused, restores the last valid stored ones and sets PROBLEM.
+use_values() {
+  stored_values=$2 PROBLEM=''
+  [[ $1 == "$values_in_use" || $1 == "$valid_values" ]] || VALUES=$1 run_check "$on_check"
+  [[ -n $PROBLEM ]] || switch_values "$1" || PROBLEM="$on_apply has failed with the exit status $?"
+  [[ -n $PROBLEM || $2 != null ]] || valid_values=$1
+  [[ -z $PROBLEM || -z $valid_values ]] || switch_values "$valid_values" || true
+}
+
+switch_values() {
+  [[ $1 == "$values_in_use" ]] || { values_in_use='' VALUES=$1 && "$on_apply" && values_in_use=$1; }
 }
 
 # lease NAME: creates a lease, and sets LEASE and TTL.

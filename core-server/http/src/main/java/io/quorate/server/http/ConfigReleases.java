@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoints that publish, list and roll back releases. */
-record ConfigReleases(LocalClients clients) {
+record ConfigReleases(LocalClients clients, Rollouts rollouts) {
   record Entry(
       long number,
       long timeMillis,
@@ -21,7 +21,8 @@ record ConfigReleases(LocalClients clients) {
       String message,
       String commit,
       List<String> keys,
-      boolean outside) {
+      boolean outside,
+      boolean forced) {
     static Entry of(Release release) {
       return new Entry(
           release.number(),
@@ -30,7 +31,8 @@ record ConfigReleases(LocalClients clients) {
           release.message(),
           release.commit(),
           release.keys(),
-          release.isOutside());
+          release.isOutside(),
+          release.isForced());
     }
   }
 
@@ -76,22 +78,23 @@ record ConfigReleases(LocalClients clients) {
         .thenApply(all -> new Changes(all.stream().map(Change::of).toList()));
   }
 
-  CompletableFuture<Published> publish(ApiRequest request, Parameters in) {
+  CompletableFuture<?> publish(ApiRequest request, Parameters in) {
     Map<String, Parameters> values = in.objects("values");
     if (values.isEmpty()) {
       throw HttpProblem.Code.INVALID_REQUEST.because("Expected at least one key in values.");
     }
-    return run(
+    return send(
         request,
         in,
         releases -> {
           Draft draft = releases.draft().commit(in.text("commit"));
           values.forEach((key, value) -> Parameters.validated(() -> add(draft, key, value)));
-          return send(request, in, draft);
+          return draft;
         });
   }
 
-  private static Draft add(Draft draft, String key, Parameters value) {
+  /** Adds the change and the condition in the fields of {@code value}. */
+  static Draft add(Draft draft, String key, Parameters value) {
     if (value.has("ifRevision")) {
       ZnodeRevision seen = ZnodeRevision.parse(value.text("ifRevision"));
       if (seen == null && !value.text("ifRevision").equals(ZnodeRevision.MISSING)) {
@@ -103,25 +106,41 @@ record ConfigReleases(LocalClients clients) {
               ? null
               : new ZnodeStat(seen.czxid(), 0, 0, 0, 0, seen.version(), 0, 0, 0, 0, 0));
     }
-    if (value.flag("delete") && value.data() != null) {
+    boolean deletes = value.has("delete") && value.flag("delete");
+    if (deletes && value.data() != null) {
       throw new IllegalArgumentException("Expected a value or delete in " + key + ", found both.");
     }
-    return value.flag("delete") ? draft.delete(key) : draft.put(key, value.requiredData());
+    return deletes ? draft.delete(key) : draft.put(key, value.requiredData());
   }
 
-  CompletableFuture<Published> rollBack(ApiRequest request, Parameters in) {
+  CompletableFuture<?> rollBack(ApiRequest request, Parameters in) {
     int number = in.number("release");
-    return run(
+    return send(
         request,
         in,
-        releases ->
-            send(
-                request,
-                in,
-                in.flag("undo") ? releases.undo(number) : releases.rollbackTo(number)));
+        releases -> in.flag("undo") ? releases.undo(number) : releases.rollbackTo(number));
   }
 
-  private static CompletableFuture<Published> send(ApiRequest request, Parameters in, Draft draft) {
+  private CompletableFuture<?> send(
+      ApiRequest request, Parameters in, Function<Releases, Draft> changes) {
+    Function<Releases, Draft> draft = changes.andThen(it -> complete(it, in));
+    return Rollouts.choose(
+        in.flag("ask") || in.flag("force"),
+        in,
+        () ->
+            run(
+                    request,
+                    in,
+                    releases -> {
+                      request.requireCurrent();
+                      return draft.apply(releases).publishAsync();
+                    })
+                .thenApply(
+                    made -> new Published(made.isPresent(), made.map(Entry::of).orElse(null))),
+        () -> rollouts.start(request, in, draft));
+  }
+
+  private static Draft complete(Draft draft, Parameters in) {
     if (in.has("message")) {
       draft.message(in.text("message"));
     }
@@ -129,10 +148,26 @@ record ConfigReleases(LocalClients clients) {
       draft.after(in.number("ifNewest"));
     }
     Write.guardOf(in).forEach(draft::with);
-    request.requireCurrent();
-    return draft
-        .publishAsync()
-        .thenApply(made -> new Published(made.isPresent(), made.map(Entry::of).orElse(null)));
+    return draft;
+  }
+
+  CompletableFuture<ConfigStatus> status(ApiRequest request, Parameters in) {
+    // Without the first read, a protected path would look like one without readers.
+    return run(
+        request,
+        in,
+        releases -> releases.newestAsync().thenCompose(allowed -> ConfigStatus.read(releases)));
+  }
+
+  CompletableFuture<?> approve(ApiRequest request, Parameters in) {
+    return run(
+            request, in, releases -> releases.approveAsync(in.text("rollout"), in.number("stage")))
+        .thenApply(done -> Map.of());
+  }
+
+  CompletableFuture<?> abort(ApiRequest request, Parameters in) {
+    return run(request, in, releases -> releases.abortAsync(in.text("rollout")))
+        .thenApply(done -> Map.of());
   }
 
   CompletableFuture<Map<String, String>> purge(ApiRequest request, Parameters in) {

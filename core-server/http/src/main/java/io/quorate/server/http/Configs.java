@@ -13,24 +13,24 @@ import io.quorate.data.DataLimits;
 import io.quorate.data.HistoryEntry;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.config.Documents;
+import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.server.web.HttpProblem;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoints for configurations. */
 final class Configs {
 
   private final LocalClients clients;
+  private final Rollouts rollouts;
   private final View view;
 
   record State(
@@ -49,7 +49,8 @@ final class Configs {
     }
   }
 
-  Configs(FairScheduler scheduler, LocalClients clients) {
+  Configs(FairScheduler scheduler, LocalClients clients, Rollouts rollouts) {
+    this.rollouts = rollouts;
     this.clients = clients;
     view = new View(scheduler, clients, WatchScope.ZNODE, true, Configs::read);
   }
@@ -103,11 +104,7 @@ final class Configs {
     String path = current.path();
     Function<Znode, State> toState =
         old ->
-            State.of(
-                path,
-                ZnodeRevision.of(old.stat()),
-                old.data(),
-                old.stat().version() - next);
+            State.of(path, ZnodeRevision.of(old.stat()), old.data(), old.stat().version() - next);
     CompletableFuture<State> stored =
         earlier(client, path, now)
             .thenCompose(
@@ -126,7 +123,7 @@ final class Configs {
     return view.answer(request, in, in.recipePath("path"));
   }
 
-  CompletableFuture<Write.Written> set(ApiRequest request, Parameters in) {
+  CompletableFuture<?> set(ApiRequest request, Parameters in) {
     String path = in.recipePath("path");
     if (ConfigZnodes.isSkipped(path)) {
       throw HttpProblem.Code.INVALID_REQUEST.because(
@@ -134,6 +131,25 @@ final class Configs {
     }
     byte[] data = in.requiredData();
     Write write = new Write(clients, request, in, path);
+    return Rollouts.choose(
+        in.flag("ask"),
+        in,
+        () -> setPlainly(request, in, path, data, write),
+        () ->
+            write.unlessRepeated(
+                further ->
+                    rollouts.start(
+                        request,
+                        in,
+                        releases -> {
+                          Draft draft = releases.draft().message(in.text("message"));
+                          further.forEach(draft::with);
+                          return Parameters.validated(() -> ConfigReleases.add(draft, "", in));
+                        })));
+  }
+
+  private CompletableFuture<Write.Written> setPlainly(
+      ApiRequest request, Parameters in, String path, byte[] data, Write write) {
     return write.repeat(
         clients.of(request.user()),
         (inTime, further) ->
@@ -177,7 +193,7 @@ final class Configs {
               ZnodeStat stat = found.map(Znode::stat).orElse(null);
               write.checkRevision(stat);
               List<Op> ops = Parents.replace(path, found.orElse(null), data);
-              ops.add(0, Op.release(path, in.text("message")));
+              ops.add(0, Op.release(path, in.text("message"), "", -1, -1, in.flag("force")));
               ops.addAll(further.ops(stat));
               return client.multiAsync(ops);
             })

@@ -29,8 +29,10 @@ final class Description {
    */
   record Operation(
       String id, String method, JsonNode schema, Map<String, Pattern> patterns, boolean takesKey) {
+    /** A release can be large, so it waits only as an {@link HttpApi.Later}. */
     boolean canWait() {
-      return schema.path("properties").has("waitMillis");
+      return schema.path("properties").has("waitMillis")
+          && !schema.path("properties").has("stages");
     }
   }
 

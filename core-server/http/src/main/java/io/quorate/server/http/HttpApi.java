@@ -20,6 +20,8 @@ import io.netty.util.ReferenceCountUtil;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.data.Identity;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Rollout;
+import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.server.Frontends;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.base.Invariant;
@@ -58,6 +60,9 @@ public final class HttpApi implements HttpProtocol {
   private static final Duration LOAD_DELAY = Duration.ofSeconds(2);
 
   private record Outcome(String operation, int status) {}
+
+  /** The answer to a request that only waits from now on, so its body no longer counts. */
+  record Later(CompletableFuture<Response> response) {}
 
   private final QuorateServer server;
   private final EventLoops loops;
@@ -144,6 +149,22 @@ public final class HttpApi implements HttpProtocol {
             failure -> CompletableFuture.failedFuture(ClientFailures.toProblem(failure)));
   }
 
+  /**
+   * Drives a rollout in a session of its own, until it ends or this server stops. The function must
+   * not block. The future fails only with an {@link HttpProblem}.
+   */
+  public CompletableFuture<Rollout> startRollout(
+      User user, String root, Function<Releases, Rollout> rollout) {
+    return inTurn(user, () -> routes.get().rollouts().start(user, root, rollout))
+        .exceptionallyCompose(
+            failure -> CompletableFuture.failedFuture(ClientFailures.toProblem(failure)));
+  }
+
+  /** Returns the status of a rollout from {@link #startRollout}, until 10 minutes after its end. */
+  public CompletableFuture<RolloutStatus> rolloutStatus(User user, String id) {
+    return inTurn(user, () -> routes.get().rollouts().status(user, id));
+  }
+
   // ---- connections -----------------------------------------------------------------------------
 
   @Override
@@ -226,6 +247,7 @@ public final class HttpApi implements HttpProtocol {
                 operation != null && operation.canWait()
                     ? call(operation, request)
                     : memory.admit(request.body(), () -> call(operation, request)))
+        .thenCompose(Later::response)
         .exceptionally(failure -> ClientFailures.toProblem(failure).response())
         .thenApply(
             response -> {
@@ -261,7 +283,7 @@ public final class HttpApi implements HttpProtocol {
     }
   }
 
-  private CompletableFuture<Response> call(
+  private CompletableFuture<Later> call(
       Description.@Nullable Operation operation, ApiRequest request) {
     String path = pathOf(request.uri());
     if (operation == null) {
@@ -288,7 +310,14 @@ public final class HttpApi implements HttpProtocol {
         .of(operation)
         .answer(request.withoutBody(), parametersOf(operation, request))
         .thenApply(
-            value -> value instanceof Response whole ? whole : Response.ok(HttpJson.write(value)));
+            value ->
+                value instanceof Later later
+                    ? later
+                    : new Later(completedFuture(responseOf(value))));
+  }
+
+  private static Response responseOf(Object value) {
+    return value instanceof Response whole ? whole : Response.ok(HttpJson.write(value));
   }
 
   private static Parameters parametersOf(Description.Operation operation, ApiRequest request) {
@@ -328,6 +357,7 @@ public final class HttpApi implements HttpProtocol {
     closed = true;
     channels.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
     loop.execute(scheduler::close);
+    loop.execute(() -> routes.ifCreated().ifPresent(Routes::close));
     loop.submit(() -> clients.ifCreated().ifPresent(LocalClients::close))
         .awaitUninterruptibly(CLOSE_MILLIS_MAX);
     loops.close();

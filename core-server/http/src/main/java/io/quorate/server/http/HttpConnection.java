@@ -472,7 +472,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             () -> HttpConnection.this.send(NOTHING, true, HttpConnection.this::finish));
         return;
       }
-      boolean keepsAlive = HttpUtil.isKeepAlive(request) && !login.isFull();
+      // A load balancer may choose another server only for a new connection.
+      boolean isMisdirected = response.status() == HttpResponseStatus.MISDIRECTED_REQUEST.code();
+      boolean keepsAlive = HttpUtil.isKeepAlive(request) && !login.isFull() && !isMisdirected;
       HttpResponse start = response.head(keepsAlive);
       if (start.status().equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
         start.headers().set(HttpHeaderNames.ALLOW, api.methodAt(request.uri()));

@@ -3,7 +3,6 @@ package io.quorate.server.http;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.server.web.HttpProblem;
-import io.quorate.server.web.Response;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -107,7 +106,7 @@ final class HttpMemory {
   }
 
   /** Runs a request unless too many large ones are running. */
-  CompletableFuture<Response> admit(byte[] body, Supplier<CompletableFuture<Response>> request) {
+  <T> CompletableFuture<T> admit(byte[] body, Supplier<CompletableFuture<T>> request) {
     int colons = 0;
     for (byte each : body) {
       colons += each == ':' ? 1 : 0;

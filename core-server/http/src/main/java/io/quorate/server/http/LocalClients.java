@@ -89,6 +89,10 @@ final class LocalClients {
         });
   }
 
+  Executor parser() {
+    return parser;
+  }
+
   /** Like {@link #read}, after this server has applied all earlier changes. */
   <T> CompletableFuture<T> readLatest(
       User user, Function<QuorateClient, CompletableFuture<T>> read) {

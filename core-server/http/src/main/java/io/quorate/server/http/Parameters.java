@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,8 @@ final class Parameters {
           Set.of("minimum", "maximum"),
           "boolean",
           Set.of(),
+          "array",
+          Set.of("items", "minItems", "maxItems"),
           "object",
           Set.of("properties", "required", "additionalProperties"));
 
@@ -70,9 +73,10 @@ final class Parameters {
       }
     }
     schema.path("properties").forEach(Parameters::requireSupported);
-    if (schema.path("additionalProperties").isObject()) {
-      requireSupported(schema.path("additionalProperties"));
-    }
+    Stream.of("additionalProperties", "items")
+        .map(schema::path)
+        .filter(JsonNode::isObject)
+        .forEach(Parameters::requireSupported);
   }
 
   static Parameters ofBody(Description.Operation operation, byte[] body) {
@@ -104,13 +108,16 @@ final class Parameters {
           case "string" -> value.isTextual() ? expectedText(schema, value.asText()) : "a string";
           case "integer" -> expectedNumber(schema, value);
           case "boolean" -> value.isBoolean() ? null : "true or false";
+          case "array" -> expectedArray(schema, value);
           default -> value.isObject() ? null : "an object";
         };
     if (expected != null) {
-      // A lease is a secret, even with a typing error.
+      // These are secrets, even with a typing error.
       throw invalid(
           "Expected %s in %s, found %s.",
-          expected, name, name.equals("lease") ? "something else" : shown(value));
+          expected,
+          name,
+          Set.of("lease", "reader", "ticket").contains(name) ? "something else" : shown(value));
     }
     for (Map.Entry<String, JsonNode> field : value.properties()) {
       JsonNode known = schema.path("properties").path(field.getKey());
@@ -121,6 +128,9 @@ final class Parameters {
         throw invalid("Expected one of %s in %s, found '%s'.", names, name, field.getKey());
       }
       check(field.getKey(), type, field.getValue());
+    }
+    if (value.isArray()) {
+      value.forEach(item -> check(name, schema.path("items"), item));
     }
     for (JsonNode required : schema.path("required")) {
       if (!value.has(required.asText())) {
@@ -158,6 +168,14 @@ final class Parameters {
     return isInt && value.asInt() >= min && value.asInt() <= max
         ? null
         : "an integer from " + min + " to " + max;
+  }
+
+  private static @Nullable String expectedArray(JsonNode schema, JsonNode value) {
+    int min = schema.path("minItems").asInt(0);
+    int max = schema.path("maxItems").asInt(Integer.MAX_VALUE);
+    return value.isArray() && value.size() >= min && value.size() <= max
+        ? null
+        : "an array of " + min + " to " + max + " items";
   }
 
   private static String shown(JsonNode value) {
@@ -212,6 +230,11 @@ final class Parameters {
         .properties()
         .forEach(it -> objects.put(it.getKey(), new Parameters(patterns, each, it.getValue())));
     return objects;
+  }
+
+  /** Returns an array of strings; empty if it is missing. */
+  List<String> list(String name) {
+    return values.path(name).valueStream().map(JsonNode::asText).toList();
   }
 
   /** Returns an object of strings; empty if it is missing. */

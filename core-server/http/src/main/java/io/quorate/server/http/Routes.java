@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 /** The operations of the description, each with the method that answers it. */
 final class Routes {
   interface Endpoint {
-    /** Returns a future of a {@link Response}, or of a value for its JSON. */
+    /**
+     * Returns a future of a {@link Response}, of an {@link HttpApi.Later}, or of a value for its
+     * JSON.
+     */
     CompletableFuture<?> answer(ApiRequest request, Parameters in);
   }
 
@@ -21,6 +24,10 @@ final class Routes {
 
   /** By the {@code operationId} of the description. */
   private final Map<String, Endpoint> endpoints = new HashMap<>();
+
+  private final HostedSessions ofReaders;
+  private final HostedSessions ofRollouts;
+  private final Rollouts rollouts;
 
   Routes(QuorateServer server, FairScheduler scheduler, LocalClients clients) {
     Leases leases = new Leases(server, scheduler, clients);
@@ -40,15 +47,28 @@ final class Routes {
     endpoints.put("acquireLeadership", elections::acquire);
     endpoints.put("renewLeadership", elections::renew);
     endpoints.put("releaseLeadership", elections::release);
-    Configs configs = new Configs(scheduler, clients);
+    // The limits are separate, so that readers cannot block a release.
+    ofReaders = new HostedSessions(server, scheduler, clients, "readers");
+    ofRollouts = new HostedSessions(server, scheduler, clients, "rollouts");
+    rollouts = new Rollouts(clients, ofRollouts);
+    Configs configs = new Configs(scheduler, clients, rollouts);
     endpoints.put("getConfig", configs::get);
     endpoints.put("setConfig", configs::set);
-    ConfigReleases releases = new ConfigReleases(clients);
+    ConfigReleases releases = new ConfigReleases(clients, rollouts);
     endpoints.put("getReleases", releases::list);
     endpoints.put("getChanges", releases::changes);
     endpoints.put("publish", releases::publish);
     endpoints.put("rollBack", releases::rollBack);
     endpoints.put("purgeHistory", releases::purge);
+    endpoints.put("getConfigStatus", releases::status);
+    endpoints.put("approveStage", releases::approve);
+    endpoints.put("abortRollout", releases::abort);
+    endpoints.put("awaitRollout", rollouts::await);
+    ConfigReaders readers = new ConfigReaders(clients, ofReaders);
+    endpoints.put("openReader", readers::open);
+    endpoints.put("pollReader", readers::poll);
+    endpoints.put("answerTask", readers::answer);
+    endpoints.put("closeReader", readers::close);
     Services services =
         new Services(
             scheduler,
@@ -73,6 +93,15 @@ final class Routes {
     endpoints.put("requeue", znodes::requeue);
     endpoints.put(
         "getDescription", (request, in) -> completedFuture(Response.ok(description.text())));
+  }
+
+  Rollouts rollouts() {
+    return rollouts;
+  }
+
+  void close() {
+    ofRollouts.close();
+    ofReaders.close();
   }
 
   /** Returns the operation at a path; null if there is no such operation. */

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,9 @@ final class Write {
   private static final Duration RECEIPT_TIME = Duration.ofMinutes(10);
   private static final int KEY_CHARS_MAX = 255;
   private static final int ANCESTORS_MAX = 16;
+
+  /** Replaces the revision in a receipt. A rollout does not know it beforehand. */
+  private static final String BY_ROLLOUT = "rollout";
 
   record Written(String path, String revision, int version) {
     static Written of(String path, ZnodeRevision revision) {
@@ -103,7 +107,10 @@ final class Write {
   }
 
   private List<Op> withReceipt(String receipt, @Nullable ZnodeStat before) {
-    String revision = before == null ? "" : ZnodeRevision.of(before).next().toString();
+    return withReceipt(receipt, before == null ? "" : ZnodeRevision.of(before).next().toString());
+  }
+
+  private List<Op> withReceipt(String receipt, String revision) {
     CreateOptions options = CreateOptions.DEFAULT.withExpiry(RECEIPT_TIME).withParents();
     List<Op> ops = new ArrayList<>(guard);
     ops.add(Op.create(receipt, (fingerprint() + revision).getBytes(UTF_8), options));
@@ -127,6 +134,49 @@ final class Write {
                 completedFuture(client)
                     .thenCompose(it -> attempt.run(it, before -> withReceipt(at, before)))
                     .exceptionallyCompose(failure -> firstAnswerOr(client, at, failure)));
+  }
+
+  /**
+   * Starts a rollout, unless an earlier copy of the request has stored the value.
+   *
+   * @param rollout gets the further operations for its last transaction
+   */
+  CompletableFuture<?> unlessRepeated(Function<List<Op>, CompletableFuture<?>> rollout) {
+    if (key == null) {
+      return rollout.apply(guard);
+    }
+    QuorateClient client = clients.of(request.user());
+    return placeReceipt(client)
+        .thenCompose(
+            at ->
+                Znodes.find(client, at, Consistency.SESSION)
+                    .thenCompose(
+                        found -> {
+                          CompletableFuture<?> answer =
+                              found.isPresent()
+                                  ? firstAnswer(found.get())
+                                  : rollout.apply(withReceipt(at, BY_ROLLOUT));
+                          return answer.<Object>thenApply(it -> it);
+                        }));
+  }
+
+  /** The last stage may have undone the release, so the receipt alone proves no success. */
+  private CompletableFuture<Written> ifStillStored(long zxid) {
+    return clients
+        .of(request.user())
+        .existsAsync(path)
+        .thenApply(
+            found ->
+                found
+                    .filter(stat -> stat.mzxid() == zxid)
+                    .map(stat -> Written.of(path, ZnodeRevision.of(stat)))
+                    .orElseThrow(
+                        () ->
+                            HttpProblem.Code.CONFLICT.because(
+                                "An earlier request with this Idempotency-Key has stored %s, but"
+                                    + " the value was undone or replaced since. See"
+                                    + " config/releases.",
+                                path)));
   }
 
   private String fingerprint() {
@@ -196,6 +246,9 @@ final class Write {
     if (!text.startsWith(fingerprint)) {
       throw HttpProblem.Code.KEY_REUSED.because(
           "Another request has used this Idempotency-Key. Use a new key for each change.");
+    }
+    if (text.endsWith(BY_ROLLOUT)) {
+      return ifStillStored(found.stat().czxid());
     }
     ZnodeRevision replaced = ZnodeRevision.parse(text.substring(fingerprint.length()));
     // The receipt and a new znode are from the same transaction.

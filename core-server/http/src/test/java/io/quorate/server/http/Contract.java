@@ -95,15 +95,15 @@ public final class Contract {
   public static List<String> ofResponse(
       String method, String target, int status, String contentType, String body) {
     String response =
-        status == 200
-            ? pointerOf(method, new QueryStringDecoder(target).rawPath()) + "/responses/200"
+        status < 300
+            ? pointerOf(method, new QueryStringDecoder(target).rawPath()) + "/responses/" + status
             : "/components/responses/Problem";
     String schema = response + "/content/" + contentType.replace("/", "~1") + "/schema";
     if (DOCUMENT.at(schema).isMissingNode()) {
       return List.of("unexpected content type " + contentType);
     }
     JsonNode json = parse(body);
-    return status != 200 && json.path("status").asInt() != status
+    return status >= 300 && json.path("status").asInt() != status
         ? List.of("the status of the problem is not " + status)
         : check(schema, json);
   }

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.recipes.config.Releases;
 import io.quorate.server.http.RawConnection.Answer;
 import io.quorate.server.security.Users;
 import io.quorate.server.transport.Await;
@@ -72,6 +74,8 @@ class TenantsTest extends HttpFixture {
     usual.putAll(Map.of("host", "h", "port", 1, "value", "data", "fencingToken", "1"));
     usual.putAll(Map.of("ttlMillis", 60_000, "reason", "r"));
     usual.putAll(Map.of("release", 1, "values", Map.of("", Map.of("value", "new"))));
+    usual.putAll(Map.of("paths", List.of("/bob/a"), "rollout", "1", "stage", 1, "task", 1));
+    usual.putAll(Map.of("reader", "1-" + "0".repeat(32), "ticket", "1-" + "0".repeat(32)));
     newLease();
     return admin;
   }
@@ -130,7 +134,7 @@ class TenantsTest extends HttpFixture {
     RawConnection shared = connect();
     shared.ask(call(BOB, "setConfig")).text("revision");
     for (Operation operation : ALL) {
-      if (operation.takes("path") || operation.takes("root")) {
+      if (Stream.of("path", "paths", "root").anyMatch(operation::takes)) {
         String lease = shared.ask(call(ANN, "createLease")).text("lease");
         shared.ask(call(BOB, "getZnode")).text("value");
         assertThat(shared.ask(call("", operation.id())).code()).isEqualTo("login-required");
@@ -168,6 +172,33 @@ class TenantsTest extends HttpFixture {
       assertThat(ask(BOB, id, "path", "/bob/" + id).status()).isEqualTo(200);
       assertThat(ask(ANN, id, "path", "/bob/" + id).code()).as(id).isEqualTo("forbidden");
     }
+  }
+
+  @Test
+  void userThatMayOnlyRead_refusesAValue_andNobodyAnswersInItsPlace() throws Exception {
+    QuorateClient admin = startTenants();
+    ask(BOB, "setConfig").text("revision");
+    admin.setAcl(
+        "/bob/a",
+        List.of(ownedBy("bob").get(0), new Acl(Acl.READ, new Identity(Identity.USER, "ann"))));
+    usual.put("reader", ask(ANN, "openReader").text("reader"));
+    usual.putAll(Map.of("waitMillis", LONG_WAIT, "deadlineMillis", LONG_WAIT));
+    ask(ANN, "answerTask", "task", nextTask()).text("counted");
+    Await.until("her report", () -> !new Releases(admin, "/bob").readersAsync().join().isEmpty());
+
+    usual.put("ticket", ask(BOB, "publish", "waitMillis", 0).json().path("ticket"));
+    usual.put("task", nextTask());
+    assertThat(ask(BOB, "answerTask").code()).isEqualTo("lease-ended");
+    ask(ANN, "answerTask", "problem", "too new").text("counted");
+    assertThat(ask(BOB, "awaitRollout").body()).contains("not-released", "too new");
+
+    admin.setAcl("/bob/a", ownedBy("bob"));
+    admin.set("/bob/a", bytes("secret"));
+    assertThat(ask(ANN, "pollReader", "waitMillis", 100).body()).doesNotContain("secret");
+  }
+
+  private JsonNode nextTask() throws IOException {
+    return ask(ANN, "pollReader").json().at("/task/id");
   }
 
   /** hashicorp/consul#20876: a blocking query whose token had expired got an empty success. */
@@ -344,7 +375,7 @@ class TenantsTest extends HttpFixture {
 
     Map<Operation, RawConnection> delayed = new HashMap<>();
     for (Operation operation : ALL) {
-      if (operation.takes("path") || operation.takes("root")) {
+      if (Stream.of("path", "paths", "root").anyMatch(operation::takes)) {
         delayed.put(operation, connect());
         delayed.get(operation).send(call(BOB, operation.id(), "path", pathFor(operation)).bytes());
       }

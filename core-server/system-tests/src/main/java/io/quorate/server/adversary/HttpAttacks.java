@@ -12,6 +12,7 @@ import io.quorate.server.http.Call;
 import io.quorate.server.http.Operation;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,8 @@ final class HttpAttacks {
     usual.putAll(Map.of("release", 1, "values", Map.of("a.yml", Map.of("value", "a: 1"))));
     usual.putAll(Map.of("path", TARGET, "root", ROOT, "service", "t", "id", "i", "owner", "o"));
     usual.putAll(Map.of("host", "h", "port", 1, "value", "", "fencingToken", "1", "reason", "r"));
+    usual.putAll(Map.of("paths", List.of(TARGET), "rollout", "1", "stage", 1, "task", 1));
+    usual.putAll(Map.of("reader", "1-" + "0".repeat(32), "ticket", "1-" + "0".repeat(32)));
     usual.put("lease", newLease());
   }
 
@@ -62,6 +65,7 @@ final class HttpAttacks {
         attack("slow and huge headers", HttpAttacks::headers),
         attack("pipelines behind a wait", HttpAttacks::pipelines),
         attack("a flood of leases", HttpAttacks::leases),
+        attack("a flood of readers and rollouts", HttpAttacks::readers),
         attack("a flood of waiters", HttpAttacks::waiters),
         attack("a flood of followers", HttpAttacks::followers),
         attack("abrupt disconnects", HttpAttacks::disconnects));
@@ -107,6 +111,9 @@ final class HttpAttacks {
       case "string" -> start + "a".repeat(length - start.length());
       case "integer" -> schema.path("maximum").asLong();
       case "boolean" -> true;
+      case "array" ->
+          Collections.nCopies(
+              schema.path("maxItems").asInt(), limitOf(operation, schema.path("items")));
       case "object" ->
           IntStream.range(0, 9_000).boxed().collect(Collectors.toMap(i -> "a" + i, i -> ""));
       default -> throw new IllegalArgumentException("Expected a known type, found " + schema);
@@ -264,6 +271,16 @@ final class HttpAttacks {
     crowd.send(size(50, 10), i -> request.repeat(each).getBytes(UTF_8));
     crowd.read(each);
     hold("with all leases");
+  }
+
+  private void readers() {
+    create(TARGET, null);
+    for (String id : List.of("openReader", "publish")) {
+      byte[] request = bytesOf(call(id, "dryRun", true, "waitMillis", 0));
+      crowd.send(size(2_000, 10), i -> request);
+      crowd.read(1);
+      hold("after " + id);
+    }
   }
 
   /** Each waiter sends two copies of its request, and one of them has a padded body. */

@@ -98,9 +98,17 @@ final class HttpTarget implements FuzzTarget {
         boolean prepares =
             Stream.of("lease", "fencingToken", "id", "release").anyMatch(operation::takes)
                 && damage.random().nextBoolean();
-        SchemaValues values =
-            new SchemaValues(damage, prepares ? withLeaseFor(operation, known) : known, oddOneIn);
+        Map<String, List<String>> fitting = prepares ? withLeaseFor(operation, known) : known;
+        if (Stream.of("reader", "ticket", "rollout").anyMatch(operation::takes)) {
+          fitting = withRolloutFor(operation, root + "-rollout-" + i);
+        }
+        SchemaValues values = new SchemaValues(damage, fitting, oddOneIn);
         successes += attempt(operation, damage, values, known) ? 1 : 0;
+        if (fitting.containsKey("rollout")) {
+          ask(
+              "abortRollout",
+              Map.of("path", fitting.get("path").get(0), "rollout", fitting.get("rollout").get(0)));
+        }
         server.checkHealth();
       }
     } finally {
@@ -125,6 +133,7 @@ final class HttpTarget implements FuzzTarget {
             "after", List.of("0"),
             "Last-Event-ID", List.of("0"))
         .forEach((name, texts) -> known.put(name, new ArrayList<>(texts)));
+    known.put("paths", List.of(root + "-read"));
     known.put(Operation.KEY, List.of(root + "-1", root + "-2", root + "-3"));
     return known;
   }
@@ -178,6 +187,48 @@ final class HttpTarget implements FuzzTarget {
     return fitting;
   }
 
+  /** Returns the values of a new reader, or of a rollout that waits for approval. */
+  private Map<String, List<String>> withRolloutFor(Operation operation, String path)
+      throws IOException {
+    if (operation.takes("reader")) {
+      return Map.of(
+          "reader", List.of(ask("openReader", Map.of("paths", List.of(path))).text("reader")));
+    }
+    JsonNode run =
+        ask(
+                "setConfig",
+                Map.of(
+                    "path",
+                    path,
+                    "value",
+                    "1",
+                    "stages",
+                    "1",
+                    "observeMillis",
+                    0,
+                    "approval",
+                    true,
+                    "waitMillis",
+                    0))
+            .json();
+    String ticket = run.path("ticket").asText();
+    while (!run.required("rollout").path("phase").asText().equals("waiting")) {
+      run = ask("awaitRollout", Map.of("ticket", ticket, "waitMillis", 1)).json();
+    }
+    return Map.of(
+        "path",
+        List.of(path),
+        "ticket",
+        List.of(ticket),
+        "rollout",
+        List.of(run.at("/rollout/id").asText()));
+  }
+
+  private Answer ask(String id, Map<String, ?> fields) throws IOException {
+    return ask(
+        operations.stream().filter(it -> it.id().equals(id)).findAny().orElseThrow().with(fields));
+  }
+
   /** No request of the API makes a dead letter. */
   private String deadLetter(String path) throws IOException, InterruptedException {
     QuorateClient client = server.client();
@@ -221,7 +272,7 @@ final class HttpTarget implements FuzzTarget {
     if (answer.status() == 200 && !operation.id().equals("getDescription")) {
       learn(known, answer);
     }
-    if (answer.status() == 200) {
+    if (answer.status() < 300) {
       succeeded.add(operation.id());
     }
     return answer.status() == 200;
@@ -232,7 +283,9 @@ final class HttpTarget implements FuzzTarget {
     long max = operation.schema().at("/properties/waitMillis/maximum").asLong();
     JsonNode wait = fields.path("waitMillis");
     if (fields instanceof ObjectNode object
-        && (wait.isMissingNode() ? fields.has("after") : wait.asLong() == max)) {
+        && (wait.isMissingNode()
+            ? Stream.of("after", "stages", "ticket", "reader").anyMatch(fields::has) && max > 0
+            : wait.asLong() == max)) {
       object.put("waitMillis", 3);
     }
   }

@@ -88,6 +88,8 @@ final class SchemaValues {
     return switch (schema.path("type").asText()) {
       case "object" -> object(schema);
       case "string" -> JSON.textNode(text(name, schema));
+      case "array" ->
+          oneIn(oddOneIn) ? JSON.arrayNode() : JSON.arrayNode().add(of(name, schema.path("items")));
       case "integer" -> integer(schema);
       case "boolean" -> JSON.booleanNode(oneIn(2));
       default -> throw new IllegalArgumentException("Expected a known type, found " + schema);

@@ -746,8 +746,38 @@ class AccessMatrixTest {
     return Map.of("lease", lease.text("lease"), "sessionId", lease.text("sessionId"));
   }
 
+  private Map<String, Object> waitingRollout(String path) throws IOException {
+    Call set =
+        Operation.of("setConfig")
+            .with(
+                Map.of(
+                    "path",
+                    path,
+                    "value",
+                    SECRET,
+                    "stages",
+                    "1",
+                    "observeMillis",
+                    0,
+                    "approval",
+                    true,
+                    "waitMillis",
+                    0));
+    var run = ask(Actor.OWNER, set).json();
+    Call wait =
+        Operation.of("awaitRollout").with(Map.of("ticket", run.path("ticket"), "waitMillis", 10));
+    while (!run.required("rollout").path("phase").asText().equals("waiting")) {
+      run = ask(Actor.OWNER, wait).json();
+    }
+    return Map.of("ticket", run.path("ticket"), "rollout", run.at("/rollout/id"));
+  }
+
   private void checkOperation(HttpAccessMatrix.Row row, Map<Actor, Map<String, Object>> fields)
       throws Exception {
+    if (row.operation().takes("rollout")) {
+      Map<String, Object> waiting = waitingRollout(row.path());
+      fields.values().forEach(each -> each.putAll(waiting));
+    }
     for (Actor actor : EnumSet.complementOf(EnumSet.of(Actor.OWNER, Actor.ADMIN))) {
       String expected =
           switch (actor) {
@@ -778,8 +808,10 @@ class AccessMatrixTest {
     for (Call call : row.effect().equals("-") ? calls : List.of(calls.get(calls.size() - 1))) {
       Answer answer = ask(Actor.OWNER, call);
       assertThat(outcomeOf(answer)).as("%s: %s", call, answer).isEqualTo("ok");
-      if (answer.json().has("fencingToken")) {
-        fields.values().forEach(each -> each.put("fencingToken", answer.text("fencingToken")));
+      for (String name : List.of("fencingToken", "reader")) {
+        if (answer.json().has(name)) {
+          fields.values().forEach(each -> each.put(name, answer.text(name)));
+        }
       }
     }
     if (row.effect().equals("closeSession")) {

@@ -14,7 +14,8 @@ final class HttpAccessMatrix {
   /**
    * The rows run in this order, and only the owner keeps a lease until it ends. The columns are the
    * operation, its audited effect for the owner, the answer for a reader, the answer for any other
-   * identity, and the path. "no-op" is a success with {@code ended: false}.
+   * identity, and the path. "no-op" is a success with {@code ended: false}. All use the reader and
+   * the ticket of the owner.
    */
   private static final String ROWS =
       """
@@ -39,6 +40,14 @@ final class HttpAccessMatrix {
       getReleases       -            ok         forbidden /billing/config
       getChanges        -            ok         forbidden /billing/config
       rollBack          release      forbidden  forbidden /billing/config
+      getConfigStatus   -            ok         forbidden /billing/config
+      openReader        connect      ok         forbidden -
+      pollReader        -            lease-ended lease-ended -
+      answerTask        -            lease-ended lease-ended -
+      closeReader       -            no-op      no-op     -
+      approveStage      -            forbidden  not-found /billing/approved
+      awaitRollout      -            not-found  not-found -
+      abortRollout      -            forbidden  not-found /billing/aborted
       purgeHistory      purgeHistory forbidden  forbidden /billing/leaked
       register          create       forbidden  forbidden /services/billing/http
       getServices       -            ok         ok        -
@@ -67,6 +76,7 @@ final class HttpAccessMatrix {
         fields.putAll(Map.of("id", "one", "reason", "test", "weight", 1));
       }
       fields.putAll(Map.of("release", 2, "values", Map.of("", Map.of("value", "published"))));
+      fields.putAll(Map.of("paths", List.of("/billing/read"), "task", 1, "stage", 1));
       Call plain = operation.with(fields);
       List<Call> calls = new ArrayList<>(List.of(plain));
       if (operation.headers().containsKey(Operation.KEY)) {

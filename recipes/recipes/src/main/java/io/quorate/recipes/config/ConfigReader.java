@@ -177,6 +177,19 @@ public final class ConfigReader implements AutoCloseable {
   }
 
   /**
+   * Reads on behalf of another process, which logs its own rejections. The check of {@link #health}
+   * must ask that process, so that a stage notices its death.
+   *
+   * @param checksHealth false if its answers show only that it is alive
+   * @return this
+   */
+  public ConfigReader remote(boolean checksHealth) {
+    context.isRemote = true;
+    context.checksOnlyLiveness = !checksHealth;
+    return this;
+  }
+
+  /**
    * Follows one path, and reports there.
    *
    * @param root a value or a folder

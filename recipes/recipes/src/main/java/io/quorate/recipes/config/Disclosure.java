@@ -56,7 +56,11 @@ final class Disclosure {
 
   /** Returns a reason in the form for the reports at some subjects. Never fails. */
   static CompletableFuture<String> of(
-      QuorateClient client, String reason, ConfigReader.Values values, Set<String> subjects) {
+      QuorateClient client,
+      String reason,
+      ConfigReader.Values values,
+      Set<String> subjects,
+      boolean logs) {
     SortedMap<String, String> texts = new TreeMap<>();
     Stream.of(values.stored(), values.znodes())
         .flatMap(znodes -> znodes.entrySet().stream())
@@ -79,9 +83,11 @@ final class Disclosure {
               if (!open.contains(false)) {
                 return masked;
               }
-              LOG.warn(
-                  "The report hides this reason, because its readers may not read all values: {}",
-                  masked);
+              if (logs) {
+                LOG.warn(
+                    "The report hides this reason, because its readers may not read all values: {}",
+                    masked);
+              }
               return RolloutTexts.list(values.isCandidate() ? values.proposed() : subjects)
                   + ": see the log of the process";
             });
@@ -94,6 +100,9 @@ final class Disclosure {
 
   /** Masks single words, because a parser may quote only a part of a password. */
   static String mask(String reason, Map<String, String> textsByPath) {
+    // A large value can have very many words, so only those of the reason are kept.
+    Set<String> quoted = words(reason).collect(Collectors.toSet());
+    List<String> cut = quoted.stream().filter(word -> reason.contains(word + "...")).toList();
     NavigableSet<String> secrets = new TreeSet<>();
     textsByPath.forEach(
         (path, text) -> {
@@ -106,6 +115,7 @@ final class Disclosure {
                       .flatMap(it -> it.matcher(text).results())
                       .map(it -> it.group(1)))
               .flatMap(Disclosure::words)
+              .filter(word -> quoted.contains(word) || cut.stream().anyMatch(word::startsWith))
               .forEach(secrets::add);
         });
     return WORD.matcher(reason)

@@ -38,7 +38,10 @@ final class HealthProbe {
 
   /** Returns whether there is a health check, and all of it passed before the candidate. */
   boolean isConclusive() {
-    return failedBefore != null && failedBefore.isEmpty() && !context.healthChecks().isEmpty();
+    return failedBefore != null
+        && failedBefore.isEmpty()
+        && !context.healthChecks().isEmpty()
+        && !context.checksOnlyLiveness;
   }
 
   /** Returns whether a check that began in this round has passed. */

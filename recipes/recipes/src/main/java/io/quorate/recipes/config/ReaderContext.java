@@ -28,6 +28,8 @@ final class ReaderContext {
   Set<String> subjects = Set.of();
 
   volatile @Nullable Supplier<CompletableFuture<Map<String, String>>> health;
+  boolean isRemote;
+  boolean checksOnlyLiveness;
 
   private final Executor executor;
   private final Runnable step;
@@ -85,7 +87,7 @@ final class ReaderContext {
   }
 
   CompletableFuture<String> publishable(String reason, ConfigReader.Values values) {
-    return Disclosure.of(client, reason, values, subjects);
+    return Disclosure.of(client, reason, values, subjects, !isRemote);
   }
 
   List<Supplier<CompletableFuture<Map<String, String>>>> healthChecks() {

@@ -82,6 +82,17 @@ public final class SubtreeFollower {
   private static final Duration REST_PER_ZNODE = Duration.ofNanos(100_000);
   private static final Duration REST_MAX = Duration.ofMillis(50);
 
+  /** Hears of the heap that the followers of a client take. Set it with {@code spi().shared}. */
+  public interface Usage {
+    /** Runs on the I/O thread. The number is negative if they need less. */
+    void grew(long bytes);
+
+    /** Estimates the heap for one znode. */
+    static long of(String path, int dataBytes) {
+      return 256 + 2L * path.length() + dataBytes;
+    }
+  }
+
   /** Hears about the subtree, on the owner's executor. */
   public interface Owner {
     /**
@@ -588,7 +599,13 @@ public final class SubtreeFollower {
     }
   }
 
+  private static long bytesOf(String path, @Nullable Znode znode) {
+    return znode == null ? 0 : Usage.of(path, znode.stat().dataLength());
+  }
+
   private void noteChange(String path, @Nullable Znode was, @Nullable Znode now) {
+    Usage usage = client.spi().shared(Usage.class, () -> bytes -> {});
+    usage.grew(bytesOf(path, now) - bytesOf(path, was));
     untold.merge(
         path,
         new ZnodeChange(path, was, now),

@@ -61,14 +61,20 @@ final class Examples implements AutoCloseable {
 
   /** Starts the lock example with another path, so that several copies can hold a lock at once. */
   Program startLock(Language language, String path, int invoices) throws IOException {
+    return startCopy(language, "lock", "/locks/ledger", path, language.toString(), "" + invoices);
+  }
+
+  /** Starts an example in which a text is replaced. */
+  Program startCopy(
+      Language language, String example, String text, String replacement, String... arguments)
+      throws IOException {
     Path folder = Language.ROOT.resolve(language.toString());
-    Path copy = Files.createTempDirectory(directory, "lock");
-    for (String name : List.of("quorate" + language.suffix, "lock" + language.suffix)) {
+    Path copy = Files.createTempDirectory(directory, example);
+    for (String name : List.of("quorate" + language.suffix, example + language.suffix)) {
       String code = Files.readString(folder.resolve(name));
-      Files.writeString(copy.resolve(name), code.replace("/locks/ledger", path));
+      Files.writeString(copy.resolve(name), code.replace(text, replacement));
     }
-    return run(
-        language, copy.resolve("lock" + language.suffix), language.toString(), "" + invoices);
+    return run(language, copy.resolve(example + language.suffix), arguments);
   }
 
   private Program run(Language language, Path file, String... arguments) {

@@ -9,6 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.Quorate;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.config.ReaderStatus;
+import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Rollout;
+import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
@@ -189,7 +194,7 @@ class JobsTest {
 
   @Test
   void configuration_losesNoUpdate_andFollowersResumeAtAnotherServerWithoutAGap() throws Exception {
-    List<Program> followers = startEach("config");
+    List<Program> followers = startEach("versions");
     awaitAll(followers, "the limit is not set");
     awaitSuccess(examples.start(Language.PYTHON, "update"));
     awaitAll(followers, "the limit is 10");
@@ -209,6 +214,95 @@ class JobsTest {
           .isEqualTo(Stream.of(20, 30, 40, 50, 60, 70).map(it -> "the limit is " + it).toList());
     }
     watch.awaitLine("reloaded with 70");
+  }
+
+  /** Starts an example with a configuration of its own. */
+  private Program startForRollouts(Language language, String example) throws IOException {
+    return examples.startCopy(language, example, "/config/limit", "/staged/limit");
+  }
+
+  private static Rollout rollOut(String value, Stages stages) {
+    return java.releases("/staged")
+        .draft()
+        .put("limit", value.getBytes(UTF_8))
+        .rollout()
+        .stages(stages)
+        .deadline(TIMEOUT)
+        .start();
+  }
+
+  @Test
+  void rollouts_areRefusedWithdrawnAndCompleted_andACandidateEndsWithTheContact() throws Exception {
+    Releases releases = java.releases("/staged");
+    Stages quick = Stages.parse("3").observe(Duration.ZERO);
+    List<Program> readers = new ArrayList<>();
+    for (Language language : Language.values()) {
+      readers.add(startForRollouts(language, "config"));
+    }
+    awaitAll(readers, "the limit is not set");
+    ServerProcesses.await(
+        "three reports",
+        () ->
+            releases.readersAsync().join().stream()
+                    .filter(it -> it.state() == ReaderStatus.State.APPLIED)
+                    .count()
+                == 3);
+
+    assertThat(rollOut("sixty", quick).await().processes())
+        .hasSize(3)
+        .allMatch(it -> it.reason().equals("the limit is not a number"));
+
+    for (Language language : Language.values()) {
+      Program reader = readers.get(language.ordinal());
+      Rollout harmful = rollOut("1", Stages.parse("language=" + language).observe(TIMEOUT));
+      reader.awaitLine("the limit is 1");
+      Path overloaded = Files.createFile(directory.resolve("overloaded"));
+      assertThat(harmful.await().processes())
+          .filteredOn(it -> it.state() == RolloutStatus.State.UNHEALTHY)
+          .hasSize(1);
+      reader.awaitLine("the limit is not set");
+      Files.delete(overloaded);
+    }
+
+    releases.setPolicy("", quick);
+    for (Language language : Language.values()) {
+      awaitSuccess(startForRollouts(language, "update"));
+    }
+    for (Program reader : readers) {
+      assertThat(reader.awaitLine("the limit is 30"))
+          .containsExactly("the limit is 10", "the limit is 20", "the limit is 30");
+    }
+
+    Rollout cutOff = rollOut("2", quick.withApproval());
+    awaitAll(readers, "the limit is 2");
+    for (int id : servers.members()) {
+      Signal.STOP.send(servers.pid(id));
+    }
+    try {
+      awaitAll(readers, "the limit is 30");
+    } finally {
+      servers.kill(1);
+      Signal.CONT.send(servers.pid(2));
+      Signal.CONT.send(servers.pid(3));
+    }
+    assertThat(cutOff.await().succeeded()).isFalse();
+    ServerProcesses.await(
+        "a forced release",
+        () ->
+            releases
+                .draft()
+                .put("limit", "40".getBytes(UTF_8))
+                .rollout()
+                .force()
+                .deadline(Duration.ofMillis(1))
+                .start()
+                .awaitAsync()
+                .thenApply(RolloutStatus::succeeded)
+                .exceptionally(failure -> false)
+                .join());
+    for (Program reader : readers) {
+      assertThat(reader.awaitLine("the limit is 40")).doesNotContain("the limit is 2");
+    }
   }
 
   @Test
