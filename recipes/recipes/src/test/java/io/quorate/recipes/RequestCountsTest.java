@@ -278,6 +278,7 @@ class RequestCountsTest extends EnsembleFixture {
     assertHandOver(first, third);
   }
 
+  /** The report comes later, and many changes share it. */
   @Test
   void changeOfAConfig_costsOneWrite_andNoRead() throws Exception {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();

@@ -24,6 +24,8 @@ import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
 import io.quorate.recipes.internal.EnsembleFixture;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -427,6 +429,29 @@ class RolloutTest extends EnsembleFixture {
   }
 
   @Test
+  void localCopy_neverHasACandidate(@TempDir Path directory) throws IOException {
+    try (Quorate quorate = Quorate.on(client("a")).keepLocalCopy(directory)) {
+      Config<String> config = quorate.config(path + "/pool", Codec.TEXT).start();
+      ConfigTree tree = quorate.configTree(path).start();
+      awaitReport("a", 2);
+      waiting(pool("untested"));
+      assertThat(tree.value("pool")).contains(config.value()).contains("untested");
+    }
+
+    try (Stream<Path> files = Files.walk(directory)) {
+      assertThat(files.filter(Files::isRegularFile))
+          .hasSize(2)
+          .allSatisfy(
+              file ->
+                  assertThat(file)
+                      .content(StandardCharsets.ISO_8859_1)
+                      .contains("pool")
+                      .doesNotContain("untested"));
+    }
+  }
+
+  @Test
+  @Tag("long")
   void largestReleases_fitIntoTheirTransactions() {
     Quorate.on(client("a")).configTree(path).start();
     awaitReport("a", 1);
