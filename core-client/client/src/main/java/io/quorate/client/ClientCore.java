@@ -70,6 +70,7 @@ final class ClientCore {
   final String clientName;
   final Settings settings;
   final LongSupplier random;
+  final LongSupplier secrets;
   final Listeners<ConnectionState> stateListeners = new Listeners<>("onStateChange");
   final Listeners<SessionLoss> lossListeners = new Listeners<>("onSessionLost");
   final AtomicLong watchIds = new AtomicLong();
@@ -135,6 +136,7 @@ final class ClientCore {
     this.clock = () -> platformClock.getAsLong() - originNanos;
     this.disconnectedNanos = clock.getAsLong();
     this.random = platform.random();
+    this.secrets = platform.secrets();
     this.observations = settings.observations();
     MeterRegistry given = settings.meters();
     this.registry = given == null ? new CompositeMeterRegistry() : given;

@@ -78,6 +78,9 @@ public interface ClientSpi {
   /** {@return random bits for jitter} They are not suitable for secrets. */
   long nextLong();
 
+  /** {@return random bits that other clients cannot predict} */
+  long nextSecret();
+
   /**
    * {@return an executor that runs tasks in order, on the threads that complete this view's
    * futures} It never runs a task on the calling thread.

@@ -66,6 +66,11 @@ final class DefaultClientSpi implements ClientSpi {
   }
 
   @Override
+  public long nextSecret() {
+    return core.secrets.getAsLong();
+  }
+
+  @Override
   public Executor executor() {
     return executor;
   }

@@ -1,5 +1,6 @@
 package io.quorate.client.connection;
 
+import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
@@ -10,10 +11,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clock monotonic nanoseconds from any origin
  * @param random random bits for jitter
+ * @param secrets random bits that nobody can predict
  * @param threads runs callbacks; null for threads of the client itself
  */
 public record ClientPlatform(
-    LongSupplier clock, LongSupplier random, SessionIo io, @Nullable Executor threads) {
+    LongSupplier clock,
+    LongSupplier random,
+    LongSupplier secrets,
+    SessionIo io,
+    @Nullable Executor threads) {
+  /** Loads the JVM's generator of secrets only on demand, because that slows down a start. */
+  public ClientPlatform(
+      LongSupplier clock, LongSupplier random, SessionIo io, @Nullable Executor threads) {
+    this(clock, random, () -> new SecureRandom().nextLong(), io, threads);
+  }
 
   /** Returns the clock and the random numbers of the JVM, and connections through sockets. */
   public static ClientPlatform ofJvm(ConnectionSecurity security) {

@@ -72,7 +72,7 @@ final class Proposal {
     this.plan = plan;
     this.mode = mode;
     this.places = new RolloutZnodes(client.namespace());
-    this.nonce = "%016x%016x".formatted(client.spi().nextLong(), client.spi().nextLong());
+    this.nonce = "%016x%016x".formatted(client.spi().nextSecret(), client.spi().nextSecret());
   }
 
   /** Returns the entry with this suffix for each value. */
