@@ -14,7 +14,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
  * {@code samples/bin/dev benchmark}: lets all sides work in turn, and compares them round by round.
@@ -160,13 +159,18 @@ final class BenchmarkMain {
       stored = stored.withRoundTrip(nanos);
       measure("network", loopback.with(network), delayed);
     }
-    // A fleet has its own processes, because its callers stay connected.
-    Map<Boolean, List<Workload>> isFleet =
-        chosen.stream()
-            .filter(each -> !each.group.isDelayed())
-            .collect(Collectors.partitioningBy(each -> each.group == Workload.Group.FLEET));
-    measure("loopback", loopback, isFleet.getOrDefault(false, List.of()));
-    measure("fleet", loopback, isFleet.getOrDefault(true, List.of()));
+    measure(
+        "loopback",
+        loopback,
+        chosen.stream().filter(each -> !each.group.isDelayed() && !each.group.isFleet()).toList());
+    for (Workload.Group group : Workload.Group.values()) {
+      if (group.isFleet()) {
+        measure(
+            group.name().toLowerCase(Locale.ROOT),
+            loopback,
+            chosen.stream().filter(each -> each.group == group).toList());
+      }
+    }
     out.printf(
         "%n%n%s%nAll figures are in %s.%n", Tables.of(results) + Target.table(results), file());
     if (failed.isEmpty()) {
@@ -274,6 +278,10 @@ final class BenchmarkMain {
         for (int done = 0; System.nanoTime() - endNanos < 0; done++) {
           processes.run(FleetWorkloads.warmUp(done), side, -done, millis);
         }
+      }
+    } else if (workload.group == Workload.Group.ASK) {
+      if (!processes.hasRun(Side.QUORATE)) {
+        processes.run(Workload.of(AskWorkloads.WARM_UP), Side.QUORATE, 0, millis * FIRST_WARM_UP);
       }
     } else if (workload.group.unit == Workload.Unit.RATE) {
       for (Side side : sides) {

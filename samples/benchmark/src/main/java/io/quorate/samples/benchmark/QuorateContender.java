@@ -5,6 +5,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
@@ -21,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,18 @@ final class QuorateContender implements TreeCoordinator {
     return clients.get(number);
   }
 
-  private Quorate recipes(int client) {
+  /** Waits for the reports of so many readers. */
+  static void awaitReaders(Releases releases, int count) throws InterruptedException {
+    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
+    for (int found = releases.readers().size(); found != count; found = releases.readers().size()) {
+      if (System.nanoTime() - endNanos > 0) {
+        throw new IllegalStateException("Expected %d reports, found %d.".formatted(count, found));
+      }
+      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+    }
+  }
+
+  Quorate recipes(int client) {
     return Quorate.on(quorate(client));
   }
 
@@ -128,6 +141,7 @@ final class QuorateContender implements TreeCoordinator {
     Config<String> read = recipes(1).config(path, Codec.TEXT).initially("").start();
     written.await(TIMEOUT);
     read.await(TIMEOUT);
+    awaitReaders(recipes(0).releases(path), 2);
     read.onChange(now -> onChange.accept(now));
     return new Writer() {
       @Override

@@ -76,6 +76,12 @@ final class Tables {
   }
 
   private static List<Detail> details(Group group) {
+    if (group == Group.ASK) {
+      return List.of(
+          new Detail("longest s", "%.2f", each -> each.longestNanos() / 1e9),
+          new Detail("ms per reader", "%.2f", each -> each.nanos() / 1e6 / each.count()),
+          new Detail("CPU ms per reader", "%.2f", each -> each.cpuNanos() / 1e6 / each.count()));
+    }
     return switch (group.unit) {
       // The round of a busy lock cancels its longest waits, which would distort these columns.
       case RATE -> group.isBusy() ? List.of() : List.of(MEDIAN, SLOW, CPU);

@@ -38,6 +38,9 @@ record Target(String workload, List<Side> rivals, double goal) {
           new Target("fleet-load-500", BOTH, 1),
           new Target("fleet-register-2000", BOTH, 1),
           new Target("fleet-load-2000", BOTH, 1),
+          new Target("ask-250", List.of(), 2),
+          new Target("ask-500", List.of(), 2),
+          new Target("ask-1000", List.of(), 2),
           new Target("writes-1x1", ZOOKEEPER, 1.2),
           new Target("writes-million", ZOOKEEPER, 6),
           new Target("writes-million", List.of(Side.QUORATE_EMPTY), 0.85),
@@ -58,7 +61,7 @@ record Target(String workload, List<Side> rivals, double goal) {
             .toList();
     return Workload.ALL.stream()
         .filter(each -> ids.contains(each.id))
-        .filter(each -> !shortForm || each.group != Workload.Group.FLEET)
+        .filter(each -> !shortForm || !each.group.isFleet())
         .toList();
   }
 

@@ -84,6 +84,7 @@ final class Workload {
         Side.QUORATE),
     RECIPES("Recipes", Unit.RATE, Side.CURATOR, Side.QUORATE),
     FLEET("A fleet with 50 callers", Unit.DURATION, Side.CURATOR, Side.ETCD, Side.QUORATE),
+    ASK("Asking the readers before a release", Unit.DURATION, Side.QUORATE),
     /** Runs late, because its znodes stay in the servers. */
     YCSB("A million znodes", Unit.RATE, Side.ZOOKEEPER, Side.QUORATE),
     TREE_SIZE(
@@ -113,6 +114,11 @@ final class Workload {
       return unit == Unit.LATENCY || this == CACHED || isBusy();
     }
 
+    /** Whether the group needs its own processes, because its many clients stay connected. */
+    boolean isFleet() {
+      return this == FLEET || this == ASK;
+    }
+
     /** Whether the workloads are {@link BusyWorkloads}. */
     boolean isBusy() {
       return this == BUSY || this == BUSY_WAIT;
@@ -133,6 +139,7 @@ final class Workload {
               RawWorkloads.all(),
               CallWorkloads.all(),
               FleetWorkloads.all(),
+              AskWorkloads.all(),
               RecipeWorkloads.all())
           .flatMap(Collection::stream)
           .sorted(Comparator.comparing((Workload each) -> each.group))

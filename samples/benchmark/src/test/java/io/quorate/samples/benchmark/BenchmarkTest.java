@@ -275,4 +275,12 @@ class BenchmarkTest {
     assertThat(run(directory, "fleet-register-500 fleet-load-500"))
         .contains("|  | Quorate | Curator | etcd | lock: median ms |");
   }
+
+  @Test
+  @Tag("long")
+  void ask_getsTheAnswersOfAllReaders(@TempDir Path directory) throws Exception {
+    assertThat(run(directory, "ask-250 release-1000"))
+        .containsSubsequence(
+            "CPU ms per reader", "**Targets**", "ask 250 readers", "at most 2.00 s");
+  }
 }
