@@ -27,6 +27,8 @@ jobs:
             run: samples/bin/dev recipe-sim --minutes 60 --from "$((GITHUB_RUN_NUMBER * 1000000))"
           - name: Simulated turns of a lock
             run: samples/bin/dev recipe-sim --job turns --minutes 30 --from "$((GITHUB_RUN_NUMBER * 1000000))"
+          - name: Simulated rollouts
+            run: samples/bin/dev recipe-sim --job rollout --minutes 30 --from "$((GITHUB_RUN_NUMBER * 1000000))"
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }

@@ -35,12 +35,14 @@ final class ClientContext {
   private final QuorateClient client;
   private final RandomStream network;
   private final List<Job> jobs;
+  private final Runnable crash;
   private boolean settling;
   private boolean closing;
 
   /**
    * @param program the number of the program, from 0; the same in each incarnation
    * @param incarnation counted from 1
+   * @param crash kills the process, and starts its successor later
    */
   ClientContext(
       SimEnvironment environment,
@@ -48,7 +50,9 @@ final class ClientContext {
       int program,
       int incarnation,
       SimEnvironment.Clock clock,
-      List<Function<ClientContext, Job>> jobs) {
+      List<Function<ClientContext, Job>> jobs,
+      Runnable crash) {
+    this.crash = crash;
     this.environment = environment;
     this.monitor = monitor;
     this.program = program;
@@ -68,6 +72,7 @@ final class ClientContext {
                 security ->
                     new ClientPlatform(
                         () -> clock.nanos() - origin,
+                        own.source()::nextLong,
                         own.source()::nextLong,
                         process,
                         process.callbacks()))
@@ -202,11 +207,39 @@ final class ClientContext {
   /** Pauses the process until its session is lost, if the run has such faults. */
   CompletableFuture<Void> stall() {
     if (!settling && environment.faultEveryNanos("CLIENT_PAUSE") > 0) {
-      process.pause(environment.sessionTimeoutMillis() * 3 / 2 * RandomStream.MILLI);
+      freeze();
     }
     CompletableFuture<Void> awake = new CompletableFuture<>();
     after(RandomStream.MILLI, () -> awake.complete(null));
     return awake;
+  }
+
+  /** Pauses the process until its session is lost. */
+  void freeze() {
+    process.pause(tooLongNanos());
+  }
+
+  /** Cuts the machine off from all servers until its session is lost. */
+  void isolate() {
+    for (int server = 1; server <= environment.servers(); server++) {
+      environment.block(program, server, true, true, tooLongNanos());
+    }
+  }
+
+  private long tooLongNanos() {
+    return environment.sessionTimeoutMillis() * 3 / 2 * RandomStream.MILLI;
+  }
+
+  /** Kills the process. Sometimes its successor reaches no server at first. */
+  void crash() {
+    crash.run();
+    if (network.oneIn(4)) {
+      isolate();
+    }
+  }
+
+  void trace(String text) {
+    environment.trace(program, 0, text);
   }
 
   /** Delivers a message after a network delay, even if this process dies in the meantime. */

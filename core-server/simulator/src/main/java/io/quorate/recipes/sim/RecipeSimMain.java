@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   --seeds N         N seeds, from --from (0) on
  *   --from S          the first of them
  *   --preset P        of faults, see samples/bin/dev sim; all: in turn (default)
- *   --job NAME        partition, cached-lock or turns alone, instead of the default jobs
+ *   --job NAME        partition, cached-lock, turns or rollout, instead of the default jobs
  *   --threads T       seeds at a time; 1 (default) or more
  *   --mutant M        a deliberate mistake, see SimMutant
  *   --log full        one line per event
@@ -173,6 +173,7 @@ public final class RecipeSimMain {
                 return workload;
               },
               log);
+      made.get(0).close();
       add(outcome, made.get(0).monitor());
       return outcome;
     }
@@ -226,6 +227,7 @@ public final class RecipeSimMain {
     synchronized String text(double seconds) {
       EnumMap<Kind, Long> happened = new EnumMap<>(counts);
       happened.values().removeIf(count -> count == 0);
+      marks.values().removeIf(count -> count == 0);
       return String.format(
           Locale.ROOT,
           "%d seeds, %d failed, %d events in %.1f s%njoins and losses=%d, redeliveries=%d, lost"

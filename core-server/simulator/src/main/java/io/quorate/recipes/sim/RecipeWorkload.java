@@ -22,6 +22,9 @@ final class RecipeWorkload implements Application {
   /** This job runs alone, because it makes many calls at once. */
   static final String TURNS = "turns";
 
+  /** This job runs alone, because it needs more processes and kills them. */
+  static final String ROLLOUT = "rollout";
+
   private static final int PROGRAMS_MIN = 2;
   private static final int PROGRAMS_MAX = 4;
 
@@ -33,6 +36,7 @@ final class RecipeWorkload implements Application {
   private final List<Function<ClientContext, Job>> jobs;
 
   private final List<Program> programs = new ArrayList<>();
+  private @Nullable RolloutChecker rollouts;
   private boolean settling;
 
   /** A machine and the process that runs on it. */
@@ -49,7 +53,14 @@ final class RecipeWorkload implements Application {
     }
 
     private ClientContext begin() {
-      return new ClientContext(environment, monitor, number, ++incarnations, clock, jobs);
+      return new ClientContext(
+          environment,
+          monitor,
+          number,
+          ++incarnations,
+          clock,
+          jobs,
+          () -> die(random.between(50, 1_000) * RandomStream.MILLI));
     }
 
     void die(long downNanos) {
@@ -98,6 +109,13 @@ final class RecipeWorkload implements Application {
       return new RecipeWorkload(
           environment, List.of(one -> new TurnJob(one, unserved), ForeignLockJob::new));
     }
+    if (job.equals(ROLLOUT)) {
+      RolloutChecker checker = new RolloutChecker(environment);
+      RecipeWorkload workload =
+          new RecipeWorkload(environment, List.of(one -> new RolloutJob(one, checker)));
+      workload.rollouts = checker;
+      return workload;
+    }
     throw new IllegalArgumentException("unknown job " + job);
   }
 
@@ -107,7 +125,7 @@ final class RecipeWorkload implements Application {
 
   @Override
   public void begin() {
-    int count = (int) random.between(PROGRAMS_MIN, PROGRAMS_MAX);
+    int count = (int) random.between(PROGRAMS_MIN, PROGRAMS_MAX) + (rollouts == null ? 0 : 2);
     for (int i = 0; i < count; i++) {
       programs.add(new Program(i));
     }
@@ -195,8 +213,23 @@ final class RecipeWorkload implements Application {
   }
 
   @Override
+  public void committed() {
+    if (rollouts != null) {
+      rollouts.committed();
+    }
+  }
+
+  /** Deletes the files of the run. */
+  void close() {
+    if (rollouts != null) {
+      rollouts.close();
+    }
+  }
+
+  @Override
   public void ended() {
-    if (monitor.count(Kind.GRANTED) == 0) {
+    monitor.throwIfViolated();
+    if (rollouts == null && monitor.count(Kind.GRANTED) == 0) {
       throw environment.violation("L1 SomethingIsGranted", 0, "nothing was: " + monitor);
     }
     monitor.monitor();

@@ -126,6 +126,50 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "Turn.java",
               "grant.reportLoss(loss.cause(), loss.reason());",
               ""),
+          ofRollouts(
+              "stored-early",
+              "RolloutMachine.java",
+              "case STAGED -> firstStage();",
+              "case STAGED -> enterStage(stages.steps().size());"),
+          ofRollouts(
+              "start-takes-the-candidate",
+              "ConfigReader.java",
+              "trial.isWanted() ? trial",
+              "trial.isWanted() || delivery == null ? trial"),
+          ofRollouts(
+              "candidate-in-the-local-copy",
+              "ConfigTree.java",
+              "Optional.ofNullable(lastComplete)",
+              "Optional.ofNullable(overlay == null ? lastComplete : overlay.values())"),
+          ofRollouts(
+              "candidate-outlives-its-driver",
+              "ConfigReader.java",
+              "trials.keySet().retainAll(found.keySet());",
+              "trials.keySet().removeIf(id -> !found.containsKey(id) &&"
+                  + " !trials.get(id).isWanted());"),
+          ofRollouts(
+              "no-return-without-contact",
+              "ConfigReader.java",
+              "executor.execute(ConfigReader.this::step)",
+              "{}"),
+          ofRollouts(
+              "crashed-canary-is-replaced",
+              "RolloutMachine.java",
+              "    Optional<String> fault =",
+              """
+              if (!isStored && chosen.removeIf(it -> processes.get(it).isGone())) {
+                enterStage(stage);
+                return;
+              }
+              Optional<String> fault =
+              """),
+          ofRollouts(
+              "stage-without-a-fresh-answer",
+              "RolloutMachine.java",
+              "order(step, Phase.CONFIRMING);",
+              "enter(Phase.CONFIRMING);"),
+          ofRollouts(
+              "health-is-ignored", "HealthProbe.java", "round > 0 && !failures.isEmpty()", "false"),
           new SimMutant(
               new Mutant(
                   "item-without-a-common-name",
@@ -148,6 +192,14 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
   private static SimMutant ofTurns(String name, String file, String right, String wrong) {
     return new SimMutant(
         new Mutant(name, KERNEL + file, right, wrong), RecipeWorkload.TURNS, "session", 0);
+  }
+
+  private static SimMutant ofRollouts(String name, String file, String right, String wrong) {
+    return new SimMutant(
+        new Mutant(name, RECIPES + "config/" + file, right, wrong),
+        RecipeWorkload.ROLLOUT,
+        "session",
+        0);
   }
 
   static Mutant ofName(String name) {

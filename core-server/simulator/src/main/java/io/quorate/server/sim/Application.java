@@ -27,6 +27,9 @@ public interface Application {
    */
   void expires(long session);
 
+  /** Called after each committed command that has changed the tree. */
+  void committed();
+
   /** Called at the end of the run. Throws if a final check fails. */
   void ended();
 }

@@ -1,5 +1,6 @@
 package io.quorate.server.sim;
 
+import io.quorate.data.Mirror;
 import io.quorate.data.OpResult;
 import io.quorate.data.WriteOp;
 import io.quorate.server.statemachine.ApplyResult;
@@ -33,7 +34,7 @@ final class ExactlyOnce extends Checker {
         && command instanceof Command.Write write
         && write.op() instanceof WriteOp.Create create
         && create.data() != null
-        && !create.path().startsWith(SimEnvironment.ROOT)) {
+        && !Mirror.subjectOf(create.path()).startsWith(SimEnvironment.ROOT)) {
       String tag = new String(create.data(), StandardCharsets.UTF_8);
       created.computeIfAbsent(tag, key -> new ArrayList<>()).add(zxid);
       require(

@@ -7,7 +7,9 @@ import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -216,6 +218,31 @@ public final class SimEnvironment {
     scheduler.after(nanos, () -> network.unblock(PROGRAM_ID_BASE + program, server, out, in));
   }
 
+  /** Returns the committed data of a znode. */
+  public Optional<byte[]> data(String path) {
+    return znode(path).map(ReferenceModel.Znode::data);
+  }
+
+  /** Returns the session of each committed ephemeral znode below a path. */
+  public List<Long> ownersBelow(String path) {
+    return simulation.oracle().model().paths().stream()
+        .filter(each -> each.startsWith(path + "/"))
+        .flatMap(each -> znode(each).stream())
+        .map(ReferenceModel.Znode::owner)
+        .filter(owner -> owner != 0)
+        .toList();
+  }
+
+  private Optional<ReferenceModel.Znode> znode(String path) {
+    return Optional.ofNullable(simulation.oracle().model().znodeAt(path, Long.MAX_VALUE));
+  }
+
+  /** Whether the committed log has opened a session, and has not ended it. */
+  public boolean isOpen(long session) {
+    ReferenceModel.Session found = simulation.oracle().model().session(session);
+    return found != null && found.isOpen();
+  }
+
   /** Adds an event to the trace. The {@code text} is part of the hash. */
   public void trace(int program, long value, String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
@@ -230,11 +257,11 @@ public final class SimEnvironment {
     return new Violation(rule, PROGRAM_ID_BASE + program, message);
   }
 
-  /** Tells the application of each session that expires. */
-  static final class Expiries extends Checker {
+  /** Tells the application of each change of the tree, and of each session that expires. */
+  static final class Commits extends Checker {
     private final Application application;
 
-    Expiries(Application application) {
+    Commits(Application application) {
       super("D11");
       this.application = application;
     }
@@ -244,6 +271,9 @@ public final class SimEnvironment {
       if (result.answer() instanceof OpResult.Done
           && command instanceof Command.ExpireSession expire) {
         application.expires(expire.sessionId());
+      }
+      if (!result.changes().isEmpty()) {
+        application.committed();
       }
     }
   }

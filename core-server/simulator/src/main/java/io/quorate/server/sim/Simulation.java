@@ -131,7 +131,7 @@ final class Simulation {
     application =
         program == null ? null : program.apply(new SimEnvironment(this, scheduler, config));
     if (application != null) {
-      checkers.add(new SimEnvironment.Expiries(application));
+      checkers.add(new SimEnvironment.Commits(application));
       machines.forEach(each -> each.clock().keepWall(WALL_ERROR_MILLIS_OF_APPLICATION));
     }
   }

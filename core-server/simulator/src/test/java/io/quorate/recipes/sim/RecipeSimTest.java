@@ -11,8 +11,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -126,10 +128,28 @@ class RecipeSimTest {
 
   @Test
   void turns_keepTheirPromises_inEverySituation() {
+    reach(RecipeWorkload.TURNS, EnumSet.range(Mark.PASSED_ON, Mark.CROWDED_SEMAPHORE));
+  }
+
+  @Test
+  void rollouts_keepTheirPromises_whenValuesHarmAndSessionsEnd() {
+    reach(
+        RecipeWorkload.ROLLOUT,
+        EnumSet.of(Mark.HARMFUL_VALUE_WITHDRAWN, Mark.RETURNED_WITHOUT_CONTACT));
+  }
+
+  @Tag("long")
+  @Test
+  void rollouts_keepTheirPromises_inEverySituation() {
+    reach(
+        RecipeWorkload.ROLLOUT,
+        EnumSet.range(Mark.RELEASED_IN_STAGES, Mark.DRIVER_KILLED_AFTER_STORING));
+  }
+
+  private static void reach(String job, Set<Mark> missing) {
     try (Totals totals = new Totals()) {
-      List<Mark> missing = new ArrayList<>(List.of(Mark.values()));
       for (long seed = 0; seed <= NEXT_MAX && !missing.isEmpty(); seed++) {
-        run(totals, new Run(seed, "session", RecipeWorkload.TURNS));
+        run(totals, new Run(seed, "session", job));
         missing.removeIf(mark -> totals.reached(mark) > 0);
       }
       System.out.println(totals.text(0));

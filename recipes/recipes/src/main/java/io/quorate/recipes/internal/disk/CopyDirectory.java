@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -29,19 +30,30 @@ public final class CopyDirectory {
   /** A temporary file of this age was left by a crash. */
   private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
+  /** Runs the tasks that access files, one after another. */
+  public interface Disk extends Executor {
+    void schedule(long delayNanos, Runnable task);
+
+    @Override
+    default void execute(Runnable task) {
+      schedule(0, task);
+    }
+  }
+
   private static final class Setting {
     volatile @Nullable CopyDirectory directory;
   }
 
   final Path path;
   final QuorateClient client;
-  final ScheduledThreadPoolExecutor disk;
+  final Disk disk;
   private final Map<String, CopyFile> files = new ConcurrentHashMap<>();
 
   /** The client's last contact when a reader gave up. Until the next one, no reader waits. */
   private volatile @Nullable Long silentSinceNanos;
 
-  private CopyDirectory(QuorateClient client, Path path) {
+  private CopyDirectory(QuorateClient client, Path path, Disk disk) {
+    this.disk = disk;
     this.client = client.spi().forRecipes();
     this.path = path;
     try {
@@ -52,7 +64,10 @@ public final class CopyDirectory {
           "Cannot write the local copy in %s. Choose a writable directory. %s".formatted(path, e),
           e);
     }
-    disk =
+  }
+
+  private static Disk ownThread() {
+    ScheduledThreadPoolExecutor disk =
         new ScheduledThreadPoolExecutor(
             1,
             task -> {
@@ -62,16 +77,24 @@ public final class CopyDirectory {
             });
     disk.setKeepAliveTime(1, TimeUnit.SECONDS);
     disk.allowCoreThreadTimeOut(true);
+    return (delayNanos, task) -> {
+      var unused = disk.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    };
   }
 
   /** Sets the directory for all views of a client. See {@code Quorate.keepLocalCopy}. */
   public static CopyDirectory open(QuorateClient client, Path directory) {
+    return open(client, directory, ownThread());
+  }
+
+  /** For a client whose platform has other threads than those of the JVM. */
+  public static CopyDirectory open(QuorateClient client, Path directory, Disk disk) {
     Path path = directory.toAbsolutePath().normalize();
     Setting setting = client.spi().shared(Setting.class, Setting::new);
     synchronized (setting) {
       CopyDirectory opened = setting.directory;
       if (opened == null) {
-        opened = new CopyDirectory(client, path);
+        opened = new CopyDirectory(client, path, disk);
         setting.directory = opened;
       } else if (!opened.path.equals(path)) {
         throw new IllegalStateException(

@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -104,11 +103,7 @@ public final class CopyFile {
     directory.serverAnswered();
     isUseLogged = false;
     if (unsaved.getAndSet(content) == null) {
-      var unused =
-          directory.disk.schedule(
-              this::flush,
-              nextWriteNanos - directory.client.spi().nanoTime(),
-              TimeUnit.NANOSECONDS);
+      directory.disk.schedule(nextWriteNanos - directory.client.spi().nanoTime(), this::flush);
     }
   }
 
