@@ -79,6 +79,6 @@ class ManualPageTest {
   }
 
   private static String escape(String plain) {
-    return plain.replace("\\", "\\e").replace("-", "\\-").replace("%n", " ");
+    return plain.replace("\\", "\\e").replace("-", "\\-").replace("%n", " ").replace("%%", "%");
   }
 }

@@ -65,7 +65,12 @@ public abstract class ProgramFixture {
 
   /** Runs a command in this JVM. Its script runs in the directory of the test. */
   public CommandRun begin(String line, String script) {
-    CommandRun run = CommandRun.begin(ensemble.connectString(), words(line, script));
+    return begin(List.of(words(line, script)));
+  }
+
+  /** Runs a command in this JVM, at most until the end of the test. */
+  public CommandRun begin(List<String> words) {
+    CommandRun run = CommandRun.begin(ensemble.connectString(), words.toArray(String[]::new));
     runs.add(run);
     return run;
   }

@@ -31,12 +31,17 @@ public record Environment(Map<String, String> variables, String hostName) {
           "QUORATE_CONNECT",
           "QUORATE_ELECTION",
           "QUORATE_FENCING_TOKEN",
+          "QUORATE_FILE",
           "QUORATE_LC_ALL",
           "QUORATE_LOCK",
           "QUORATE_LOG",
           "QUORATE_LOG_FORMAT",
           "QUORATE_OPTS",
+          "QUORATE_PROCESSES",
+          "QUORATE_ROLLOUT",
           "QUORATE_SERVER_OPTS",
+          "QUORATE_STAGE",
+          "QUORATE_STAGES",
           "QUORATE_TLS",
           "QUORATE_TOKEN_FILE");
 

@@ -17,6 +17,10 @@ import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.cache.LocalCopy;
+import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Rollout;
+import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.group.PersistentNode;
@@ -571,6 +575,13 @@ class AccessMatrixTest {
       READERS  ! config export $FOLDER --root /billing/applied
       OWNER      config delete /billing/applied/a
       OWNER      config purge /billing/applied/a
+      OWNER      config policy /billing/limit --stages 1
+      READERS    config policy /billing
+      OWNER      config set /billing/limit 3 --force
+      OWNER      config policy /billing/limit --remove
+      READERS    config status /billing/staged
+      OWNER      config approve /billing/staged
+      OWNER      config abort /billing/staged
       IDENTIFIED quota ls /billing
       ADMIN    ! quota set /billing --count-hard 1000000
       ADMIN    ! quota rm /billing
@@ -607,6 +618,7 @@ class AccessMatrixTest {
     Files.writeString(export, CommandRun.of(server.connectString(), exporting).out());
     Path folder = Files.createDirectory(directory.resolve("folder"));
     Files.writeString(folder.resolve("a"), "1");
+    awaitApproval("/billing/staged");
     return COMMANDS
         .replace("$FOLDER", folder.toString())
         .replace("$TOKEN", "" + owner.lock("/billing/broken").acquire(TIMEOUT).fencingToken())
@@ -619,6 +631,22 @@ class AccessMatrixTest {
         .replace("$URL", "https://127.0.0.1:" + server.adminPort())
         .lines()
         .map(row -> dynamicTest(row, () -> checkCommand(row)));
+  }
+
+  /** Starts a rollout that waits in its first stage, and will wait again in its second. */
+  private void awaitApproval(String path) throws InterruptedException {
+    owner.config(path, Codec.TEXT).start().set("old");
+    clients.get(Actor.READER).config(path, Codec.TEXT).start().await(TIMEOUT);
+    Releases releases = owner.releases(path);
+    Await.until("both readers", () -> releases.readersAsync().join().size() == 2);
+    Rollout rollout = releases.draft().message(SECRET).put("", SECRET.getBytes(UTF_8)).rollout();
+    rollout
+        .stages(Stages.parse("1,2").observe(Duration.ZERO).withApproval())
+        .deadline(TIMEOUT)
+        .start();
+    Await.until(
+        () -> "a wait: " + rollout.status(),
+        () -> rollout.status().phase() == RolloutStatus.Phase.WAITING);
   }
 
   private void checkCommand(String row) throws Exception {

@@ -32,9 +32,11 @@ import picocli.CommandLine.ScopeType;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:success",
-      " 1:the servers refused the operation, or a problem was found",
+      " 1:the operation was refused, or a problem was found",
       " 2:check or diff cannot read its input",
       " 3:config --dry-run found a difference",
+      " 4:a release was rolled back",
+      " 5:a release is stored, but was rejected or not observed to the end",
       "64:invalid arguments",
       "69:no server answered in time, or a server cannot use its port or data directory",
       "70:internal error",

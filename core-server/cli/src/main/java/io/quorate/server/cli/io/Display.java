@@ -30,7 +30,8 @@ public final class Display {
     public V read() throws InterruptedException;
   }
 
-  public <V extends Record & View> void show(CliContext context, Source<V> source)
+  /** Prints a state, and returns the last one that it has printed. */
+  public <V extends Record & View> V show(CliContext context, Source<V> source)
       throws InterruptedException {
     if (watch) {
       context.stop().arm();
@@ -49,6 +50,7 @@ public final class Display {
         context.err().println("quorate: " + e.getMessage()); // the client reconnects by itself
       }
     }
+    return shown;
   }
 
   public boolean watches() {

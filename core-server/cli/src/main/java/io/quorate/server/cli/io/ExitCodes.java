@@ -4,7 +4,7 @@ package io.quorate.server.cli.io;
 public final class ExitCodes {
   public static final int OK = 0;
 
-  /** The servers refused the operation, or {@code check} or {@code status} found a problem. */
+  /** The operation was refused, or {@code check} or {@code status} found a problem. */
   public static final int FAILED = 1;
 
   /** {@code check} or {@code diff} cannot read its input. */
@@ -12,6 +12,12 @@ public final class ExitCodes {
 
   /** {@code --dry-run} of a {@code config} command found a difference. */
   public static final int DIFFERENT = 3;
+
+  /** A stage of a release failed or was aborted, and the old values are in use again. */
+  public static final int ROLLED_BACK = 4;
+
+  /** A release is stored, but a process rejected it, or its last stage did not finish. */
+  public static final int STORED_BUT_FAILED = 5;
 
   /** Invalid arguments. */
   public static final int USAGE = 64;
@@ -28,7 +34,7 @@ public final class ExitCodes {
   /** Invalid configuration. */
   public static final int CONFIG = 78;
 
-  /** Ctrl-C ended a command of {@code quorate shell}: 128 + SIGINT. */
+  /** Ctrl-C ended a rollout, or a command of {@code quorate shell}: 128 + SIGINT. */
   public static final int INTERRUPTED = 130;
 
   /** The reader of standard output closed the pipe: 128 + SIGPIPE, as a shell reports it. */

@@ -7,6 +7,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.config.ReleaseConflictException;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.StoredValue;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
@@ -78,6 +79,8 @@ final class ConfigApply {
               + ". Check the folder and --root, or delete these values with --prune.");
     }
     SortedMap<String, StoredValue> stored = releases.readableValues();
+    QuorateClient client = quorate.client.connect();
+    last.refuseNesting(client, stored.keySet());
     SortedSet<String> keys = new TreeSet<>(content.files().keySet());
     keys.addAll(last.zxids().keySet());
     keys.removeIf(key -> !folder.includes(key));
@@ -120,17 +123,24 @@ final class ConfigApply {
     Op remember = last.replaceWith(next);
     List<ConfigDiff> changes = ConfigDiff.of(releases, draft.with(remember).changes());
     List<String> unmanaged = prune ? List.of() : others.stream().map(releases::pathOf).toList();
+    ReleaseOptions.Plan plan = new ReleaseOptions.Plan(changes, conflicts, unmanaged);
+    options.show(quorate, plan);
     if (!conflicts.isEmpty() && !overwrite && !options.isDryRun()) {
-      options.report(quorate, new ReleaseOptions.Result(null, changes, conflicts, unmanaged));
+      options.report(quorate, plan, null);
       throw ConfigFolder.refused(
           "This would overwrite changes that did not come from the folder: "
               + String.join(", ", conflicts)
               + ". Copy them into the folder, or discard them with --overwrite.");
     }
     if (changes.isEmpty() && !options.isDryRun() && !next.equals(last.zxids())) {
-      quorate.client.connect().multi(remember); // the folder has caught up with other changes
+      client.multi(remember); // the folder has caught up with other changes
     }
-    return options.report(
-        quorate, new ReleaseOptions.Result(options.publish(draft), changes, conflicts, unmanaged));
+    RolloutStatus status = options.release(quorate, releases, draft);
+    if (status != null
+        && status.outcome() == RolloutStatus.Outcome.ROLLED_BACK
+        && status.release() > 0) {
+      last.restore(client, stored, releases.readableValues());
+    }
+    return options.report(quorate, plan, status);
   }
 }

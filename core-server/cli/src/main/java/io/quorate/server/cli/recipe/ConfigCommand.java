@@ -5,6 +5,8 @@ import io.quorate.client.Znode;
 import io.quorate.data.ConfigZnodes;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.config.Stages;
 import io.quorate.server.cli.command.DataInput;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,6 +40,9 @@ import picocli.CommandLine.Parameters;
     description = "Reads and changes the configuration of an application, with its history.")
 @Traits(group = Traits.Group.RECIPES)
 public record ConfigCommand(QuorateCommand quorate) {
+  private static final String ROLLOUT =
+      "Default: the only rollout with stages at or below the path";
+
   record Value(String path, int version, int bytes, long storedMillis) {
     static Optional<Value> at(ZnodeReader tree, String path) {
       return Optional.ofNullable(tree.stat(path))
@@ -116,7 +122,8 @@ public record ConfigCommand(QuorateCommand quorate) {
         "quorate config set /config/web --file web.conf"
       },
       description =
-          "Stores a value and prints the release. Refuses broken JSON, YAML and properties.")
+          "Asks the running processes, stores a value, and waits until they have applied it."
+              + " Refuses broken JSON, YAML and properties.")
   int set(@Mixin DataInput input, @Mixin ReleaseOptions options)
       throws IOException, InterruptedException {
     byte[] data = input.required(quorate.context());
@@ -141,11 +148,12 @@ public record ConfigCommand(QuorateCommand quorate) {
       header = "Store a folder as one release",
       footer = {
         "quorate config apply config/ -m 'Smaller pool'",
-        "quorate config apply config/ --dry-run"
+        "quorate config apply config/ --dry-run",
+        "quorate config apply config/ --stages 1,zone=a --observe 2m"
       },
       description = {
-        "Shows the difference, and stores all files in one release with their Git commit. Deletes"
-            + " the values whose files were removed.",
+        "Shows the difference, asks the running processes, and stores all files in one release with"
+            + " their Git commit. Deletes the values whose files were removed.",
         "Refuses to overwrite a change that others made since the last apply. Skips hidden files,"
             + " documentation and files that Git ignores."
       })
@@ -225,7 +233,7 @@ public record ConfigCommand(QuorateCommand quorate) {
       footer = {"quorate config rollback /config 6", "quorate config rollback /config 7 --undo"},
       description =
           "Makes all values at or below a path as they were after a release. It restores deleted"
-              + " values and deletes newer ones, in one new release.")
+              + " values and deletes newer ones, in one new release. A policy does not delay it.")
   int rollback(
       @Parameters(index = "0", paramLabel = "PATH") String path,
       @Parameters(index = "1", paramLabel = "RELEASE") long number,
@@ -236,6 +244,122 @@ public record ConfigCommand(QuorateCommand quorate) {
     Releases releases = releases(path);
     return options.run(
         quorate, releases, undo ? releases.undo(number) : releases.rollbackTo(number));
+  }
+
+  @KeepsData
+  @Command(
+      name = "status",
+      header = "Show which process runs which release",
+      footer = {"quorate config status", "quorate config status /config/shop.yml --watch"},
+      description =
+          "Lists the running readers and rollouts of the values at or below a path. The exit code"
+              + " is 1 if a reader rejects the stored values.")
+  int status(
+      @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: /config")
+          @Nullable String path,
+      @Mixin Display display)
+      throws InterruptedException {
+    Releases releases = readable(path == null ? ConfigZnodes.DEFAULT_ROOT : path);
+    ConfigStatus last = display.show(quorate.context(), () -> ConfigStatus.read(releases));
+    return last.hasRejection() && !display.watches() ? ExitCodes.FAILED : ExitCodes.OK;
+  }
+
+  @Command(
+      name = "approve",
+      header = "Let a rollout go on to its next stage",
+      footer = {
+        "quorate config approve /config",
+        "quorate config approve /config 5e0c91d2 --stage 1"
+      },
+      description =
+          "Approves the stage at which a rollout waits. Needs the permission to write its values.")
+  void approve(
+      @Parameters(index = "0", paramLabel = "PATH") String path,
+      @Parameters(index = "1", arity = "0..1", paramLabel = "ROLLOUT", description = ROLLOUT)
+          @Nullable String id,
+      @Option(
+              names = "--stage",
+              paramLabel = "NUMBER",
+              description =
+                  "Approve only this stage, so that a repeated command cannot approve the next.")
+          @Nullable Integer stage)
+      throws InterruptedException {
+    RolloutStatus rollout = rollout(path, id);
+    int approved = stage == null ? rollout.stage() : stage;
+    releases(path).approve(rollout.id(), approved);
+    quorate.print("Approved stage " + approved + " of rollout " + rollout.id() + ".");
+  }
+
+  @Command(
+      name = "abort",
+      header = "Stop a rollout and withdraw its values",
+      footer = {"quorate config abort /config", "quorate config abort /config 5e0c91d2"},
+      description =
+          "Returns the processes of a rollout to the old values. Needs the permission to write"
+              + " these values.")
+  void abort(
+      @Parameters(index = "0", paramLabel = "PATH") String path,
+      @Parameters(index = "1", arity = "0..1", paramLabel = "ROLLOUT", description = ROLLOUT)
+          @Nullable String id)
+      throws InterruptedException {
+    RolloutStatus rollout = rollout(path, id);
+    releases(path).abort(rollout.id());
+    quorate.print("Aborted rollout " + rollout.id() + ".");
+    if (rollout.release() > 0) {
+      quorate.print(
+          "Release "
+              + rollout.release()
+              + " was already stored. Check in 'quorate config history' that its writer undoes"
+              + " it.");
+    }
+  }
+
+  private RolloutStatus rollout(String path, @Nullable String id) throws InterruptedException {
+    List<RolloutStatus> found =
+        readable(path).rollouts().stream()
+            .filter(it -> id == null ? !it.stages().isEmpty() : it.id().equals(id))
+            .toList();
+    if (found.isEmpty()) {
+      throw failure("No rollout " + (id == null ? "" : id + " ") + "of " + path + " is running.");
+    }
+    if (found.size() > 1) {
+      throw failure(
+          "Several rollouts are running. Name one of "
+              + found.stream().map(RolloutStatus::id).collect(Collectors.joining(", "))
+              + ".");
+    }
+    return found.get(0);
+  }
+
+  @Command(
+      name = "policy",
+      header = "Require stages for the values below a path",
+      footer = {
+        "quorate config policy /config",
+        "quorate config policy /config --stages 1,zone=a --observe 2m",
+        "quorate config policy /config --remove"
+      },
+      description =
+          "Lists the policies at and below a path. With --stages, it first replaces the policy of"
+              + " the path. The servers then refuse writes without a rollout, except rollbacks and"
+              + " --force. A change needs the permission ADMIN.")
+  void policy(
+      @Parameters(paramLabel = "PATH") String path,
+      @Mixin StageOptions options,
+      @Option(names = "--remove", description = "Remove the policy of this path.") boolean remove,
+      @Mixin Display display)
+      throws InterruptedException {
+    Optional<Stages> stages = options.parse();
+    if (remove && stages.isPresent()) {
+      throw new IllegalArgumentException("Expected --stages or --remove, found both.");
+    }
+    Releases releases = readable(path);
+    if (stages.isPresent()) {
+      releases.setPolicy("", stages.get());
+    } else if (remove && !releases.removePolicy("")) {
+      throw failure(path + " has no policy of its own.");
+    }
+    display.show(quorate.context(), () -> ConfigPolicies.read(releases));
   }
 
   @Command(
@@ -258,7 +382,8 @@ public record ConfigCommand(QuorateCommand quorate) {
         "Keeps a value in a file, and runs a command after each change, until SIGTERM or Ctrl-C.",
         "The file is replaced atomically, and keeps its owner and its permissions. It stays"
             + " unchanged while the znode is deleted, unreadable or empty. A command that fails is"
-            + " reported and repeated."
+            + " reported and repeated.",
+        "The watcher reports its state, and takes part in the checks and stages of releases."
       })
   void watch(@Mixin ConfigWatch watch) throws IOException, InterruptedException {
     watch.run(quorate);
@@ -324,6 +449,13 @@ public record ConfigCommand(QuorateCommand quorate) {
 
   private Releases releases(String path) throws InterruptedException {
     return quorate.recipes().releases(path);
+  }
+
+  /** A missing permission must not look like an empty list. */
+  private Releases readable(String path) throws InterruptedException {
+    Releases releases = releases(path);
+    releases.newest();
+    return releases;
   }
 
   private static CommandFailure failure(String message) {

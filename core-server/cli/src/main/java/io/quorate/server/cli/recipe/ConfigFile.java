@@ -4,19 +4,25 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.quorate.server.cli.io.Failures;
 import io.quorate.server.cli.io.PrivateFiles;
+import io.quorate.server.cli.supervision.FileGuard;
 import io.quorate.server.config.Platform;
 import io.quorate.server.storage.file.RealDisk;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 
 /**
  * The file of {@code quorate config watch}. Readers see its old or its new content, also after a
@@ -27,11 +33,16 @@ final class ConfigFile {
 
   private final Path file;
   private final Path marker;
+  private final Path backup;
+  private final String checkPrefix;
 
   ConfigFile(Path path) throws IOException {
     file = path.toAbsolutePath();
     Path target = target();
-    marker = target.resolveSibling("." + target.getFileName() + ".quorate-reload");
+    String prefix = "." + target.getFileName() + ".quorate-";
+    marker = target.resolveSibling(prefix + "reload");
+    backup = target.resolveSibling(prefix + "stored");
+    checkPrefix = prefix + "check-";
   }
 
   /** Fails now if a later change could not be written. */
@@ -57,21 +68,68 @@ final class ConfigFile {
 
   void replace(byte[] content) throws IOException {
     Path target = target();
-    prepare(
-        target,
-        content,
-        next -> {
-          FileChannel.open(
-                  marker, StandardOpenOption.CREATE, StandardOpenOption.WRITE, NOFOLLOW_LINKS)
-              .close();
-          try {
-            Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
-          } catch (FileSystemException e) {
-            throw failure(
-                Failures.reason(e) + ". If the file is a mount, mount its directory instead");
-          }
-          RealDisk.syncNames(directoryOf(target));
-        });
+    prepare(target, content, next -> install(next, target));
+  }
+
+  private void install(Path next, Path target) throws IOException {
+    FileChannel.open(marker, StandardOpenOption.CREATE, StandardOpenOption.WRITE, NOFOLLOW_LINKS)
+        .close();
+    try {
+      Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
+    } catch (FileSystemException e) {
+      throw failure(Failures.reason(e) + ". If the file is a mount, mount its directory instead");
+    }
+    RealDisk.syncNames(directoryOf(target));
+  }
+
+  /**
+   * Saves the content before a candidate replaces it, and starts the helper that can restore it.
+   */
+  FileGuard backUp(Duration silence, List<String> reload, Duration reloadTimeout)
+      throws IOException {
+    Path target = target();
+    try (InputStream old = Files.newInputStream(target, NOFOLLOW_LINKS)) {
+      prepare(
+          target,
+          old.readAllBytes(),
+          next -> Files.move(next, backup, StandardCopyOption.ATOMIC_MOVE));
+    }
+    RealDisk.syncNames(directoryOf(backup));
+    return new FileGuard(backup, target, marker, silence, reload, reloadTimeout);
+  }
+
+  /** Replaces a candidate by the backup. Returns false if there is none. */
+  boolean restore() throws IOException {
+    boolean exists = Files.isRegularFile(backup, NOFOLLOW_LINKS);
+    if (exists) {
+      install(backup, target());
+    }
+    return exists;
+  }
+
+  void deleteBackup() throws IOException {
+    Files.deleteIfExists(backup);
+  }
+
+  /**
+   * Writes a file for a check command. It lies beside the real file, so that relative includes
+   * work. It has another extension, so that no program loads it by a pattern.
+   */
+  Path writeForCheck(byte[] content) throws IOException {
+    Path copy = marker.resolveSibling(checkPrefix + UUID.randomUUID());
+    prepare(target(), content, next -> Files.move(next, copy, StandardCopyOption.ATOMIC_MOVE));
+    return copy;
+  }
+
+  /** Deletes the files that a killed watcher wrote for its checks. */
+  void deleteOldChecks() throws IOException {
+    try (DirectoryStream<Path> copies =
+        Files.newDirectoryStream(
+            directoryOf(marker), it -> it.getFileName().toString().startsWith(checkPrefix))) {
+      for (Path copy : copies) {
+        Files.deleteIfExists(copy);
+      }
+    }
   }
 
   boolean needsReload() {

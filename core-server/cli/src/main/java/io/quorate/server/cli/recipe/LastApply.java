@@ -2,17 +2,26 @@ package io.quorate.server.cli.recipe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.client.BadVersionException;
 import io.quorate.client.Consistency;
+import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
+import io.quorate.data.ConfigZnodes;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.config.StoredValue;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +38,7 @@ record LastApply(String path, @Nullable ZnodeStat stat, SortedMap<String, Long> 
   static final long NOW = 0;
 
   static LastApply read(QuorateClient client, String root) throws InterruptedException {
-    String path = ZnodePath.child(root, ZnodePath.HIDDEN_PREFIX + "applied");
+    String path = pathBelow(root);
     SortedMap<String, Long> zxids = new TreeMap<>();
     try {
       Znode znode = client.get(path, Consistency.LINEARIZABLE);
@@ -47,6 +56,67 @@ record LastApply(String path, @Nullable ZnodeStat stat, SortedMap<String, Long> 
     }
   }
 
+  private static String pathBelow(String root) {
+    return ZnodePath.child(root, ZnodePath.HIDDEN_PREFIX + "applied");
+  }
+
+  /**
+   * Refuses a new root above or below another, because both folders would claim the same values.
+   */
+  void refuseNesting(QuorateClient client, Set<String> storedKeys) throws InterruptedException {
+    if (stat != null) {
+      return;
+    }
+    String root = ZnodePath.parent(path);
+    SortedSet<String> folders = new TreeSet<>();
+    for (String key : Stream.concat(Stream.of(""), storedKeys.stream()).toList()) {
+      String folder = ConfigZnodes.pathOf(root, key);
+      while (!folder.equals(ZnodePath.ROOT)) {
+        folder = ZnodePath.parent(folder);
+        folders.add(folder);
+      }
+    }
+    folders.remove(root);
+    for (String other : folders) {
+      if (isRoot(client, other)) {
+        throw ConfigFolder.refused(
+            "Another folder is applied to "
+                + other
+                + ", and roots cannot be nested. Choose another --root. If that folder is no longer"
+                + " used, run 'quorate rm "
+                + pathBelow(other)
+                + "'.");
+      }
+    }
+  }
+
+  private static boolean isRoot(QuorateClient client, String folder) throws InterruptedException {
+    try {
+      return client.exists(pathBelow(folder)).isPresent();
+    } catch (NoAuthException e) {
+      return false; // a tenant cannot read the folders above its own
+    }
+  }
+
+  /** Returns to this list after a rollout has undone its apply, which is no change from outside. */
+  void restore(
+      QuorateClient client, Map<String, StoredValue> before, Map<String, StoredValue> after)
+      throws InterruptedException {
+    SortedMap<String, Long> restored = new TreeMap<>(zxids);
+    before.forEach(
+        (key, old) -> {
+          StoredValue now = after.get(key);
+          if (matches(key, old) && now != null && Arrays.equals(old.data(), now.data())) {
+            restored.put(key, now.stat().mzxid());
+          }
+        });
+    try {
+      client.set(path, encode(restored), stat == null ? 0 : stat.version() + 1);
+    } catch (BadVersionException | NoNodeException e) {
+      // Another apply has replaced the list.
+    }
+  }
+
   /** Whether nobody has changed, created or deleted a value since. */
   boolean matches(String key, @Nullable StoredValue value) {
     return Objects.equals(zxids.get(key), value == null ? null : value.stat().mzxid());
@@ -54,9 +124,14 @@ record LastApply(String path, @Nullable ZnodeStat stat, SortedMap<String, Long> 
 
   /** Returns an operation that fails if another apply was faster. */
   Op replaceWith(SortedMap<String, Long> next) {
+    return stat == null
+        ? Op.create(path, encode(next))
+        : Op.set(path, encode(next), stat.version());
+  }
+
+  private static byte[] encode(SortedMap<String, Long> next) {
     StringBuilder text = new StringBuilder();
     next.forEach((key, zxid) -> text.append(Long.toHexString(zxid) + " " + key + "\n"));
-    byte[] data = text.toString().getBytes(UTF_8);
-    return stat == null ? Op.create(path, data) : Op.set(path, data, stat.version());
+    return text.toString().getBytes(UTF_8);
   }
 }

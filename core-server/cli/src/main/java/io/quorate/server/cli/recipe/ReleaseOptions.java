@@ -1,18 +1,37 @@
 package io.quorate.server.cli.recipe;
 
+import io.quorate.client.NoAuthException;
 import io.quorate.recipes.config.Draft;
-import io.quorate.recipes.config.Release;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Rollout;
+import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.StopSignal;
 import io.quorate.server.cli.io.TextTable;
+import io.quorate.server.cli.supervision.ShellChecks;
 import io.quorate.server.json.JsonLine;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options and the output of all commands that make a release. */
+/** The options, the rollout and the output of all commands that make a release. */
 final class ReleaseOptions {
+  /** The limit of {@link Rollout#check}. */
+  private static final Duration CHECK_TIMEOUT_MAX = Duration.ofMinutes(1);
+
+  /** Linux limits the size of an environment variable. */
+  private static final int NAMES_MAX = 300;
+
   @Option(
       names = {"-m", "--message"},
       paramLabel = "TEXT",
@@ -21,62 +40,219 @@ final class ReleaseOptions {
 
   @Option(
       names = "--dry-run",
-      description = "Show the difference and store nothing. The exit code is 3 if there is one.")
+      description =
+          "Show the difference, ask the running processes, and store nothing. The exit code is 3"
+              + " for a difference that none refuses.")
   private boolean dryRun;
 
-  @Option(names = "--json", description = "Print one line of JSON.")
+  @Option(
+      names = "--force",
+      description =
+          "Store without asking and without stages, also under a policy. The history shows this.")
+  private boolean force;
+
+  @Option(
+      names = "--deadline",
+      paramLabel = "DURATION",
+      description = "Time that the processes have for each answer; default 5s.")
+  private @Nullable Duration deadline;
+
+  @Mixin private StageOptions stages = new StageOptions();
+
+  @Option(
+      names = "--check",
+      paramLabel = "COMMAND",
+      description =
+          "Shell command that runs at the end of each stage, with QUORATE_STAGE and"
+              + " QUORATE_PROCESSES. A failure rolls the release back.")
+  private @Nullable String check;
+
+  @Option(
+      names = "--check-timeout",
+      paramLabel = "DURATION",
+      description = "Time after which the check counts as failed; default and maximum 1m.")
+  private Duration checkTimeout = CHECK_TIMEOUT_MAX;
+
+  @Option(
+      names = "--json",
+      description = "Print one line of JSON, and the progress on standard error.")
   private boolean json;
 
   /**
-   * @param release null if nothing was stored
+   * What a command is about to change.
+   *
    * @param conflicts the changes that would overwrite a change since the last apply
    * @param unmanaged the values that stay although the folder does not have them
+   */
+  record Plan(List<ConfigDiff> changes, List<String> conflicts, List<String> unmanaged) {}
+
+  /**
+   * The JSON of a command.
+   *
+   * @param release null if nothing was stored
+   * @param rollout null if the command could not ask the processes
    */
   record Result(
       @Nullable Long release,
       List<ConfigDiff> changes,
       List<String> conflicts,
-      List<String> unmanaged) {}
+      List<String> unmanaged,
+      @Nullable RolloutView rollout) {}
 
   boolean isDryRun() {
     return dryRun;
   }
 
-  /** Returns the number of the release; null for a dry run, and if no value differs. */
-  @Nullable Long publish(Draft draft) throws InterruptedException {
-    if (message != null) {
-      draft.message(message);
-    }
-    return dryRun ? null : draft.publish().map(Release::number).orElse(null);
-  }
-
-  /** Publishes a draft and returns the exit code. Only a dry run and JSON show the data. */
+  /** Releases a draft and returns the exit code. Only a dry run and JSON show the data. */
   int run(QuorateCommand quorate, Releases releases, Draft draft) throws InterruptedException {
     List<ConfigDiff> changes =
         dryRun || json ? ConfigDiff.of(releases, draft.changes()) : List.of();
-    return report(quorate, new Result(publish(draft), changes, List.of(), List.of()));
+    Plan plan = new Plan(changes, List.of(), List.of());
+    show(quorate, plan);
+    return report(quorate, plan, release(quorate, releases, draft));
   }
 
-  /** Prints a result and returns the exit code. */
-  int report(QuorateCommand quorate, Result result) {
-    if (json) {
-      quorate.print(JsonLine.of(result));
-    } else {
-      result.changes().stream().flatMap(ConfigDiff::lines).forEach(quorate::print);
-      for (String path : result.conflicts()) {
-        quorate.print("Changed outside this folder: " + TextTable.printable(path));
-      }
-      for (String path : result.unmanaged()) {
-        quorate.print(
-            "Only on the servers, and kept without --prune: " + TextTable.printable(path));
-      }
-      if (result.release() != null) {
-        quorate.print("release = " + result.release());
-      } else if (result.changes().isEmpty()) {
-        quorate.print("Nothing to change.");
-      }
+  void show(QuorateCommand quorate, Plan plan) {
+    if (!json) {
+      plan.changes().stream().flatMap(ConfigDiff::lines).forEach(quorate::print);
+      plan.conflicts().forEach(path -> say(quorate, "Changed outside this folder: " + path));
+      plan.unmanaged()
+          .forEach(path -> say(quorate, "Only on the servers, and kept without --prune: " + path));
     }
-    boolean differs = !result.changes().isEmpty() || !result.unmanaged().isEmpty();
-    return dryRun && differs ? ExitCodes.DIFFERENT : ExitCodes.OK;
+  }
+
+  /** Runs the rollout and prints its progress. Returns null for a dry run that may not ask. */
+  @Nullable RolloutStatus release(QuorateCommand quorate, Releases releases, Draft draft)
+      throws InterruptedException {
+    String command = check;
+    ShellChecks.validate("--check", command);
+    if (checkTimeout.compareTo(CHECK_TIMEOUT_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "--check-timeout: expected at most 1m. Use --observe to watch a stage for longer.");
+    }
+    Rollout rollout = (message == null ? draft : draft.message(message)).rollout();
+    stages.parse().ifPresent(rollout::stages);
+    Optional.ofNullable(deadline).ifPresent(rollout::deadline);
+    if (dryRun) {
+      rollout.dryRun();
+    } else if (force) {
+      rollout.force();
+    }
+    StopSignal stop = quorate.context().stop();
+    try (ShellChecks checks = new ShellChecks(checkTimeout, stop)) {
+      if (command != null) {
+        rollout.check(
+            status ->
+                checks.start(
+                    cancelled ->
+                        require(checks.run(command, variables(status), cancelled), quorate)));
+      }
+      stop.arm();
+      return await(rollout.onProgress(printer(quorate, releases.root())).start(), stop);
+    } catch (NoAuthException e) {
+      if (!dryRun) {
+        throw e;
+      }
+      say(
+          quorate,
+          "Unchecked: no process was asked, because that needs the permission to write these"
+              + " values. Nothing was changed.");
+      return null;
+    }
+  }
+
+  private static RolloutStatus await(Rollout rollout, StopSignal stop) throws InterruptedException {
+    CompletableFuture<?> end = rollout.awaitAsync();
+    try {
+      while (!end.isDone() && !stop.isRequested()) {
+        stop.pause();
+      }
+    } catch (InterruptedException e) {
+      stop.request(); // Ctrl-C in the shell, whose session would keep the rollout alive
+    }
+    if (!end.isDone()) {
+      rollout.abort();
+    }
+    return rollout.await();
+  }
+
+  private static Map<String, String> variables(RolloutStatus status) {
+    return Map.of(
+        "QUORATE_ROLLOUT",
+        status.id(),
+        "QUORATE_STAGE",
+        String.valueOf(status.stage()),
+        "QUORATE_STAGES",
+        String.valueOf(status.stages().size()),
+        "QUORATE_PROCESSES",
+        status.processes().stream()
+            .filter(
+                it ->
+                    switch (it.state()) {
+                      case CHOSEN, APPLIED -> true;
+                      case NEEDS_RESTART -> status.release() > 0;
+                      default -> false;
+                    })
+            .limit(NAMES_MAX)
+            .map(RolloutStatus.Mark::name)
+            .collect(Collectors.joining("\n")));
+  }
+
+  /** Other clients can read the reason, so only this terminal gets the output of the check. */
+  private static boolean require(Optional<ShellChecks.Failure> failure, QuorateCommand quorate) {
+    if (failure.isPresent()) {
+      failure
+          .get()
+          .output()
+          .lines()
+          .map(TextTable::printable)
+          .forEach(quorate.context().err()::println);
+      throw new CommandFailure(ExitCodes.FAILED, failure.get().reason());
+    }
+    return true;
+  }
+
+  private Consumer<RolloutStatus> printer(QuorateCommand quorate, String root) {
+    AtomicInteger printed = new AtomicInteger();
+    return status -> {
+      List<String> news =
+          status.lines().stream().skip(printed.getAndSet(status.lines().size())).toList();
+      news.forEach(line -> say(quorate, line));
+      if (status.phase() == RolloutStatus.Phase.WAITING && !news.isEmpty()) {
+        say(
+            quorate,
+            "Keep this command running. To go on: quorate config approve %s %s --stage %d"
+                .formatted(root, status.id(), status.stage()));
+      }
+    };
+  }
+
+  private void say(QuorateCommand quorate, String line) {
+    (json ? quorate.context().err() : quorate.context().out()).println(TextTable.printable(line));
+  }
+
+  /** Prints the JSON if it is wanted, and returns the exit code. */
+  int report(QuorateCommand quorate, Plan plan, @Nullable RolloutStatus status) {
+    if (json) {
+      quorate.print(
+          JsonLine.of(
+              new Result(
+                  status == null || status.release() == 0 ? null : Long.valueOf(status.release()),
+                  plan.changes(),
+                  plan.conflicts(),
+                  plan.unmanaged(),
+                  status == null ? null : RolloutView.of(status))));
+    }
+    if (status == null || status.succeeded()) {
+      boolean differs = !plan.changes().isEmpty() || !plan.unmanaged().isEmpty();
+      return dryRun && differs ? ExitCodes.DIFFERENT : ExitCodes.OK;
+    }
+    boolean stopped = quorate.context().stop().isRequested();
+    return switch (status.outcome()) {
+      case REFUSED -> stopped ? ExitCodes.INTERRUPTED : ExitCodes.FAILED;
+      case ROLLED_BACK -> stopped ? ExitCodes.INTERRUPTED : ExitCodes.ROLLED_BACK;
+      case FAILED -> ExitCodes.STORED_BUT_FAILED;
+      default -> ExitCodes.UNAVAILABLE;
+    };
   }
 }

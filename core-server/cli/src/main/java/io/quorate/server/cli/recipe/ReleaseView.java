@@ -11,6 +11,7 @@ import java.util.stream.Stream;
  * A release as {@code config history} and {@code config show} print it.
  *
  * @param outside whether a plain write made the change
+ * @param forced whether the writer skipped the checks and the stages
  */
 record ReleaseView(
     long number,
@@ -20,6 +21,7 @@ record ReleaseView(
     String message,
     String commit,
     boolean outside,
+    boolean forced,
     List<String> paths) {
   private static final List<String> HEADINGS =
       List.of("RELEASE", "STORED", "AUTHOR", "COMMIT", "VALUES", "MESSAGE");
@@ -36,6 +38,7 @@ record ReleaseView(
                     each.message(),
                     each.commit(),
                     each.isOutside(),
+                    each.isForced(),
                     each.keys().stream().map(releases::pathOf).toList()))
         .toList();
   }
@@ -47,7 +50,9 @@ record ReleaseView(
         author,
         commit.isEmpty() ? "-" : commit.replaceFirst("^(\\p{XDigit}{10})\\p{XDigit}++", "$1"),
         paths.size() == 1 ? paths.get(0) : paths.size() + " values",
-        outside ? "(outside a release)" : message.isEmpty() ? "-" : message);
+        outside
+            ? "(outside a release)"
+            : forced ? ("(forced) " + message).strip() : message.isEmpty() ? "-" : message);
   }
 
   record History(List<ReleaseView> releases) implements Display.View {

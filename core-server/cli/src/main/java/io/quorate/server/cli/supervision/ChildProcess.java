@@ -74,10 +74,25 @@ public final class ChildProcess implements AutoCloseable {
       @Nullable Supplier<Deadline> safeUntil,
       StopSignal stop)
       throws IOException {
+    this(
+        new ProcessBuilder(new ArrayList<>(command)).inheritIO(),
+        variables,
+        daemons,
+        safeUntil,
+        stop);
+  }
+
+  /** Starts a command with other streams. */
+  ChildProcess(
+      ProcessBuilder builder,
+      Map<String, String> variables,
+      Daemons daemons,
+      @Nullable Supplier<Deadline> safeUntil,
+      StopSignal stop)
+      throws IOException {
     this.stop = stop;
     this.daemons = daemons;
     this.safeUntil = safeUntil;
-    ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command)).inheritIO();
     Map<String, String> environment = builder.environment();
     environment.putAll(variables);
     String locale = environment.remove("QUORATE_LC_ALL");
@@ -114,6 +129,11 @@ public final class ChildProcess implements AutoCloseable {
   /** Returns the exit code of the command, which is 128 + the number of a fatal signal. */
   public int exitCode() {
     return process.exitValue();
+  }
+
+  /** Returns the new output of a command that writes to a pipe. Does not wait. */
+  byte[] readOutput() throws IOException {
+    return process.getInputStream().readNBytes(process.getInputStream().available());
   }
 
   /** Waits for a moment. Call it in a loop, because it passes the safe time to the watchdog. */

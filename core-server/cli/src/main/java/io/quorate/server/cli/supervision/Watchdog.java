@@ -27,9 +27,13 @@ public final class Watchdog implements AutoCloseable {
     this.shell = shell;
   }
 
+  public static boolean isSupported() {
+    return Platform.isLinux() && Files.isDirectory(Path.of("/proc/self/fd"));
+  }
+
   /** Refuses a system on which the watchdog cannot find the processes of a command. */
   public static void requireSupport() {
-    if (!Platform.isLinux() || !Files.isDirectory(Path.of("/proc/self/fd"))) {
+    if (!isSupported()) {
       throw new CommandFailure(
           ExitCodes.USAGE,
           "Running a command needs Linux with /proc, but this is "
@@ -40,7 +44,7 @@ public final class Watchdog implements AutoCloseable {
   }
 
   /** Omits the comments, because the script appears in the list of processes. */
-  private static String script(String name) throws IOException {
+  static String script(String name) throws IOException {
     try (InputStream in = Watchdog.class.getResourceAsStream(name)) {
       return new String(Objects.requireNonNull(in, name).readAllBytes(), StandardCharsets.US_ASCII)
           .lines()

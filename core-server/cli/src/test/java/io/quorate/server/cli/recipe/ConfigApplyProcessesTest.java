@@ -40,7 +40,7 @@ class ConfigApplyProcessesTest extends ProgramFixture {
   void concurrentAndKilledCommands_storeAllOrNothing() throws Exception {
     assertThat(CommandRun.of(ensemble.connectString(), arguments("a")).exitCode()).isZero();
     Set<Map<String, String>> seen = ConcurrentHashMap.newKeySet();
-    try (ConfigTree reader = quorate.configTree(path).start();
+    try (ConfigTree reader = quorate.configTree(path).passive().start();
         Upload first = new Upload("b");
         Upload second = new Upload("c");
         Upload killed = new Upload("d")) {
@@ -72,7 +72,7 @@ class ConfigApplyProcessesTest extends ProgramFixture {
     }
     // The killed commands left no lock, and no change that looks like an emergency.
     assertThat(CommandRun.of(ensemble.connectString(), arguments("e")).out())
-        .endsWith("release = 4\n");
+        .contains("Stored release 4.");
     assertThat(stored()).isEqualTo(content("e"));
   }
 

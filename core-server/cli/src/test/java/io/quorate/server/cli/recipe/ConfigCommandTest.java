@@ -33,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Goal: the commands make whole releases and lose no change. Method: folders and one server. */
 @Tag("slow")
 class ConfigCommandTest extends ProgramFixture {
+  private static final String UNCHANGED = "No value differs. Nothing was changed.\n";
+
   /** See breser/git2consul#94 and #184, and bitsofinfo/files-to-consul-kv#1. */
   @Test
   @Tag("smoke")
@@ -40,9 +42,9 @@ class ConfigCommandTest extends ProgramFixture {
     write("shop.yml", "a: 1", "shop-dev.yml", "a: 2", "shop,prod/db/url", "x");
     assertThat(apply(3, "--dry-run")).contains("+++ " + path + "/shop.yml", "+a: 1");
     assertThat(values()).isEmpty();
-    assertThat(apply(0, "")).endsWith("release = 1\n");
+    assertThat(apply(0, "")).contains("Stored release 1.");
     ZnodeStat list = LastApply.read(client(), path).stat();
-    assertThat(apply(0, "") + apply(0, "--dry-run")).isEqualTo("Nothing to change.\n".repeat(2));
+    assertThat(apply(0, "") + apply(0, "--dry-run")).isEqualTo(UNCHANGED.repeat(2));
     assertThat(LastApply.read(client(), path).stat()).isEqualTo(list);
     Map<String, String> first = values();
 
@@ -105,7 +107,7 @@ class ConfigCommandTest extends ProgramFixture {
     apply(1, "");
 
     write("a", "urgent");
-    assertThat(apply(0, "")).isEqualTo("Nothing to change.\n");
+    assertThat(apply(0, "")).isEqualTo(UNCHANGED);
     write("a", "later");
     apply(0, "");
   }
@@ -167,7 +169,7 @@ class ConfigCommandTest extends ProgramFixture {
         .map(release -> String.join(" ", release.keys()))
         .containsExactly("a new shop/c", "b", "new", "a");
     run(0, "rollback @ 1");
-    assertThat(apply(0, "")).isEqualTo("Nothing to change.\n");
+    assertThat(apply(0, "")).isEqualTo(UNCHANGED);
   }
 
   @Test
@@ -187,12 +189,43 @@ class ConfigCommandTest extends ProgramFixture {
   }
 
   @Test
+  void nestedRoots_areRefused() throws Exception {
+    write("a", "1");
+    run(0, "apply DIR --root @/x/one");
+    run(0, "apply DIR --root @/x/two");
+
+    for (String root : List.of("@ --prune", "@/x --dry-run", "@/x/one/deep/below")) {
+      assertThat(run(1, "apply DIR --root " + root)).contains("applied to " + path + "/x/one,");
+    }
+    assertThat(values()).containsOnlyKeys("x/one/a", "x/two/a");
+    assertThat(
+            CommandRun.of(ensemble.connectString(), "rm", path + "/x/one/.quorate-applied").err())
+        .isEmpty();
+    run(0, "apply DIR --root @/x/one/deep/below");
+  }
+
+  @Test
+  void undoneApply_isNoChangeFromOutside_butKeepsAnEarlierOne() throws Exception {
+    write("a", "1", "removed", "1", "urgent", "1");
+    apply(0, "");
+    run(0, "set @/urgent 9");
+    Map<String, String> before = values();
+    write("a", "2");
+    Files.move(file("removed"), file("added"));
+
+    apply(4, "--overwrite --stages 100% --observe 0s --check false");
+
+    assertThat(values()).isEqualTo(before);
+    assertThat(apply(1, "")).contains("from the folder: " + path + "/urgent. Copy");
+  }
+
+  @Test
   void value_isKnownAsOfALaterReleaseOfAnother() {
     run(0, "set @/a 1");
     run(0, "set @/b 2");
 
     assertThat(run(0, "get @/a 2")).isEqualTo("1\n");
-    assertThat(run(0, "rollback @/a 2")).isEqualTo("Nothing to change.\n");
+    assertThat(run(0, "rollback @/a 2")).isEqualTo(UNCHANGED);
     run(1, "get @/a 3");
     run(1, "rollback @/a 3");
   }
@@ -341,7 +374,8 @@ class ConfigCommandTest extends ProgramFixture {
   void singleValues_shareTheReleasesOfTheApplication() throws Exception {
     quorate.config(path + "/limits", Codec.TEXT).set("{\"max\":1}");
     assertThat(run(1, "set @/limits {\"max\":200,}")).contains("line 1, column 12");
-    assertThat(run(0, "set @/limits {\"max\":200} -m Sale")).isEqualTo("release = 2\n");
+    assertThat(run(0, "set @/limits {\"max\":200} -m Sale"))
+        .startsWith("Stored release 2.\nUnchecked: ");
     client().set(path + "/limits", "plain".getBytes(UTF_8));
     assertThat(run(0, "delete @/limits --json")).contains("\"release\":4", "-plain");
     run(0, "set @/other 1");
@@ -398,7 +432,7 @@ class ConfigCommandTest extends ProgramFixture {
             .toArray(String[]::new);
     CommandRun run = CommandRun.of(ensemble.connectString(), words);
     assertThat(run.exitCode()).as("%s: %s%s", line, run.out(), run.err()).isEqualTo(expected);
-    return run.out() + run.err();
+    return run.out() + (line.contains("--json") ? "" : run.err());
   }
 
   private String git(String line) throws IOException, InterruptedException {

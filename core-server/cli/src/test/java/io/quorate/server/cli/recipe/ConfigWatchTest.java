@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.ProgramFixture;
 import io.quorate.server.cli.io.ExitCodes;
@@ -222,6 +223,11 @@ class ConfigWatchTest extends ProgramFixture {
     touch("fixed");
 
     assertThat(awaitLines("reloads", 1)).containsExactly("one");
+    Await.until(
+        "the report of the success",
+        () ->
+            quorate.releases(path).readersAsync().join().stream()
+                .anyMatch(it -> it.state() == ReaderStatus.State.APPLIED));
   }
 
   /** kelseyhightower/confd#346: a reload that hangs blocks all later changes. */

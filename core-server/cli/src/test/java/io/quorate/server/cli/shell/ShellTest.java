@@ -74,7 +74,16 @@ class ShellTest {
 
     assertThat(run.out().lines())
         .containsExactly(
-            "/cd/a/b", "/cd/a", "b", "1", "1", "/cd/a/b/0000000000", "release = 1", "5", "/");
+            "/cd/a/b",
+            "/cd/a",
+            "b",
+            "1",
+            "1",
+            "/cd/a/b/0000000000",
+            "Stored release 1.",
+            "Unchecked: no running process reports that it uses this change.",
+            "5",
+            "/");
     assertThat(run.err()).isEqualTo("quorate cd: znode /missing does not exist\n");
   }
 
