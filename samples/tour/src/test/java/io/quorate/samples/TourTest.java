@@ -18,6 +18,7 @@ class TourTest extends TourProcess {
     assertThat(outcome.output())
         .contains("keeps the lock")
         .contains("REFUSED")
+        .contains("The other 2 processes never used this value")
         .contains("PASS")
         .doesNotContain("WRONG");
     assertThat(outcome.exitCode()).isZero();

@@ -24,6 +24,7 @@ final class Tour {
               Count.STALE_REFUSED),
           new Act("leader", LeaderAct::play, Count.GRANTS, Count.EXPIRIES, Count.LOSSES),
           new Act("config", ConfigAct::play),
+          new Act("rollout", RolloutAct::play),
           new Act("queue", QueueAct::play, Count.GRANTS, Count.REDELIVERIES),
           new Act("discovery", DiscoveryAct::play, Count.EXPIRIES),
           new Act("membership", MembershipAct::play, Count.EXPIRIES));

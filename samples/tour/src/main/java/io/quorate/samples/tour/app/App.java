@@ -102,6 +102,7 @@ final class App {
       case "lock" -> new Invoicing();
       case "leader" -> new Reporting();
       case "config" -> new Configuring();
+      case "rollout" -> Pool::play;
       case "queue" -> new Packing();
       case "discovery" -> new PayService();
       default -> throw new IllegalArgumentException("no part in act " + act);

@@ -10,6 +10,7 @@ public enum Mistake {
   FENCING("lock"),
   GUARD("leader"),
   FALLBACK("config"),
+  HEALTH("rollout"),
   ACK("queue"),
   REST("discovery"),
   WATCH("membership");
