@@ -17,6 +17,7 @@ import io.quorate.recipes.config.Secrets;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.cli.CommandRun;
+import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.FreePorts;
@@ -197,15 +198,31 @@ class SecretLeakTest {
       note(catchThrowable(rejecting::value));
       note(catchThrowable(() -> rejecting.update(same -> same)));
     }
+    Await.until(
+        "the rejections",
+        () ->
+            quorate.releases("/config").readersAsync().join().stream()
+                    .filter(it -> !it.reason().isEmpty())
+                    .count()
+                == 3);
+    run(ExitCodes.FAILED, "config", "status", "--json");
     note(catchThrowable(() -> tree.bind(Mistyped.class)));
     note(catchThrowable(() -> tree.bind(Strict.class)));
     note(catchThrowable(() -> config.set(config.value())));
     note(catchThrowable(() -> config.update(same -> same)));
     note(catchThrowable(() -> tree.update(tree.snapshot().values())));
 
-    run("config", "set", VALUE, "other");
+    run(ExitCodes.STORED_BUT_FAILED, "config", "set", VALUE, "other", "--force", "--deadline=1m");
     Await.until("the change", () -> tree.value("password").equals(Optional.of("other")));
-    run("config", "rollback", "/config", "2");
+    run(ExitCodes.FAILED, "config", "rollback", "/config", "2", "--json", "--deadline=1m");
+    run(
+        ExitCodes.STORED_BUT_FAILED,
+        "config",
+        "rollback",
+        "/config",
+        "2",
+        "--force",
+        "--deadline=1m");
     Await.until("the rollback", () -> tree.value("password").equals(Optional.of(SECRET)));
   }
 
@@ -311,8 +328,12 @@ class SecretLeakTest {
   }
 
   private void run(String... words) {
+    run(ExitCodes.OK, words);
+  }
+
+  private void run(int exitCode, String... words) {
     CommandRun run = CommandRun.of(address, words);
-    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(exitCode);
     note("commands", run.out() + run.err());
   }
 
