@@ -8,6 +8,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Credential;
+import io.quorate.data.Mirror;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
@@ -316,6 +317,24 @@ class AccessTest extends ConsoleFixture {
     skippedNanos.set(TimeUnit.MINUTES.toNanos(11));
     assertThat(edit.get().problem()).contains("Editing is not enabled");
     assertThat(get("znode?path=/a").at("/value/text").asText()).isEqualTo("newer");
+  }
+
+  @Test
+  void mirrors_areAsProtectedAsTheirSubject() throws Exception {
+    startWithUsers();
+    QuorateClient admin = admin();
+    admin.create("/vault", null, acl(CreateMode.PERSISTENT, "user:otto:r"));
+    for (Mirror mirror : List.of(Mirror.READERS, Mirror.CANDIDATES, Mirror.ROLLOUTS)) {
+      String entry = mirror.entry("/vault", "x");
+      admin.create(entry, bytes("hunter2"), CreateMode.EPHEMERAL);
+
+      signIn("vera", "secret");
+      assertThat(request("znode?path=" + entry, null).status()).isEqualTo(403);
+      assertThat(get("changes").toString()).doesNotContain("vault");
+      signIn("otto", "secret");
+      assertThat(get("znode?path=" + entry).at("/value/text").asText()).isEqualTo("hunter2");
+      assertThat(get("changes").toString().contains(entry)).isEqualTo(mirror == Mirror.ROLLOUTS);
+    }
   }
 
   @Test
