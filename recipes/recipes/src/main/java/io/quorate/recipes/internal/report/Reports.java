@@ -49,9 +49,6 @@ public record Reports<T>(Mirror mirror, Codec<T> codec) {
      * @param gone the last content of the reports that were removed
      */
     void changed(List<Filed<T>> written, List<Filed<T>> gone);
-
-    /** A subject has reports that this client may not read, or the client is closed. */
-    default void refused(String subject, QuorateException refusal) {}
   }
 
   /** Reads the first {@code max} reports about a subject. */
@@ -114,11 +111,7 @@ public record Reports<T>(Mirror mirror, Codec<T> codec) {
           }
 
           @Override
-          public void refused(String path, @Nullable QuorateException refusal) {
-            if (refusal != null && folders.contains(path)) {
-              listener.refused(Mirror.subjectOf(path), refusal);
-            }
-          }
+          public void refused(String path, @Nullable QuorateException refusal) {}
 
           @Override
           public boolean acceptsUnreadableRoots() {
