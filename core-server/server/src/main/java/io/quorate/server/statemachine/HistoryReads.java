@@ -17,6 +17,7 @@ import io.quorate.server.statemachine.HistoryStore.Version;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.PackedAcl;
 import io.quorate.server.tree.SystemPaths;
+import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.TreeView;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,13 +46,9 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
     return path.length() > 1
         && path.length() <= DataLimits.RELEASE_PATH_CHARS_MAX
         && ZnodePath.isValid(path)
-        && depth(path) <= DEPTH_MAX
+        && TreeLimits.depth(path) <= DEPTH_MAX
         && !ZnodePath.isHidden(path)
         && !SystemPaths.isSystem(path);
-  }
-
-  static long depth(String path) {
-    return path.chars().filter(c -> c == '/').count();
   }
 
   /** Returns the stat of a value; null for a missing or ephemeral znode, and for a folder. */

@@ -18,6 +18,7 @@ import io.quorate.server.statemachine.HistoryStore.Summary;
 import io.quorate.server.statemachine.HistoryStore.Version;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.PackedAcl;
+import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.TreeView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ final class HistoryRecorder {
   private final Map<String, Replaced> replaced = new TreeMap<>();
   private final List<String> purged = new ArrayList<>(0);
   private WriteOp.@Nullable Release release;
+  private @Nullable String knownAuthor;
   private long oldBytes;
   private long extraBytes;
 
@@ -186,7 +188,7 @@ final class HistoryRecorder {
       oldBytes += stat == null ? 0 : stat.dataLength();
       boolean fits = oldBytes <= OLD_BYTES_MAX;
       String folder = HistoryStore.versionsOf(path);
-      long depth = HistoryReads.depth(folder);
+      long depth = TreeLimits.depth(folder);
       long missing = depth + 1 - store.tree.sizesAlong(folder).size();
       extraBytes +=
           VERSION_BYTES
@@ -316,8 +318,15 @@ final class HistoryRecorder {
     store.add(path, new Version(entry, old.deletedAcl()), old.data());
   }
 
-  /** Any client can invent a digest identity, so such a name is marked as a claim. */
   private String author() {
+    if (knownAuthor == null) {
+      knownAuthor = describeCaller();
+    }
+    return knownAuthor;
+  }
+
+  /** Any client can invent a digest identity, so such a name is marked as a claim. */
+  private String describeCaller() {
     List<Identity> identities = context.caller().identities();
     String verified = names(identities, each -> Identity.VERIFIED_SCHEMES.contains(each.scheme()));
     if (verified.isEmpty()) {

@@ -9,6 +9,7 @@ import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.TreeView;
 import java.util.List;
 import java.util.Set;
@@ -79,7 +80,7 @@ final class Policies {
     for (String at = Mirror.subjectOf(tree.nearest(Mirror.POLICIES.folder(path)));
         !at.equals(ZnodePath.ROOT);
         at = ZnodePath.parent(at)) {
-      context.addWork(HistoryReads.depth(at) * HistoryRecorder.STEP_WORK);
+      context.addWork((long) TreeLimits.depth(at) * HistoryRecorder.STEP_WORK);
       if (tree.exists(Mirror.policyOf(at))) {
         return !ConfigZnodes.isSkipped(path.substring(at.length()))
             && HistoryReads.isPossible(path);

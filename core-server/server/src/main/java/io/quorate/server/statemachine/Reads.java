@@ -61,8 +61,9 @@ final class Reads {
     if (found == null) {
       return exists ? new OpResult.Existence(null) : OpResult.Failure.of(ErrorCode.NO_NODE);
     }
+    boolean readsOwnList = op instanceof ReadOp.GetAcl && !Mirror.contains(op.path());
     boolean may =
-        op instanceof ReadOp.GetAcl && !Mirror.contains(op.path())
+        readsOwnList
             ? permissions.may(Acl.READ | Acl.ADMIN, found.acl())
             : Mirrors.mayRead(tree, op.path(), found, caller.sessionId(), permissions);
     if (!may) {

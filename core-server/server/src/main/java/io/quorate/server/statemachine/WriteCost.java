@@ -8,6 +8,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.server.access.AclRules;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.PackedAcl;
+import io.quorate.server.tree.TreeLimits;
 import java.util.List;
 
 /**
@@ -71,7 +72,7 @@ public final class WriteCost {
 
   /** Returns the work to create or delete a folder of a mirror. */
   static long ofMirrorFolder(String path) {
-    return PARENT_WORK + PATH_WORK_PER_CHAR * HistoryReads.depth(path);
+    return PARENT_WORK + (long) PATH_WORK_PER_CHAR * TreeLimits.depth(path);
   }
 
   /** Returns the work to decode or encode an access control list of this packed size. */
@@ -170,7 +171,7 @@ public final class WriteCost {
     long work = namesCreator(op) ? (long) ACL_WORK_PER_ENTRY * identities.size() : 0;
     if (Mirror.contains(op.path()) && ZnodePath.isValid(op.path())) {
       boolean changesFolders = checksParent && (checked == null || checked.childCount() == 1);
-      work += changesFolders ? HistoryReads.depth(path) * ofMirrorFolder(path) : 0;
+      work += changesFolders ? TreeLimits.depth(path) * ofMirrorFolder(path) : 0;
       checked = HistoryReads.nearest(state.tree, Mirror.subjectOf(path));
     }
     int missing = 0;

@@ -39,7 +39,7 @@ public final class TreeLimits {
   }
 
   /** Returns the number of names in a path. */
-  static int depth(String path) {
+  public static int depth(String path) {
     int slashes = 0;
     for (int at = path.indexOf('/'); at >= 0; at = path.indexOf('/', at + 1)) {
       slashes++;
