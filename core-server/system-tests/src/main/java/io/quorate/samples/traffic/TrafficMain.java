@@ -56,11 +56,7 @@ public final class TrafficMain implements Callable<Integer> {
   private TrafficMain() {}
 
   public static void main(String[] args) {
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () ->
-                    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+    Application.killAllAtExit();
     System.exit(new CommandLine(new TrafficMain()).execute(args));
   }
 

@@ -1,4 +1,4 @@
-/** Counts the failed calls between Spring applications under faults, with Quorate and Eureka. */
+/** Runs real Spring applications under faults, and counts their failed calls and bad values. */
 @NullMarked
 package io.quorate.samples.traffic;
 

@@ -1,0 +1,108 @@
+package traffic;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/**
+ * An application without any code for Quorate. It prints each edition of its values that it uses.
+ */
+@SpringBootApplication(proxyBeanMethods = false)
+@EnableConfigurationProperties(Vets.Settings.class)
+@RestController
+public class Vets {
+  public record Cache(int ttl, int megabytes) {}
+
+  @ConfigurationProperties("vets")
+  public static class Settings {
+    private String edition;
+    private Cache cache;
+    private int connections;
+
+    public String getEdition() {
+      return edition;
+    }
+
+    public void setEdition(String edition) {
+      this.edition = edition;
+    }
+
+    public Cache getCache() {
+      return cache;
+    }
+
+    public void setCache(Cache cache) {
+      this.cache = cache;
+    }
+
+    public int getConnections() {
+      return connections;
+    }
+
+    public void setConnections(int connections) {
+      this.connections = connections;
+    }
+  }
+
+  private final Settings settings;
+  private final Environment environment;
+  private final Set<String> used = ConcurrentHashMap.newKeySet();
+  private volatile byte[] cache = {};
+
+  /** Only a request notices it, so the harm needs load. */
+  private volatile boolean exhausted;
+
+  Vets(Settings settings, Environment environment) {
+    this.settings = settings;
+    this.environment = environment;
+  }
+
+  public static void main(String[] args) {
+    SpringApplication.run(Vets.class, args);
+  }
+
+  /** Also runs after each event, to catch values that come and go between two requests. */
+  @EventListener(Object.class)
+  synchronized void record() {
+    for (String edition :
+        new String[] {settings.getEdition(), environment.getProperty("vets.edition")}) {
+      if (used.add(edition)) {
+        System.out.println("USES " + edition);
+      }
+    }
+  }
+
+  @GetMapping("/vets")
+  ResponseEntity<String> vets() {
+    int bytes = settings.getCache().megabytes() << 20;
+    boolean fails = settings.getConnections() < 1;
+    record();
+    try {
+      cache = cache.length == bytes ? cache : new byte[bytes];
+    } catch (OutOfMemoryError e) {
+      Runtime.getRuntime().halt(3); // as with -XX:+ExitOnOutOfMemoryError
+    }
+    exhausted = fails;
+    return ResponseEntity.status(fails ? 503 : 200).body(settings.getEdition());
+  }
+
+  @Bean
+  HealthIndicator db() {
+    return () ->
+        (exhausted
+                ? Health.down(new IllegalStateException("no connection available"))
+                : Health.up())
+            .build();
+  }
+}
