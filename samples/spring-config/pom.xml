@@ -70,6 +70,10 @@
       <!-- Version 4.0.4 does not start with Spring Boot 4.2. -->
       <version>3.0.5</version>
     </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-core</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -23,6 +23,8 @@ import io.quorate.spring.config.ConfigurationChanged;
 import io.quorate.spring.config.ConfigurationRejected;
 import io.quorate.spring.config.Live;
 import java.io.IOException;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +46,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.actuate.env.EnvironmentEndpoint;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -65,6 +69,7 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
@@ -73,6 +78,7 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.Resource;
 import org.springframework.util.Assert;
 import org.springframework.web.client.RestClient;
+import reactor.core.publisher.Mono;
 
 /** The same documents give the same application: as files, from Config Server, and from Quorate. */
 @QuorateEnsemble(servers = 1)
@@ -427,6 +433,21 @@ class DifferentialTest {
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
   static class Probed {
+    /** The package of a reactive indicator differs in Spring Boot 3 and 4. */
+    @Bean
+    static BeanFactoryPostProcessor cacheIndicator(Environment environment) throws Exception {
+      String name =
+          SpringBootVersion.getVersion().startsWith("3.") ? "actuate.health" : "health.contributor";
+      Class<?> type =
+          Class.forName("org.springframework.boot." + name + ".ReactiveHealthIndicator");
+      Mono<?> health =
+          Mono.fromRunnable(
+              () -> Assert.state(!"2".equals(environment.getProperty("size")), "full"));
+      Object indicator =
+          MethodHandleProxies.asInterfaceInstance(type, MethodHandles.constant(Mono.class, health));
+      return beans -> beans.registerSingleton("cache", indicator);
+    }
+
     @Autowired ApplicationContext context;
     @Autowired Environment environment;
 
@@ -454,6 +475,8 @@ class DifferentialTest {
           .contains("the pool is empty");
       assertThat(firstStage(Map.of("shop.yml", "size: 1")).await().reason())
           .contains("livenessState: DOWN");
+      assertThat(firstStage(Map.of("shop.yml", "size: 2")).await().reason())
+          .contains("cache: full");
       ensemble.await("the old pool", () -> application.getBean(Pool.class).size() == 5);
     }
   }

@@ -12,6 +12,7 @@ import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
 import org.springframework.boot.health.actuate.endpoint.IndicatedHealthDescriptor;
 import org.springframework.boot.health.registry.HealthContributorRegistry;
+import org.springframework.boot.health.registry.ReactiveHealthContributorRegistry;
 
 /** The health endpoint of Spring Boot 4. */
 record Boot4Actuator(BeanFactory beans, HealthEndpoint endpoint) implements Actuator {
@@ -38,7 +39,14 @@ record Boot4Actuator(BeanFactory beans, HealthEndpoint endpoint) implements Actu
 
   @Override
   public List<String> components() {
-    return beans.getBean(HealthContributorRegistry.class).stream().map(it -> it.name()).toList();
+    // Unlike in Spring Boot 3, the first registry lacks the reactive components.
+    return Stream.concat(
+            beans.getBean(HealthContributorRegistry.class).stream().map(it -> it.name()),
+            beans.getBeanProvider(ReactiveHealthContributorRegistry.class).stream()
+                .flatMap(it -> it.stream())
+                .map(it -> it.name()))
+        .distinct()
+        .toList();
   }
 
   @Override
