@@ -188,8 +188,10 @@ class AccessMatrixTest {
         .filteredOn(
             line ->
                 !(line.contains("\"identities\":[\"x509:CN=reports\"]")
-                    && line.contains(
-                        "\"path\":\"" + Mirror.CALLERS.entry("/services/billing", ""))))
+                    && Stream.of(
+                            Mirror.CALLERS.entry("/services/billing", ""),
+                            Mirror.READERS.folder("/billing") + "/")
+                        .anyMatch(report -> line.contains("\"path\":\"" + report))))
         .noneMatch(line -> line.contains("\"result\":\"ok\""));
   }
 
