@@ -155,13 +155,14 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
           ofRollouts(
               "crashed-canary-is-replaced",
               "RolloutMachine.java",
-              "    Optional<String> fault =",
+              "fail(RolloutTexts.namesOf(silent)",
               """
-              if (!isStored && chosen.removeIf(it -> processes.get(it).isGone())) {
+              if (step == Step.TRY) {
+                silent.forEach(it -> chosen.remove(it.session()));
                 enterStage(stage);
                 return;
               }
-              Optional<String> fault =
+              fail(RolloutTexts.namesOf(silent)
               """),
           ofRollouts(
               "stage-without-a-fresh-answer",
