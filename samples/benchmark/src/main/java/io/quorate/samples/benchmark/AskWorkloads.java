@@ -48,11 +48,12 @@ final class AskWorkloads {
     AtomicInteger checks = new AtomicInteger();
     List<Config<Pool>> readers = new ArrayList<>();
     try {
-      for (int client = 1; client <= size; client++) {
+      for (int client = 0; client < size; client++) {
         readers.add(
             clients
-                .recipes(client)
+                .ofFleet(client)
                 .config(path, codec)
+                .initially(pool(1))
                 .validate(pool -> validate(pool, checks))
                 .start());
       }

@@ -1,7 +1,11 @@
 package io.quorate.samples.benchmark;
 
 import io.quorate.Quorate;
+import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.connection.ClientIo;
+import io.quorate.client.connection.ClientPlatform;
+import io.quorate.client.connection.ConnectionSecurity;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.config.Config;
@@ -16,12 +20,15 @@ import io.quorate.recipes.queue.WorkQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +38,8 @@ final class QuorateContender implements TreeCoordinator {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final List<QuorateClient> clients = new ArrayList<>();
+  private final List<QuorateClient> fleet = new ArrayList<>();
+  private final Map<String, ClientPlatform> fleetPlatforms = new HashMap<>();
   private final List<String> servers;
 
   QuorateContender(List<String> servers) {
@@ -42,6 +51,34 @@ final class QuorateContender implements TreeCoordinator {
       clients.add(QuorateClient.connect(servers.get(clients.size() % servers.size())));
     }
     return clients.get(number);
+  }
+
+  /**
+   * Returns one of many clients that share their threads. Thousands of threads would take the
+   * processors from the servers, which clients on other machines do not.
+   */
+  Quorate ofFleet(int number) {
+    while (fleet.size() <= number) {
+      String server = servers.get(fleet.size() % servers.size());
+      fleet.add(
+          ClientSpi.builder(
+                  server,
+                  security ->
+                      fleetPlatforms.computeIfAbsent(server, any -> sharedPlatform(security)))
+              .build());
+    }
+    return Quorate.on(fleet.get(number));
+  }
+
+  /** Its threads are daemons that outlive each client. */
+  private static ClientPlatform sharedPlatform(ConnectionSecurity security) {
+    ClientPlatform jvm =
+        ClientPlatform.ofJvm(
+            new ClientIo("fleet", security) {
+              @Override
+              public void shutDown() {}
+            });
+    return new ClientPlatform(jvm.clock(), jvm.random(), jvm.io(), new ForkJoinPool(1));
   }
 
   /** Waits for the reports of so many readers. */
@@ -223,5 +260,6 @@ final class QuorateContender implements TreeCoordinator {
   @Override
   public void close() {
     clients.forEach(QuorateClient::close);
+    fleet.forEach(QuorateClient::close);
   }
 }
