@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class Fleet {
   private static final int PATHS_MAX = 10;
   private static final int MARKS_MAX = 1_500;
+
+  /** The console reads outcomes from the journal of its server, which keeps no larger data. */
+  private static final int OUTCOME_BYTES_MAX = 32 << 10;
+
   private static final int LINE_CHARS_MAX = 2_500;
   private static final Codec<RolloutStatus> JSON = RolloutZnodes.json(RolloutStatus.class);
   private static final Reports<RolloutStatus> PROGRESS =
@@ -164,7 +168,10 @@ public final class Fleet {
    * @param isOpen whether all of them may read the values, which the texts can quote
    */
   static byte[] progressOf(RolloutStatus status, RolloutZnodes places, boolean isOpen) {
-    return JSON.encode(copy(status, places::absolute, isOpen));
+    byte[] data = JSON.encode(copy(status, places::absolute, isOpen));
+    return status.phase() == RolloutStatus.Phase.ENDED && data.length > OUTCOME_BYTES_MAX
+        ? JSON.encode(copy(status.withoutMarks(), places::absolute, isOpen))
+        : data;
   }
 
   /** Returns a status of limited size without control characters. */

@@ -117,4 +117,21 @@ public record RolloutStatus(
         || outcome == Outcome.CHECKED
         || outcome == Outcome.RELEASED;
   }
+
+  RolloutStatus withoutMarks() {
+    return new RolloutStatus(
+        id,
+        message,
+        paths,
+        stages,
+        stage,
+        phase,
+        outcome,
+        reason,
+        release,
+        List.of(),
+        restartKeys,
+        unvalidatedKeys,
+        lines);
+  }
 }
