@@ -31,8 +31,9 @@ import picocli.CommandLine.Option;
 @Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE, logs = true)
 public final class DemoCommand implements Callable<Integer> {
   private static final int SERVERS = 3;
-  private static final String STAGED =
-      "Parts of the shop fail on purpose, so that the console has problems to show.";
+  private static final String STORY =
+      DemoShop.HINT
+          + "\nParts of the shop fail on purpose, so that the console has problems to show.";
 
   private final CliContext context;
 
@@ -62,10 +63,7 @@ public final class DemoCommand implements Callable<Integer> {
         context
             .out()
             .println(
-                "The shop runs on "
-                    + servers
-                    + ". Watch it in the console of a server.\n"
-                    + STAGED);
+                "The shop runs on " + servers + ". Watch it in the console of a server.\n" + STORY);
         context.stop().await();
       }
       return ExitCodes.OK;
@@ -85,7 +83,7 @@ public final class DemoCommand implements Callable<Integer> {
                       ? "quorate lock /locks/stock -- echo 'I hold the lock.'"
                       : "quorate who /locks/stock",
                   "quorate shell"),
-              STAGED + "\nCtrl-C ends the demo and deletes its data.");
+              STORY + "\nCtrl-C ends the demo and deletes its data.");
           ensemble.awaitStop();
         }
       }

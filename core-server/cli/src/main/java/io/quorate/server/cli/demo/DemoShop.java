@@ -6,6 +6,7 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.data.ConfigZnodes;
+import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.Json;
@@ -13,6 +14,7 @@ import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Secrets;
+import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
@@ -23,6 +25,7 @@ import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.cli.io.CliContext;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +35,9 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
@@ -48,6 +54,22 @@ final class DemoShop implements AutoCloseable {
   private static final int DEAD_LETTERS_MAX = 10;
   private static final int BILLING_ROUNDS_MIN = 10;
   private static final int LEAKED_SESSIONS_MAX = 12;
+  private static final int CATALOGS = 6;
+  private static final int POOL_NEEDED = 5;
+  private static final String POOL = "/config/try-a-rollout.properties";
+  private static final String POOL_TEXT =
+      """
+      # Change the last line, and choose "Review and publish".
+      #   pool-size=ten   is a typo. The processes refuse it.
+      #   pool-size=1     is harmful. It is withdrawn after one process.
+      #   pool-size=20    is good. It reaches all processes in three stages.
+      pool-size=10
+      """;
+
+  static final String HINT =
+      "In the console, open Configuration and "
+          + ZnodePath.name(POOL)
+          + ".\nPublish a typo (pool-size=ten), a harmful value (1) and a good one (20).";
 
   private final String servers;
   private final PrintStream out;
@@ -81,6 +103,9 @@ final class DemoShop implements AutoCloseable {
     for (int i = 1; i <= 3; i++) {
       keepRunning("billing-" + i, this::bill);
       keepRunning("payments-" + i, this::servePayments);
+    }
+    for (int i = 1; i <= CATALOGS; i++) {
+      keepRunning("catalog-" + i, this::serveCatalog);
     }
     keepRunning("packer-1", this::pack);
     keepRunning("packer-2", this::pack);
@@ -119,6 +144,11 @@ final class DemoShop implements AutoCloseable {
     Releases releases = quorate.releases(ConfigZnodes.DEFAULT_ROOT);
     if (releases.values().isEmpty()) { // real applications would read application.yml
       publishFiles(releases);
+    }
+    String pool = releases.keyOf(POOL);
+    if (!releases.values().containsKey(pool)) {
+      releases.draft().message("Add the catalog").put(pool, POOL_TEXT.getBytes(UTF_8)).publish();
+      releases.setPolicy(pool, Stages.parse("1,50%").observe(Duration.ofSeconds(5)));
     }
     Config<Checkout> config = checkout(quorate);
     config.set(new Checkout(20, 3000, true, "EUR"));
@@ -186,6 +216,33 @@ final class DemoShop implements AutoCloseable {
 
   private static Config<Checkout> checkout(Quorate quorate) {
     return quorate.config("/config/checkout", Json.of(Checkout.class));
+  }
+
+  private void serveCatalog(Quorate quorate, String name) throws InterruptedException {
+    quorate.identify("catalog", Map.of());
+    Config<String> pool = quorate.config(POOL, Codec.TEXT).initially(POOL_TEXT);
+    pool.validate(DemoShop::poolSize)
+        .health(
+            () -> {
+              if (poolSize(pool.value()) < POOL_NEEDED) {
+                throw new IllegalStateException("db: no connection available");
+              }
+              return true;
+            })
+        .start();
+    new CountDownLatch(1).await(); // until the demo ends
+  }
+
+  private static int poolSize(String text) {
+    Properties properties = new Properties();
+    try {
+      properties.load(new StringReader(text));
+      return Integer.parseInt(properties.getProperty("pool-size", "").strip());
+    } catch (IOException | NumberFormatException e) {
+      throw new IllegalArgumentException(
+          "pool-size: \"%s\" is not a number".formatted(properties.getProperty("pool-size", "")),
+          e);
+    }
   }
 
   private void takeOrders(Quorate quorate, String name) throws InterruptedException {
