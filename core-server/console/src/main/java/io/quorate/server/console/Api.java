@@ -1,6 +1,7 @@
 package io.quorate.server.console;
 
 import io.quorate.data.Identity;
+import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.admin.WebConsole;
 import io.quorate.server.audit.Journal;
@@ -67,13 +68,31 @@ final class Api {
       return new ConfigReleases(http, node, user, budget)
           .one(query.root(), query.number("number", 0));
     }
+    if (method.equals("rollout")) {
+      return ConsoleJson.withSessionTexts(rollout(query, user, budget));
+    }
     try (ReadableTree tree = node.tree(user, budget)) {
       return read(method, query, tree);
     }
   }
 
+  /** The driver knows more than the tree: it has failures, and rollouts that asked nobody. */
+  private RolloutStatus rollout(Query query, User user, Budget budget) {
+    try {
+      return new ConfigReleases(http, node, user, budget).started(query.text("id"));
+    } catch (HttpProblem problem) {
+      if (problem.code() != HttpProblem.Code.NOT_FOUND) {
+        throw problem;
+      }
+    }
+    try (ReadableTree tree = node.tree(user, budget)) {
+      return new ConfigFleet(tree)
+          .rollout(server.recorder().journal(), query.root(), query.text("id"));
+    }
+  }
+
   static boolean needsQuorum(String method) {
-    return Set.of("releases", "release", "review", "publish").contains(method);
+    return Set.of("releases", "release", "review", "publish", "approve", "abort").contains(method);
   }
 
   private Object read(String method, Query query, ReadableTree tree) {
@@ -85,6 +104,12 @@ final class Api {
       case "configuration" -> new ConfigValues(tree).all(query.root());
       case "value" -> new ConfigValues(tree).one(query.path());
       case "effective" -> new ConfigValues(tree).effective(query);
+      case "processes" -> new ConfigFleet(tree).processes(query);
+      case "rollouts" -> new ConfigFleet(tree).rollouts(query.root());
+      case "ended" -> new ConfigFleet(tree).ended(journal, query.root());
+      case "proposed" ->
+          ConfigReleases.describe(
+              new ConfigFleet(tree).proposed(query.root(), query.text("id")), tree.budget());
       case "sessions" -> new Sessions(tree, node, reports).all(query);
       case "session" -> new Sessions(tree, node, reports).one(query.number("id", 0));
       case "watchers" -> new Sessions(tree, node, reports).watching(query.path());
@@ -145,6 +170,12 @@ final class Api {
       }
       edits.requirePermit(request, user);
       return releases.publish(proposal);
+    }
+    if (method.equals("approve") || method.equals("abort")) {
+      edits.requirePermit(request, user);
+      ConfigReleases releases = new ConfigReleases(http, node, user, budget);
+      var decision = ConsoleJson.parse(request.body(), ConfigReleases.Decision.class);
+      return method.equals("abort") ? releases.abort(decision) : releases.approve(decision);
     }
     Supplier<Edits.Edit> edit = () -> ConsoleJson.parse(request.body(), Edits.Edit.class);
     try (ReadableTree tree = node.tree(user, budget)) {

@@ -8,18 +8,24 @@ import io.quorate.data.DataLimits;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.config.Draft;
+import io.quorate.recipes.config.Fleet;
 import io.quorate.recipes.config.Release;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Rollout;
+import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.ValueChange;
 import io.quorate.server.http.HttpApi;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.User;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +57,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
    * Has either edits, or a root with the number of a release.
    *
    * @param newest from the review; a rollback must not revert a release that the user has not seen
+   * @param staging null for no stages but those of a policy
    */
   record Proposal(
       @JsonSetter(nulls = Nulls.AS_EMPTY, contentNulls = Nulls.FAIL) List<Edit> edits,
@@ -58,14 +65,44 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
       @Nullable Long rollbackTo,
       @Nullable Long undo,
       long newest,
-      @JsonSetter(nulls = Nulls.AS_EMPTY) String message) {}
+      @JsonSetter(nulls = Nulls.AS_EMPTY) String message,
+      @Nullable Staging staging,
+      boolean force,
+      boolean dryRun) {}
+
+  record Staging(@JsonSetter(nulls = Nulls.FAIL) String steps, int seconds, boolean approval) {
+    static Staging of(Stages it) {
+      return new Staging(it.text(), (int) it.observation().toSeconds(), it.needsApproval());
+    }
+
+    Stages toStages() {
+      try {
+        return new Stages(Stages.parse(steps).steps(), Duration.ofSeconds(seconds), approval);
+      } catch (IllegalArgumentException e) {
+        throw HttpProblem.Code.INVALID_REQUEST.because("%s", String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  /**
+   * @param stage the stage that the user has seen, so that a second click approves no further one
+   */
+  record Decision(
+      @JsonSetter(nulls = Nulls.FAIL) String root,
+      @JsonSetter(nulls = Nulls.FAIL) String id,
+      int stage) {}
 
   record Obstacle(String path, String text) {}
 
   /**
    * @param root the path to which the keys of the changes are relative
    */
-  record Review(String root, List<Change> changes, List<Obstacle> obstacles, long newest) {}
+  record Review(
+      String root,
+      List<Change> changes,
+      List<Obstacle> obstacles,
+      long newest,
+      List<Staging> policies) {}
 
   private record Plan(String root, Function<Releases, Draft> draft, List<Obstacle> obstacles) {}
 
@@ -82,7 +119,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
                 () ->
                     HttpProblem.Code.NOT_FOUND.because(
                         "The history of %s has no release %d that you may read.", root, number));
-    return new Detail(release, describe(ask(root, it -> it.changesAsync(number))));
+    return new Detail(release, describe(ask(root, it -> it.changesAsync(number)), budget));
   }
 
   Review review(Proposal proposal) {
@@ -92,11 +129,19 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
         plan.obstacles().isEmpty()
             ? ask(plan.root(), plan.draft().andThen(Draft::changesAsync))
             : List.of();
-    return new Review(plan.root(), describe(changes), plan.obstacles(), newest);
+    try (ReadableTree tree = node.tree(user, budget)) {
+      List<Staging> policies =
+          proposal.edits().stream()
+              .flatMap(edit -> new Fleet(tree).policy(ConfigValues.valid(edit.path())).stream())
+              .distinct()
+              .map(Staging::of)
+              .toList();
+      return new Review(plan.root(), describe(changes, budget), plan.obstacles(), newest, policies);
+    }
   }
 
-  /** Returns the number of the new release; 0 if no value differs. */
-  long publish(Proposal proposal) {
+  /** Starts a rollout, which outlives the request, and returns its id. */
+  String publish(Proposal proposal) {
     if (proposal.message().getBytes(UTF_8).length > DataLimits.RELEASE_TEXT_BYTES_MAX) {
       throw HttpProblem.Code.TOO_LARGE.because(
           "Expected a message of at most %d bytes.", DataLimits.RELEASE_TEXT_BYTES_MAX);
@@ -106,20 +151,43 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
       throw HttpProblem.Code.CONFLICT.because(
           "Nothing was published. " + plan.obstacles().get(0).text());
     }
+    Optional<Stages> stages = Optional.ofNullable(proposal.staging()).map(Staging::toStages);
+    budget.checkTime();
+    return await(
+            http.startRollout(
+                user,
+                ConfigValues.valid(plan.root()),
+                releases -> start(plan.draft().apply(releases), proposal, stages)))
+        .id();
+  }
+
+  private static Rollout start(Draft draft, Proposal proposal, Optional<Stages> stages) {
+    if (!proposal.message().isBlank()) {
+      draft.message(proposal.message());
+    }
+    if (proposal.rollbackTo() != null) {
+      draft.after(Math.max(0, proposal.newest()));
+    }
+    Rollout rollout = draft.rollout();
+    stages.ifPresent(rollout::stages);
+    if (proposal.force()) {
+      rollout.force();
+    }
+    return (proposal.dryRun() ? rollout.dryRun() : rollout).start();
+  }
+
+  /** Returns a rollout that the user has started on this server, or throws its failure. */
+  RolloutStatus started(String id) {
+    return await(http.rolloutStatus(user, id));
+  }
+
+  boolean approve(Decision it) {
     return ask(
-            plan.root(),
-            releases -> {
-              Draft draft = plan.draft().apply(releases);
-              if (!proposal.message().isBlank()) {
-                draft.message(proposal.message());
-              }
-              return (proposal.rollbackTo() == null
-                      ? draft
-                      : draft.after(Math.max(0, proposal.newest())))
-                  .publishAsync();
-            })
-        .map(Release::number)
-        .orElse(0L);
+        it.root(), releases -> releases.approveAsync(it.id(), it.stage()).thenApply(done -> true));
+  }
+
+  boolean abort(Decision it) {
+    return ask(it.root(), releases -> releases.abortAsync(it.id()).thenApply(done -> true));
   }
 
   private Plan plan(Proposal proposal) {
@@ -179,7 +247,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
     return draft;
   }
 
-  private List<Change> describe(List<ValueChange> changes) {
+  static List<Change> describe(List<ValueChange> changes, Budget budget) {
     List<Change> described = new ArrayList<>();
     for (ValueChange it : changes) {
       budget.checkTime();
@@ -196,9 +264,12 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
   private <T> T ask(String root, Function<Releases, CompletableFuture<T>> request) {
     String valid = ConfigValues.valid(root);
     budget.checkTime();
+    return await(http.withReleases(user, valid, request));
+  }
+
+  private static <T> T await(CompletableFuture<T> answer) {
     try {
-      return http.withReleases(user, valid, request)
-          .get(Budget.TIME.toMillis(), TimeUnit.MILLISECONDS);
+      return answer.get(Budget.TIME.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw HttpProblem.of(Objects.requireNonNull(e.getCause()));
     } catch (TimeoutException e) {

@@ -181,7 +181,7 @@ record ConfigValues(ReadableTree tree) {
     return znode == null ? "" : ZnodeRevision.of(znode.stat()).toString();
   }
 
-  private byte @Nullable [] dataAt(String path) {
+  byte @Nullable [] dataAt(String path) {
     FoundZnode znode = find(path);
     return znode != null && StateView.isValue(znode) ? ReadableTree.dataOf(znode) : null;
   }

@@ -57,7 +57,7 @@ public final class Console implements WebConsole {
     reports = new Reports(server, node, history);
     api = new Lazy<>(() -> new Api(server, node, reports, http));
     sampler.every(Duration.ofMillis(LoadHistory.INTERVAL_MILLIS), () -> history.add(server.load()));
-    sampler.every(ServiceMeters.INTERVAL, new ServiceMeters(server, node)::update);
+    sampler.every(FindingMeters.INTERVAL, new FindingMeters(server, node)::update);
   }
 
   /** Lets each server serve a console. */

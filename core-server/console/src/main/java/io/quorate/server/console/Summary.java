@@ -1,6 +1,10 @@
 package io.quorate.server.console;
 
+import io.quorate.data.Mirror;
+import io.quorate.recipes.config.Fleet;
+import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.internal.lock.LockQueue;
@@ -15,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -35,9 +40,21 @@ final class Summary {
    * @param severe whether something has failed or is unsafe
    * @param text continues a sentence that begins with the path
    * @param sinceMillis when it began; 0 if that is unknown
+   * @param view the view with the details, whose root is the path; empty for that of the recipe
    */
   record Finding(
-      RecipeKind kind, String path, boolean severe, String text, String next, long sinceMillis) {}
+      RecipeKind kind,
+      String path,
+      boolean severe,
+      String text,
+      String next,
+      long sinceMillis,
+      String view) {
+    Finding(
+        RecipeKind kind, String path, boolean severe, String text, String next, long sinceMillis) {
+      this(kind, path, severe, text, next, sinceMillis, "");
+    }
+  }
 
   /**
    * @param findings also counts those that the list leaves out
@@ -68,6 +85,8 @@ final class Summary {
       summary.tallies.put(kind, new Tally(0, 0));
     }
     try {
+      new ConfigFleet(tree).subtreesIn(Mirror.READERS).forEach(summary::checkReaders);
+      new ConfigFleet(tree).subtreesIn(Mirror.ROLLOUTS).forEach(summary::checkRollouts);
       summary.gaps.addAll(new RecipeFinder(tree).find(path -> true, summary::check));
     } catch (HttpProblem e) {
       summary.gaps.add("The check ended early, because the tree is too large or too busy.");
@@ -175,6 +194,42 @@ final class Summary {
     if (ConfigValues.errorIn(path, null, ReadableTree.dataOf(tree.require(path))) != null) {
       String next = "Correct it, or roll it back.";
       add(new Finding(RecipeKind.CONFIG, path, true, "has a syntax error", next, 0));
+    }
+  }
+
+  private void checkReaders(String root) {
+    new Fleet(tree)
+        .readers(root).stream()
+            .collect(Collectors.groupingBy(ReaderStatus::path, TreeMap::new, Collectors.toList()))
+            .forEach(
+                (path, readers) -> {
+                  checkState(path, readers, ReaderStatus.State.REJECTED);
+                  checkState(path, readers, ReaderStatus.State.NEEDS_RESTART);
+                });
+  }
+
+  private void checkState(String path, List<ReaderStatus> all, ReaderStatus.State state) {
+    List<ReaderStatus> readers = all.stream().filter(it -> it.state() == state).toList();
+    if (readers.isEmpty()) {
+      return;
+    }
+    boolean rejects = state == ReaderStatus.State.REJECTED;
+    long processes = readers.stream().map(ReaderStatus::session).distinct().count();
+    String text =
+        (rejects ? "is rejected by " : "needs a restart of ")
+            + processes
+            + (processes == 1 ? " process" : " processes");
+    ReaderStatus first = readers.get(0);
+    String next =
+        first.name() + ": " + (rejects ? first.reason() : String.join(", ", first.restartKeys()));
+    add(new Finding(RecipeKind.CONFIG, path, rejects, text, next, 0, "processes"));
+  }
+
+  private void checkRollouts(String root) {
+    if (new Fleet(tree)
+        .rollouts(root).stream().anyMatch(it -> it.phase() == RolloutStatus.Phase.WAITING)) {
+      String text = "has a rollout that waits for approval";
+      add(new Finding(RecipeKind.CONFIG, root, false, text, "Approve or abort it.", 0, "rollouts"));
     }
   }
 

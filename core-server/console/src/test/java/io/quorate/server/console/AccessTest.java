@@ -10,6 +10,8 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.Credential;
 import io.quorate.data.Mirror;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.ServiceZnodes;
@@ -20,12 +22,14 @@ import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: the console grants no more rights than a client with the same identities has. */
@@ -74,6 +78,37 @@ class AccessTest extends ConsoleFixture {
     headers =
         "Host: quorate.example\r\nQuorate-Sign-In: " + post("sign-in", Map.of()).asText() + "\r\n";
     assertThat(each(get("me").path("identities"), "")).containsExactly("user:" + user);
+  }
+
+  /** In alibaba/nacos#14965, a user who should only read could write. */
+  @Test
+  @Tag("slow")
+  void rollout_isShownToReaders_andControlledByWriters() throws Exception {
+    startWithUsers();
+    Quorate ada = Quorate.on(admin());
+    ada.client().create("/pool", bytes("1"), acl(CreateMode.PERSISTENT, "user:otto:r"));
+    ada.client().setAcl("/", AclText.parse("user:ada:cdrwa"), -1);
+    var unused = ada.config("/pool", Codec.TEXT).start();
+    useTokenOf("otto");
+    Await.until("a reader", () -> get("processes?root=/pool").path("counts").has("APPLIED"));
+    assertThat(previewed("SET", "/pool", "2").get().status()).isEqualTo(403);
+    String id =
+        ada.releases("/pool")
+            .draft()
+            .put("", bytes("2"))
+            .rollout()
+            .stages(Stages.parse("1").observe(Duration.ZERO).withApproval())
+            .start()
+            .id();
+    Await.until("a finding", () -> get("summary").toString().contains("waits for approval"));
+    Map<String, ?> decision = Map.of("root", "/pool", "id", id, "stage", 1);
+
+    assertThat(permitted("approve", decision).get().status()).isEqualTo(403);
+    assertThat(permitted("abort", decision).get().status()).isEqualTo(403);
+    useTokenOf("vera");
+    assertThat(get("summary").path("findings")).isEmpty();
+    useTokenOf("ada");
+    assertThat(permitted("abort", decision).get().status()).isEqualTo(200);
   }
 
   /** In alibaba/nacos#4714, the token stayed valid after the user had signed out. */

@@ -29,7 +29,7 @@ class ConfigurationTest extends ConsoleFixture {
   }
 
   private String publish(ConfigReleases.Edit... edits) {
-    return permitted("publish", Map.of("edits", edits, "message", "why")).get().problem();
+    return published(Map.of("edits", edits, "message", "why")).problem();
   }
 
   /** A rollback to the first version deleted the value in alibaba/nacos#434 and #7676. */
@@ -48,13 +48,13 @@ class ConfigurationTest extends ConsoleFixture {
     Map<String, Object> rollback = new HashMap<>(Map.of("root", "/t/config", "rollbackTo", 1));
     rollback.put("newest", post("review", rollback).path("newest"));
     connect("plain").client().set("/t/config/a", bytes("3"));
-    assertThat(permitted("publish", rollback).get().status()).isEqualTo(409);
+    assertThat(published(rollback).status()).isEqualTo(409);
     assertThat(request("review", Map.of("root", "/t/config", "undo", 2)).status()).isEqualTo(409);
     JsonNode review = post("review", rollback);
     assertThat(each(review.at("/changes/0/difference"), "")).contains("-3", "+1");
     rollback.put("newest", review.path("newest"));
     assertThat(request("publish", rollback).problem()).contains("Editing is not enabled");
-    assertThat(permitted("publish", rollback).get().problem()).isEmpty();
+    assertThat(published(rollback).problem()).isEmpty();
 
     assertThat(each(get("configuration?root=/t/config").path("values"), "/key"))
         .map(key -> text("/t/config/" + key))
@@ -64,10 +64,7 @@ class ConfigurationTest extends ConsoleFixture {
     assertThat(each(get("releases?root=/t/config"), "/message"))
         .startsWith("Roll back to release 1");
 
-    assertThat(
-            permitted("publish", Map.of("root", "/t/config/a", "rollbackTo", 2, "newest", 4))
-                .get()
-                .problem())
+    assertThat(published(Map.of("root", "/t/config/a", "rollbackTo", 2, "newest", 4)).problem())
         .isEmpty();
     assertThat(text("/t/config/a") + text("/t/config/b")).isEqualTo("2{cipher}abc");
   }
@@ -158,12 +155,14 @@ class ConfigurationTest extends ConsoleFixture {
         List.of(
             Map.of(),
             Map.of("undo", 1),
+            Map.of("edits", List.of(edited("/a", "")), "staging", Map.of("steps", "%s")),
+            Map.of(
+                "edits", List.of(edited("/a", "")), "staging", Map.of("steps", "1", "seconds", -1)),
             Map.of("root", "/config", "undo", 7),
             Map.of("root", "/config", "rollbackTo", -1),
             Map.of("edits", List.of(Map.of())),
             Map.of("edits", List.of(edited("/a", ""), edited("/b", ""))),
             Map.of("edits", List.of(edited("/a", "")), "message", "x".repeat(50_000)));
-    assertThat(proposals)
-        .allSatisfy(it -> assertThat(permitted("publish", it).get().status()).isBetween(400, 499));
+    assertThat(proposals).allSatisfy(it -> assertThat(published(it).status()).isBetween(400, 499));
   }
 }

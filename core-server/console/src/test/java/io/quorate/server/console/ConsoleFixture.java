@@ -189,7 +189,7 @@ abstract class ConsoleFixture {
               path,
               preview.path("revision").asText(),
               action.equals("DELETE") ? null : bytes(data));
-      return permitted("publish", Map.of("edits", List.of(edit)));
+      return () -> published(Map.of("edits", List.of(edit)));
     }
     Map<String, Object> body = new HashMap<>(Map.of("path", path));
     if (action.equals("SET") || action.equals("CREATE")) {
@@ -203,6 +203,19 @@ abstract class ConsoleFixture {
             ? "v1/queues/requeue"
             : "v1/znodes/" + action.toLowerCase(Locale.ROOT),
         body);
+  }
+
+  /** Publishes, and returns the outcome or the failure. */
+  Reply published(Map<String, ?> proposal) {
+    Reply started = permitted("publish", proposal).get();
+    if (started.status() != 200) {
+      return started;
+    }
+    String status = "rollout?id=" + started.json().path("data").asText();
+    Await.until(
+        "an outcome",
+        () -> !request(status, null).json().at("/data/outcome").asText().equals("RUNNING"));
+    return request(status, null);
   }
 
   /** Enables editing, and returns a request with the permit. */

@@ -17,6 +17,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.cache.LocalCopy;
+import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Rollout;
 import io.quorate.recipes.config.RolloutStatus;
@@ -1010,7 +1011,12 @@ class AccessMatrixTest {
             .number();
     views.put("release", List.of("root=/billing&number=" + release, SECRET));
     views.put("effective", List.of("root=/billing&application=shown", SECRET));
-    List<String> edits = List.of("editing", "preview", "check", "merge", "review", "publish");
+    String rollout = startRollouts("/billing/shown.yml");
+    views.put("processes", List.of("root=/billing", "client-OWNER"));
+    Stream.of("rollouts", "rollout", "proposed", "ended")
+        .forEach(view -> views.put(view, List.of("root=/billing&id=" + rollout, SECRET)));
+    List<String> edits =
+        List.of("editing", "preview", "check", "merge", "review", "publish", "approve", "abort");
     String api =
         Files.readString(Path.of("../console/src/main/java/io/quorate/server/console/Api.java"));
     assertThat(
@@ -1026,6 +1032,18 @@ class AccessMatrixTest {
                     dynamicTest(view.getKey(), () -> checkView(view.getKey(), view.getValue()))),
         Stream.concat(edits.stream(), Stream.of("v1/znodes/set"))
             .map(edit -> dynamicTest(edit, () -> checkEdit(edit))));
+  }
+
+  /** Leaves an ended and a waiting rollout, and returns the id of the second. */
+  private String startRollouts(String path) throws InterruptedException {
+    var unused = owner.config(path, Codec.TEXT).start();
+    Releases releases = owner.releases(path);
+    Await.until("a reader", () -> !releases.readersAsync().join().isEmpty());
+    Draft draft = releases.draft().message(SECRET).put("", "a: 1".getBytes(UTF_8));
+    draft.rollout().dryRun().start().await();
+    String id = draft.rollout().stages(Stages.parse("1").withApproval()).start().id();
+    Await.until("a rollout", () -> !releases.rolloutsAsync().join().isEmpty());
+    return id;
   }
 
   private void checkView(String name, List<String> row) throws IOException {

@@ -19,6 +19,7 @@ export const shared = {
   token: withStorage((storage) => storage.getItem(TOKEN)),
   signInEnded: false, // whether the server has refused the last token
   drafts: {}, // only in memory, because a text can contain secrets; see drafts.js
+  sent: {}, // the drafts of each rollout, in case it is rolled back
   editing: null, // { permit, untilMillis }
   edit: null, // the edit whose dialog is open
   paused: false,
@@ -120,7 +121,10 @@ export async function call(method, body, authorization) {
     return result;
   } catch {
     if (isProbe) setOffline(true);
-    const unknown = method.startsWith('v1/') || method === 'publish' ? ' It may have made the change.' : '';
+    const unknown =
+      method.startsWith('v1/') || ['publish', 'approve', 'abort'].includes(method)
+        ? ' It may have made the change.'
+        : '';
     return { problem: `This server does not answer.${unknown}`, transient: true };
   }
 }
@@ -142,6 +146,7 @@ export function useApi(method, parameters = {}, everyMillis = 2000) {
     let timer;
     let ended = false;
     let failures = 0;
+    let lastPauseMillis = 0;
     async function load(isFirst) {
       const isHeld = shared.paused || document.hidden || (method !== 'overview' && document.querySelector(IN_USE));
       const wanted = isFirst || failures > 0 || !isHeld;
@@ -154,7 +159,10 @@ export function useApi(method, parameters = {}, everyMillis = 2000) {
       failures = transient ? failures + 1 : 0;
       if (failures > 0 || everyMillis > 0) {
         const wait = failures > 0 ? backoffMillis(failures) : everyMillis;
-        timer = setTimeout(load, Math.max(wait, Math.min(pauseMillis, PAUSE_MILLIS_MAX)));
+        // One slow answer of a cold server must not freeze a live view.
+        const pause = data ? Math.min(pauseMillis, lastPauseMillis) : pauseMillis;
+        lastPauseMillis = pauseMillis;
+        timer = setTimeout(load, Math.max(wait, Math.min(pause, PAUSE_MILLIS_MAX)));
       }
     }
     if (address) load(true);

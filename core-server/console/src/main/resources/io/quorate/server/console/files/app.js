@@ -2,15 +2,16 @@
 import { backoffMillis, call, setToken, shared, toBase64, update, useApi, useShared } from './api.js';
 import { Change, Changes } from './changes.js';
 import { Client, Clients } from './clients.js';
-import { Configs, Effective, Release, Releases } from './configs.js';
+import { Configs, Effective, Processes, Release, Releases, Rollouts } from './configs.js';
 import { Age, Outage, isOld } from './connection.js';
 import { hasDrafts } from './drafts.js';
-import { EditDialog, EditingSwitch } from './edit.js';
+import { EditDialog } from './edit.js';
 import { Config } from './editor.js';
 import { Leaders, Lock, Locks } from './locks.js';
 import { Overview } from './overview.js';
-import { Heading, Icon, Notice, RECIPES, html, number, to } from './parts.js';
+import { EditingSwitch, Heading, Icon, Notice, RECIPES, html, number, to } from './parts.js';
 import { Queue, Queues } from './queues.js';
+import { Rollout } from './rollouts.js';
 import { SearchBox } from './search.js';
 import { Service, Services } from './services.js';
 import { Largest, Tree } from './tree.js';
@@ -42,6 +43,9 @@ const VIEWS = new Map([
   ['effective', [Effective, 'configuration']],
   ['releases', [Releases, 'configuration']],
   ['release', [Release, 'configuration']],
+  ['processes', [Processes, 'configuration']],
+  ['rollouts', [Rollouts, 'configuration']],
+  ['rollout', [Rollout, 'configuration']],
   ['queues', [Queues, 'queues']],
   ['queue', [Queue, 'queues']],
   ['clients', [Clients, 'clients']],

@@ -21,10 +21,17 @@ import {
   toRecipe,
   usePages,
 } from './parts.js';
+import { ProcessTable, RolloutBars, RolloutLists } from './rollouts.js';
 
 const { useEffect, useRef, useState } = preactHooks;
 
-const TABS = { configuration: 'Values', effective: 'What an application gets', releases: 'Releases' };
+const TABS = {
+  configuration: 'Values',
+  effective: 'What an application gets',
+  processes: 'Processes',
+  rollouts: 'Rollouts',
+  releases: 'Releases',
+};
 const KEYS_NAMED_MAX = 4;
 const HISTORY_EVERY_MILLIS = 5000;
 const SHARED = 'application';
@@ -60,7 +67,7 @@ function Frame({ view, parameters, summary, children: show }) {
       ([name, title]) =>
         html`<a href=${to(name, { root })} aria-current=${name === view ? 'page' : undefined}>${title}</a>`,
     )}</div>
-    <${DraftBars} />
+    <${DraftBars} /><${RolloutBars} root=${root} />
     <${Names} values=${result.data?.values ?? []} />
     ${adds && html`<${NewValue} root=${root} onClose=${() => setAdds(false)} />`}
     <${Loaded} result=${result}>${show}<//>`;
@@ -207,16 +214,29 @@ function Properties({ root, parameters: { application = SHARED, profiles = '' } 
         </p>`
       }
       <${Notice}><strong>The console knows only this root.</strong> It cannot see local files, environment${' '}
-        variables, arguments or other imports, nor whether a process has accepted a change. It does not resolve${' '}
+        variables, arguments or other imports. It does not resolve${' '}
         placeholders or decrypt values. Enter all active profiles, including the members of groups.<//>`}<//>`;
 }
+
+// ---- processes and rollouts
+
+export const Processes = ({ parameters, ...rest }) => html`<${Frame} ...${rest} parameters=${parameters}>
+  ${({ root }) => html`<${ProcessTable} root=${root} parameters=${parameters} />`}
+<//>`;
+
+export const Rollouts = (props) => html`<${Frame} ...${props}>
+  ${({ root }) => html`<${RolloutLists} root=${root} />`}
+<//>`;
 
 // ---- releases
 
 const ReleaseLink = ({ root, release: { number, isOutside } }) =>
   html`<a href=${to('release', { root, number })}>${isOutside ? 'Change' : 'Release'} ${number}</a>`;
 
-const messageOf = ({ isOutside, message }) => (isOutside ? html`<${Badge} tone="weak">outside a release<//>` : message);
+const messageOf = ({ isOutside, isForced, message }) =>
+  isOutside || isForced
+    ? html`${message} <${Badge} tone="weak">${isForced ? 'forced' : 'outside a release'}<//>`
+    : message;
 
 const Touched = ({ root, keys }) => html`<${ValueLinks} root=${root} keys=${keys.slice(0, KEYS_NAMED_MAX)} />
   ${keys.length > KEYS_NAMED_MAX && ` and ${keys.length - KEYS_NAMED_MAX} more`}`;

@@ -1,42 +1,14 @@
-// The switch that enables editing, and the dialog that shows the difference before each change.
-import { call, fromBase64, reload, shared, toBase64, update, useShared } from './api.js';
-import { Difference, clock, html, nameOf, parentOf, to } from './parts.js';
+// The dialogs that show the difference before each change.
+import { call, fromBase64, reload, toBase64, update } from './api.js';
+import { ReleaseDialog } from './drafts.js';
+import { Difference, announce, html, nameOf, parentOf, to } from './parts.js';
 
 const { useEffect, useRef, useState } = preactHooks;
 
-const ANNOUNCEMENT_MILLIS = 6000;
-
-export function announce(announcement) {
-  update({ announcement });
-  setTimeout(() => shared.announcement === announcement && update({ announcement: '' }), ANNOUNCEMENT_MILLIS);
-}
-
-export function EditingSwitch() {
-  const { me, editing } = useShared();
-  useEffect(() => {
-    const timer = editing && setTimeout(() => update({ editing: null }), editing.untilMillis - Date.now());
-    return () => clearTimeout(timer);
-  }, [editing]);
-  async function enable() {
-    const { data, problem } = await call('editing', {});
-    if (problem) announce(problem);
-    else update({ editing: { permit: data.permit, untilMillis: Date.now() + data.seconds * 1000 } });
-  }
-  if (!me?.mayEdit) return null;
-  return editing
-    ? html`<button class="editing" onClick=${() => update({ editing: null })}>
-      Stop editing (until ${clock(editing.untilMillis).slice(-8, -3)})
-    </button>`
-    : html`<button onClick=${enable}>Enable editing</button>`;
-}
-
-/** Makes a previewed change through the HTTP API, or as a release. */
-async function send({ action, path, data, inheritedAcl, revision, needsRelease }, message) {
+/** Makes a previewed change through the HTTP API. */
+async function send({ action, path, data, inheritedAcl, revision }) {
   if (action === 'REQUEUE') return call('v1/queues/requeue', { path });
-  const write = (method, body) =>
-    needsRelease
-      ? call('publish', { message, edits: [{ path, revision, data: body.valueBase64 }] })
-      : call(`v1/znodes/${method}`, body);
+  const write = (method, body) => call(`v1/znodes/${method}`, body);
   if (action === 'DELETE') return write('delete', { path, ifRevision: revision });
   const value = { path, valueBase64: data ?? '' };
   if (action === 'SET') return write('set', { ...value, ifRevision: revision });
@@ -162,7 +134,9 @@ function DataDialog({ edit }) {
   const [previewed, setPreviewed] = useState();
   const [problem, setProblem] = useState();
   const [busy, setBusy] = useState(false);
+  const [release, setRelease] = useState();
   const hasCrLf = fromBase64(edit.data ?? '').includes('\r\n'); // a text area drops the \r
+  const next = edit.leaves && to('tree', { path: parentOf(edit.path) });
   const creates = edit.action === 'CREATE';
 
   async function preview(event) {
@@ -174,18 +148,22 @@ function DataDialog({ edit }) {
     };
     const { data, problem } = await call('preview', request);
     setProblem(problem);
+    if (data?.needsRelease) {
+      const value = edit.action === 'DELETE' ? null : (request.data ?? '');
+      return setRelease({ root: request.path, edits: [{ path: request.path, revision: data.revision, data: value }] });
+    }
     setPreviewed(data && { ...request, ...data });
   }
 
   async function apply() {
     setBusy(true);
-    const { problem } = await send(previewed, draft.message);
+    const { problem } = await send(previewed);
     setBusy(false);
     setProblem(problem);
     if (problem) return setPreviewed(null);
     dialog.current.close();
     announce(`Done: ${edit.title}, ${previewed.path}`);
-    if (edit.leaves) location.hash = to('tree', { path: parentOf(edit.path) });
+    if (next) location.hash = next;
     reload();
   }
 
@@ -203,11 +181,6 @@ function DataDialog({ edit }) {
     ${
       previewed
         ? html`<${Difference} lines=${previewed.difference} />
-          ${
-            previewed.needsRelease &&
-            html`<label>Message of the release
-            <input maxlength="200" value=${draft.message} onInput=${typed('message')} /></label>`
-          }
           <p class="buttons">
             ${cancel}
             ${edit.asks && html`<button onClick=${() => setPreviewed(null)}>Back</button>`}
@@ -223,5 +196,10 @@ function DataDialog({ edit }) {
           <p class="buttons">${cancel}<button class="primary">Show the difference</button></p>
         </form>`
     }
-  </dialog>`;
+  </dialog>
+  ${
+    release &&
+    html`<${ReleaseDialog} title=${edit.title} request=${release} next=${next}
+      onClose=${(isDone) => (isDone || !edit.asks ? update({ edit: null }) : setRelease(null))} />`
+  }`;
 }

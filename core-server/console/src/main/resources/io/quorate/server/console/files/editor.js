@@ -3,6 +3,7 @@ import { call, toBase64, useApi, useShared } from './api.js';
 import { Latest } from './configs.js';
 import { DraftBars, drafts, setDraft } from './drafts.js';
 import { Badge, Difference, Heading, Loaded, Note, Notice, Section, TreeLink, html, to } from './parts.js';
+import { ProcessCounts, RolloutBars } from './rollouts.js';
 import { Watchers } from './tree.js';
 
 const { useEffect, useRef, useState } = preactHooks;
@@ -34,9 +35,10 @@ export function Config({ parameters: { path } }) {
       parent=${[to('configuration', { root: result.data?.root }), 'Configuration']}>
       ${result.data?.exists && html`<${TreeLink} path=${path} />`}
     <//>
+    <${RolloutBars} root=${path} />
     <${Loaded} result=${result}>${(stored) => html`<div class="beside">
       <div><${Value} path=${path} stored=${stored} /><${DraftBars} /></div>
-      <${Latest} root=${stored.root} name=${stored.key} />
+      <div><${ProcessCounts} root=${path} /><${Latest} root=${stored.root} name=${stored.key} /></div>
     </div>`}<//>`;
 }
 

@@ -124,10 +124,10 @@ function Attention({ warnings, summary: { data, problem }, old }) {
       next,
       link: html`<button class="quiet" onClick=${showServers}>Servers</button>`,
     })),
-    ...(data?.findings ?? []).map(({ kind, path, severe, text, next, sinceMillis }) => ({
+    ...(data?.findings ?? []).map(({ kind, path, severe, text, next, sinceMillis, view }) => ({
       key: kind + path + next,
       severe,
-      text: html`<a class="path" href=${toRecipe(kind, path)}>
+      text: html`<a class="path" href=${view ? to(view, { root: path }) : toRecipe(kind, path)}>
         ${path}</a> ${text}${sinceMillis > 0 && ` for ${since(sinceMillis)}`}.`,
       next,
       link: html`<a class="quiet" href=${to(RECIPES[kind].list)}>${RECIPES[kind].title}</a>`,

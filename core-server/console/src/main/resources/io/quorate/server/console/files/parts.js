@@ -1,5 +1,5 @@
 // Formats and small components that several views use.
-import { now, queryOf, update, useShared } from './api.js';
+import { call, now, queryOf, shared, update, useShared } from './api.js';
 
 const { useEffect, useState } = preactHooks;
 
@@ -248,6 +248,32 @@ export function Difference({ lines }) {
       (line) => html`<${tags[line[0]] ?? 'span'}>${line.startsWith('@@') ? '⋯' : `${line[0]} ${line.slice(1)}`}<//>`,
     )}
   </pre>`;
+}
+
+const ANNOUNCEMENT_MILLIS = 6000;
+
+export function announce(announcement) {
+  update({ announcement });
+  setTimeout(() => shared.announcement === announcement && update({ announcement: '' }), ANNOUNCEMENT_MILLIS);
+}
+
+export function EditingSwitch() {
+  const { me, editing } = useShared();
+  useEffect(() => {
+    const timer = editing && setTimeout(() => update({ editing: null }), editing.untilMillis - Date.now());
+    return () => clearTimeout(timer);
+  }, [editing]);
+  async function enable() {
+    const { data, problem } = await call('editing', {});
+    if (problem) announce(problem);
+    else update({ editing: { permit: data.permit, untilMillis: Date.now() + data.seconds * 1000 } });
+  }
+  if (!me?.mayEdit) return null;
+  return editing
+    ? html`<button class="editing" onClick=${() => update({ editing: null })}>
+      Stop editing (until ${clock(editing.untilMillis).slice(-8, -3)})
+    </button>`
+    : html`<button onClick=${enable}>Enable editing</button>`;
 }
 
 /** Opens the dialog for an edit. It appears only while editing is enabled. */

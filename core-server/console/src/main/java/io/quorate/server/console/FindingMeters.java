@@ -1,6 +1,9 @@
 package io.quorate.server.console;
 
+import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
+import io.quorate.recipes.config.Fleet;
+import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.UserRole;
 import io.quorate.server.metrics.ServerMeters;
@@ -9,16 +12,19 @@ import io.quorate.server.web.User;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Counts the services whose calls are at risk. The meters name no service, because their readers
- * need no permission for it. One thread calls {@link #update}.
+ * Counts the services whose calls are at risk, and the processes that do not use their stored
+ * configuration. The meters have no names as tags, because their readers need no permission. One
+ * thread calls {@link #update}.
  */
-final class ServiceMeters {
+final class FindingMeters {
   static final Duration INTERVAL = Duration.ofSeconds(2);
 
   /** Keeps the search of a large tree below one percent of a processor. */
@@ -28,11 +34,14 @@ final class ServiceMeters {
   private final LocalNode node;
   private volatile int unavailable;
   private volatile int onMissing;
+  private volatile int rejecting;
+  private volatile int needingRestart;
+  private long lastCostNanos;
   private long nodeStartedNanos;
   private long zxid = -1;
   private long nextNanos = System.nanoTime() + INTERVAL.toNanos();
 
-  ServiceMeters(QuorateServer server, LocalNode node) {
+  FindingMeters(QuorateServer server, LocalNode node) {
     this.server = server;
     this.node = node;
     register();
@@ -49,6 +58,14 @@ final class ServiceMeters {
         "quorate.server.services.on.missing",
         "Services whose calls go to missing instances.",
         () -> onMissing);
+    meters.gauge(
+        "quorate.server.config.rejecting",
+        "Processes that reject their stored configuration.",
+        () -> rejecting);
+    meters.gauge(
+        "quorate.server.config.needing.restart",
+        "Processes that need a restart to use their configuration.",
+        () -> needingRestart);
   }
 
   void update() {
@@ -62,18 +79,41 @@ final class ServiceMeters {
     long startNanos = threads.getCurrentThreadCpuTime();
     try (ReadableTree tree =
         node.tree(new User(List.of(), UserRole.ADMIN, "console"), new Budget())) {
-      if (tree.state().zxid() != zxid) {
-        count(tree);
-        zxid = tree.state().zxid();
+      if (tree.state().zxid() == zxid) {
+        return;
       }
+      try {
+        countServices(tree);
+      } finally {
+        // A large tree must not use up the time for the reports.
+        countProcesses(new ReadableTree(tree.state(), tree.user(), new Budget()));
+      }
+      zxid = tree.state().zxid();
     } catch (HttpProblem e) {
       // The server is busy, or the tree is too large. The next search tries again.
     }
-    nextNanos = System.nanoTime() + PAUSE_FACTOR * (threads.getCurrentThreadCpuTime() - startNanos);
+    // A single slow search has only loaded classes, and must not delay an alert.
+    long costNanos = threads.getCurrentThreadCpuTime() - startNanos;
+    nextNanos = System.nanoTime() + PAUSE_FACTOR * Math.min(costNanos, lastCostNanos);
+    lastCostNanos = costNanos;
+  }
+
+  private void countProcesses(ReadableTree tree) {
+    Map<ReaderStatus.State, Set<Long>> sessions = new EnumMap<>(ReaderStatus.State.class);
+    try {
+      for (String root : new ConfigFleet(tree).subtreesIn(Mirror.READERS)) {
+        for (ReaderStatus it : new Fleet(tree).readers(root)) {
+          sessions.computeIfAbsent(it.state(), any -> new HashSet<>()).add(it.session());
+        }
+      }
+    } finally {
+      rejecting = sessions.getOrDefault(ReaderStatus.State.REJECTED, Set.of()).size();
+      needingRestart = sessions.getOrDefault(ReaderStatus.State.NEEDS_RESTART, Set.of()).size();
+    }
   }
 
   /** A search that ends early still publishes the services that it has found. */
-  private void count(ReadableTree tree) {
+  private void countServices(ReadableTree tree) {
     Set<String> down = new HashSet<>();
     Set<String> atRisk = new HashSet<>();
     Consumer<String> check =

@@ -1,0 +1,219 @@
+package io.quorate.server.console;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.client.Znode;
+import io.quorate.data.Mirror;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.config.Fleet;
+import io.quorate.recipes.config.ReaderStatus;
+import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.config.ValueChange;
+import io.quorate.server.audit.Journal;
+import io.quorate.server.audit.JournalEntry;
+import io.quorate.server.web.HttpProblem;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The readers, rollouts and policies of the configuration, as far as a user may read them. */
+record ConfigFleet(ReadableTree tree) {
+  private static final int READERS_MAX = 1_000;
+  private static final int ROLLOUTS_MAX = 20;
+
+  /**
+   * @param counts has each process once, with the worst state of its readers
+   * @param readers the worst first
+   */
+  record Processes(Map<ReaderStatus.State, Long> counts, JsonNode readers, List<String> gaps) {}
+
+  /** A rollout without its marks. */
+  record Brief(
+      String id,
+      String message,
+      List<String> paths,
+      int stage,
+      RolloutStatus.Phase phase,
+      RolloutStatus.Outcome outcome,
+      String reason) {
+    static Brief of(RolloutStatus it) {
+      return new Brief(
+          it.id(), it.message(), it.paths(), it.stage(), it.phase(), it.outcome(), it.reason());
+    }
+  }
+
+  /**
+   * @param policies by their paths. The root also has a policy that it inherits
+   */
+  record Rollouts(List<Brief> running, SortedMap<String, String> policies) {}
+
+  record Ended(Brief rollout, long timeMillis, String writer) {}
+
+  private record Recorded(RolloutStatus status, JournalEntry entry) {}
+
+  /** Returns the top-level znodes with entries in a mirror, even if the root is closed. */
+  List<String> subtreesIn(Mirror mirror) {
+    List<String> found = new ArrayList<>();
+    tree.walk(
+        mirror.folder(ZnodePath.ROOT),
+        (path, znode) -> {
+          String subject = Mirror.subjectOf(path);
+          if (subject.equals(ZnodePath.ROOT)) {
+            return true;
+          }
+          tree.budget().spend(subject.length());
+          found.add(subject);
+          return false;
+        });
+    return found;
+  }
+
+  Processes processes(Query query) {
+    List<ReaderStatus> readers = new Fleet(tree).readers(query.root());
+    Map<Long, ReaderStatus.State> worst = new HashMap<>();
+    readers.forEach(
+        it ->
+            worst.merge(
+                it.session(),
+                it.state(),
+                BinaryOperator.minBy(Comparator.comparingInt(ConfigFleet::rank))));
+    List<ReaderStatus> shown =
+        readers.stream()
+            .filter(
+                it -> query.matches("q", it.name() + " " + it.application() + " " + it.labels()))
+            .sorted(Comparator.comparingInt(it -> rank(it.state())))
+            .limit(READERS_MAX)
+            .toList();
+    shown.forEach(it -> tree.budget().spend(it.toString().length()));
+    return new Processes(
+        worst.values().stream().collect(Collectors.groupingBy(it -> it, Collectors.counting())),
+        ConsoleJson.withSessionTexts(shown),
+        shown.size() == READERS_MAX
+            ? List.of("The list ends after %d rows. Use the filter.".formatted(READERS_MAX))
+            : List.of());
+  }
+
+  private static int rank(ReaderStatus.State state) {
+    return switch (state) {
+      case REJECTED -> 0;
+      case NEEDS_RESTART -> 1;
+      case PENDING -> 2;
+      case APPLIED -> 3;
+    };
+  }
+
+  Rollouts rollouts(String root) {
+    Fleet fleet = new Fleet(tree);
+    SortedMap<String, String> policies = new TreeMap<>();
+    fleet.policies(root).forEach((path, stages) -> policies.put(path, stages.toString()));
+    fleet.policy(root).ifPresent(stages -> policies.put(root, stages.toString()));
+    return new Rollouts(
+        fleet.rollouts(root).stream().limit(ROLLOUTS_MAX).map(Brief::of).toList(), policies);
+  }
+
+  List<Ended> ended(Journal journal, String root) {
+    return recorded(journal, root, path -> tree.at(path) == null)
+        .limit(ROLLOUTS_MAX)
+        .map(
+            it ->
+                new Ended(
+                    Brief.of(it.status()),
+                    it.entry().timeMillis(),
+                    it.entry().actor().clientName()))
+        .toList();
+  }
+
+  /** Returns a running or an ended rollout of any writer, or throws an {@link HttpProblem}. */
+  RolloutStatus rollout(Journal journal, String root, String id) {
+    return running(root, id)
+        .or(
+            () ->
+                recorded(journal, root, path -> Mirror.nameOf(path).equals(id))
+                    .map(Recorded::status)
+                    .findFirst())
+        .orElseThrow(
+            () ->
+                HttpProblem.Code.NOT_FOUND.because(
+                    "This rollout is not running, and this server does not know its outcome. The"
+                        + " releases show whether it was stored."));
+  }
+
+  private Optional<RolloutStatus> running(String root, String id) {
+    return new Fleet(tree).rollouts(root).stream().filter(it -> it.id().equals(id)).findFirst();
+  }
+
+  /** Returns the changes that a rollout has not stored yet. Their keys are paths. */
+  List<ValueChange> proposed(String root, String id) {
+    List<ValueChange> changes = new ArrayList<>();
+    for (String path : running(root, id).map(RolloutStatus::paths).orElse(List.of())) {
+      Znode candidate = tree.get(Mirror.CANDIDATES.entry(ConfigValues.valid(path), id));
+      if (candidate != null) {
+        changes.add(new ValueChange(path, new ConfigValues(tree).dataAt(path), candidate.data()));
+      }
+    }
+    return changes;
+  }
+
+  /** Returns the last progress of each rollout in the journal, the newest first. */
+  private Stream<Recorded> recorded(Journal journal, String root, Predicate<String> isWanted) {
+    Set<String> seen = new HashSet<>();
+    return journal
+        .newestFirst(
+            path ->
+                Mirror.of(path) == Mirror.ROLLOUTS
+                    && Mirror.isEntry(path)
+                    && overlap(root, Mirror.subjectOf(path))
+                    && isWanted.test(path))
+        .filter(
+            it ->
+                it.zxid() <= tree.state().zxid()
+                    && !seen.contains(it.path())
+                    && Changes.isVisible(tree, it))
+        .flatMap(
+            it ->
+                Fleet.progressIn(it.path(), Objects.requireNonNull(it.change()).after())
+                    .map(status -> new Recorded(settled(status, it.path()), it))
+                    .stream())
+        .filter(it -> seen.add(it.entry().path()))
+        .filter(it -> it.status().paths().stream().anyMatch(path -> overlap(root, path)));
+  }
+
+  private static boolean overlap(String one, String other) {
+    return ZnodePath.isInSubtree(one, other) || ZnodePath.isInSubtree(other, one);
+  }
+
+  /** A writer that dies leaves no outcome. */
+  private RolloutStatus settled(RolloutStatus it, String entry) {
+    if (it.outcome() != RolloutStatus.Outcome.RUNNING || tree.at(entry) != null) {
+      return it;
+    }
+    String reason =
+        "The writer stopped without a result. All processes get the stored values. The releases"
+            + " show whether this change is among them.";
+    return new RolloutStatus(
+        it.id(),
+        it.message(),
+        it.paths(),
+        it.stages(),
+        it.stage(),
+        RolloutStatus.Phase.ENDED,
+        RolloutStatus.Outcome.UNKNOWN,
+        reason,
+        it.release(),
+        it.processes(),
+        it.restartKeys(),
+        it.unvalidatedKeys(),
+        Stream.concat(it.lines().stream(), Stream.of(reason)).toList());
+  }
+}

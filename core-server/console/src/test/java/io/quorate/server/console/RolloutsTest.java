@@ -1,0 +1,197 @@
+package io.quorate.server.console;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.ConfigReader;
+import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Stages;
+import io.quorate.recipes.config.Verdict;
+import io.quorate.server.transport.Await;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Readers and rollouts in the console. The comments name reports about other products. */
+@Tag("slow")
+class RolloutsTest extends ConsoleFixture {
+  private static final String ROOT = "/team/config";
+  private static final String PATH = ROOT + "/pool";
+  private static final Stages APPROVED = Stages.parse("1,2").observe(Duration.ZERO).withApproval();
+
+  private final List<Config<String>> fleet = new ArrayList<>();
+
+  private Releases startFleet() throws InterruptedException {
+    start(1);
+    Releases releases = connect("deploy").releases(ROOT);
+    releases.draft().put("pool", bytes("10")).publish();
+    for (int i = 0; i < 3; i++) {
+      fleet.add(reader(connect("app-" + i)));
+    }
+    await("processes?", "/counts/APPLIED", "3");
+    return releases;
+  }
+
+  private static Config<String> reader(Quorate process) {
+    return process
+        .config(PATH, Codec.TEXT)
+        .validate(
+            text -> {
+              if (text.equals("ten")) {
+                throw new IllegalArgumentException("not a number");
+              }
+            })
+        .start();
+  }
+
+  private JsonNode view(String method) {
+    return get(method + "&root=" + ROOT);
+  }
+
+  private void await(String method, String pointer, String text) {
+    Await.until(
+        () -> text + " in " + view(method), () -> view(method).at(pointer).asText().equals(text));
+  }
+
+  private Map<String, Object> proposal(String text, Map<String, ?> options) {
+    Map<String, Object> all = new HashMap<>(options);
+    String revision = get("value?path=" + PATH).path("revision").asText();
+    all.put("edits", List.of(new ConfigReleases.Edit(PATH, revision, bytes(text))));
+    return all;
+  }
+
+  private String outcome(Map<String, ?> proposal) {
+    return published(proposal).json().at("/data/outcome").asText();
+  }
+
+  private int decide(String method, String id, int stage) {
+    return permitted(method, Map.of("root", ROOT, "id", id, "stage", stage)).get().status();
+  }
+
+  private double gauge(String name) {
+    return servers.get(0).options().meters().get("quorate.server.config." + name).gauge().value();
+  }
+
+  /**
+   * Received counted as applied in apolloconfig/apollo#2933. Dead processes stayed listed in #861,
+   * #1312 and #3452.
+   */
+  @Test
+  void typo_isRefused_andIfForced_showsInListFindingAndMeter() throws InterruptedException {
+    startFleet();
+    Quorate twice = connect("twice");
+    fleet.addAll(List.of(reader(twice), reader(twice)));
+    Verdict restart = Verdict.ACCEPTED.needsRestart(List.of("port"));
+    clients.add(
+        0,
+        new ConfigReader(
+                connect("old").client(),
+                new ConfigReader.Application() {
+                  @Override
+                  public CompletableFuture<Verdict> check(ConfigReader.Values values) {
+                    return completedFuture(restart);
+                  }
+
+                  @Override
+                  public CompletableFuture<Verdict> apply(ConfigReader.Values values) {
+                    return completedFuture(restart);
+                  }
+                })
+            .follow(ROOT));
+    Await.until("all reports", () -> view("processes?").path("readers").size() == 6);
+
+    assertThat(outcome(proposal("11", Map.of("dryRun", true)))).isEqualTo("CHECKED");
+    assertThat(outcome(proposal("ten", Map.of()))).isEqualTo("REFUSED");
+    assertThat(outcome(proposal("ten", Map.of("force", true)))).isEqualTo("FAILED");
+
+    assertThat(each(view("releases?"), "/isForced")).containsExactly("true", "false");
+    Await.until("the meters", () -> gauge("rejecting") == 4 && gauge("needing.restart") == 1);
+    assertThat(each(get("summary").path("findings"), "/text"))
+        .containsExactly("is rejected by 4 processes", "needs a restart of 1 process");
+    JsonNode row = view("processes?q=twice").at("/readers/0");
+    assertThat(row.path("reason").asText()).contains("not a number");
+    assertThat(row.path("release").asInt()).isEqualTo(1);
+    assertThat(row.path("session").textValue())
+        .isEqualTo("0x" + Long.toHexString(twice.client().sessionId()));
+    twice.close();
+    await("processes?", "/counts/REJECTED", "3");
+  }
+
+  /**
+   * The page could only skip all stages in argoproj/argo-cd#19105, and offered to promote an
+   * aborted rollout in skyhook-io/radar#1380.
+   */
+  @Test
+  void policy_cannotBeWeakened_andEachApprovalPassesOneStage() throws InterruptedException {
+    startFleet().setPolicy("", APPROVED);
+    assertThat(post("review", proposal("20", Map.of())).at("/policies/0/steps").asText())
+        .isEqualTo("1,2,100%");
+    assertThat(published(proposal("20", Map.of("staging", Map.of("steps", "50%")))).problem())
+        .contains("A policy requires");
+
+    String id =
+        permitted("publish", proposal("20", Map.of("staging", Map.of("steps", "100%"))))
+            .get()
+            .json()
+            .path("data")
+            .asText();
+    for (int stage = 1; stage <= 2; stage++) {
+      await("rollouts?", "/running/0/stage", "" + stage);
+      await("rollouts?", "/running/0/phase", "WAITING");
+      assertThat(decide("approve", id, stage - 1)).isEqualTo(409);
+      assertThat(fleet).filteredOn(it -> it.value().equals("20")).hasSize(stage);
+      assertThat(each(get("summary").path("findings"), "/view")).containsExactly("rollouts");
+      assertThat(decide("approve", id, stage)).isEqualTo(200);
+    }
+    await("ended?", "/0/rollout/outcome", "RELEASED");
+    assertThat(each(view("rollout?id=" + id).path("processes"), "/state")).containsOnly("APPLIED");
+    assertThat(decide("approve", id, 2)).isEqualTo(404);
+    assertThat(outcome(Map.of("root", ROOT, "undo", 2))).isEqualTo("RELEASED");
+  }
+
+  /**
+   * A rollout could not be stopped in another namespace in alibaba/nacos#1569, from a new page in
+   * #13474, and during a stage in argoproj/argo-rollouts#1669.
+   */
+  @Test
+  void rolloutOfAnotherWriter_canBeAborted_andItsEndStaysVisible() throws InterruptedException {
+    startFleet();
+    Quorate writer = connect(QuorateClient.builder(addressOf(1) + "/team"));
+    for (String end : List.of("ROLLED_BACK", "UNKNOWN")) {
+      String id =
+          writer
+              .releases("/config")
+              .draft()
+              .put("pool", bytes("20"))
+              .rollout()
+              .stages(APPROVED.observe(Duration.ofHours(1)))
+              .start()
+              .id();
+      await("rollouts?", "/running/0/phase", "OBSERVING");
+      assertThat(each(view("rollout?id=" + id).path("processes"), "/state"))
+          .containsExactlyInAnyOrder("CHOSEN", "ACCEPTED", "ACCEPTED");
+      assertThat(each(view("proposed?id=" + id).at("/0/difference"), "")).contains("-10", "+20");
+      if (end.equals("UNKNOWN")) {
+        writer.client().close();
+      } else {
+        assertThat(request("abort", Map.of("root", ROOT, "id", id)).problem())
+            .contains("not enabled");
+        assertThat(decide("abort", id, 0)).isEqualTo(200);
+      }
+      await("ended?", "/0/rollout/id", id);
+      assertThat(view("rollout?id=" + id).path("outcome").asText()).isEqualTo(end);
+      Await.until("the old value", () -> fleet.stream().allMatch(it -> it.value().equals("10")));
+    }
+    assertThat(get("ended?root=/other")).isEmpty();
+  }
+}
