@@ -197,3 +197,23 @@ tests:
         eval_time: 15m
         exp_samples:
           - { labels: '{alertname="QuorateServiceUnavailable"}', value: 1 }
+  - name: processes reject a value for ten minutes, and nobody restarts another one
+    interval: 1m
+    input_series:
+      - { series: 'quorate_server_serving{job="quorate",instance="n1"}', values: '1+0x70' }
+      - { series: 'quorate_server_serving{job="quorate",instance="n2"}', values: '0+0x70' }
+      - { series: 'quorate_server_config_rejecting{job="quorate",instance="n1"}', values: '12+0x9 0+0x60' }
+      - { series: 'quorate_server_config_rejecting{job="quorate",instance="n2"}', values: '12+0x70' }
+      - { series: 'quorate_server_config_needing_restart{job="quorate",instance="n1"}', values: '1+0x70' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"QuorateConfig.*"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="QuorateConfigRejected"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"QuorateConfig.*"})
+        eval_time: 55m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"QuorateConfig.*"})
+        eval_time: 65m
+        exp_samples:
+          - { labels: '{alertname="QuorateConfigNeedsRestart"}', value: 1 }

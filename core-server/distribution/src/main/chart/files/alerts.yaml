@@ -141,6 +141,20 @@ groups:
         annotations:
           summary: "The calls of a service go to instances that have crashed or are cut off. The console names it."
           runbook_url: https://quorate.io/docs/operations/runbook.html#missing-instances
+      - alert: QuorateConfigRejected
+        expr: max by (namespace, job) (quorate_server_config_rejecting{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Processes reject their stored configuration, so new ones may not start. The console names them."
+          runbook_url: https://quorate.io/docs/operations/runbook.html#rejected-configuration
+      - alert: QuorateConfigNeedsRestart
+        expr: max by (namespace, job) (quorate_server_config_needing_restart{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "Processes need a restart to use their configuration. The console names them."
+          runbook_url: https://quorate.io/docs/operations/runbook.html#configuration-that-needs-a-restart
       - alert: QuorateMixedReleases
         expr: count by (namespace, job) (count by (namespace, job, version) (quorate_server_release{job="quorate"})) > 1
         for: 24h
