@@ -113,10 +113,14 @@ public final class Browser implements AutoCloseable {
         });
   }
 
-  /** Clicks the first visible link or button with this text, as soon as there is one. */
+  /** Clicks the first visible link, button or checkbox with this text, as soon as there is one. */
   public void click(String text) {
     act(
-        "//*[self::a or self::button][starts-with(normalize-space(), '" + text + "')]",
+        "//*[self::a or self::button or"
+            + " self::label[input/@type='checkbox']][not(@disabled)][starts-with(normalize-space(),"
+            + " '"
+            + text
+            + "')]",
         // A click at a position could hit another link, because live data moves the rows.
         element -> driver.executeScript("arguments[0].click()", element));
   }
@@ -126,7 +130,7 @@ public final class Browser implements AutoCloseable {
     act(
         "//label[starts-with(normalize-space(), '" + label + "')]/*[self::input or self::textarea]",
         field -> {
-          field.sendKeys(Keys.chord(Keys.CONTROL, "a"));
+          driver.executeScript("arguments[0].focus(); arguments[0].select()", field);
           field.sendKeys(keys);
         });
   }

@@ -3,12 +3,15 @@ package io.quorate.server.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.Quorate;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
+import io.quorate.data.Mirror;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.ServiceZnodes;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,7 +61,7 @@ class BrowserTest {
           browser,
           "All 3 servers agree\\. Server \\d has led for \\d+ (s|min)\\.",
           "/queues/orders has \\d+ dead letter",
-          "Configuration\\s+6",
+          "Configuration\\s+7",
           "Writes per second");
       if (Boolean.getBoolean("quorate.rewrite")) {
         takePictures(browser);
@@ -67,12 +71,15 @@ class BrowserTest {
       visitServicesAndClients(browser);
       search(browser);
       edit(browser);
+      String rollout = tryRollouts(browser);
       takeAway(browser, leader);
       controlTraffic(browser, leader);
       visitChanges(browser);
+      finishRollout(browser, rollout);
       try (Quorate crowd =
           Quorate.on(QuorateClient.builder(leader.clients()).clientName(LONG).build())) {
         long zxid = fill(crowd);
+        showLargeRollout(crowd.client());
         visitTree(browser, leader.url());
         visitAllOnAPhone(browser, leader.url(), crowd.client().sessionId(), zxid);
       }
@@ -225,6 +232,97 @@ class BrowserTest {
     browser.awaitText("Data: text, 15 B");
   }
 
+  /**
+   * Follows the hint of the demo. Returns the address of a rollout that goes on without its page.
+   */
+  private static String tryRollouts(Browser browser) throws IOException {
+    browser.click("Configuration");
+    browser.click("try-a-rollout.properties");
+    browser.awaitText("pool-size=ten", "A policy requires the stages 1,50%,100%", "Applied 6");
+    review(browser, "<b>ten</b>");
+    browser.click("Publish");
+    check(browser, "Refused by catalog \\(6 of 6\\): .*\"<b>ten</b>\" is not a number");
+    browser.click("Cancel");
+    review(browser, "1");
+    browser.click("Publish");
+    check(browser, "no connection available", "The other 5 processes never used", "Unhealthy: 1");
+    browser.click("Edit again");
+    browser.awaitText("pool-size=1\\b", "1 unpublished change");
+    review(browser, "20");
+    browser.click("Wait for approval");
+    browser.click("Publish");
+    browser.awaitText("Chosen to try it: 1", "\\+ pool-size=20");
+    return browser.url();
+  }
+
+  private static void review(Browser browser, String size) {
+    browser.type("Text", "pool-size=" + size);
+    browser.click("Review and publish");
+    browser.awaitText("\\+ pool-size=" + size);
+    browser.type("Message", "Set the pool size to " + size);
+  }
+
+  private static void finishRollout(Browser browser, String url) throws IOException {
+    browser.open(url);
+    browser.reload();
+    browser.click("Enable editing");
+    browser.click("Approve stage 1");
+    browser.awaitText("Chosen to try it: 3");
+    if (Boolean.getBoolean("quorate.rewrite")) {
+      Await.until(
+          "the second wait",
+          () ->
+              browser.text().contains("Approve stage 2")
+                  && !browser.text().contains("Approved stage"));
+      browser.saveScreenshot(PICTURES.resolve("rollout.png"));
+    }
+    browser.click("Abort");
+    browser.awaitText("The other 3 processes never used");
+
+    browser.click("/config/try-a-rollout");
+    browser.click("Show in Tree");
+    browser.click("Edit data");
+    browser.type("Data", "pool-size=20");
+    browser.click("Show the difference");
+    browser.type("Message", "Emergency");
+    browser.click("Force");
+    browser.click("Publish by force");
+    browser.awaitText("Applied: 6");
+    browser.click("Release ");
+    browser.awaitText("Emergency forced");
+    browser.click("Stop editing");
+  }
+
+  private static void showLargeRollout(QuorateClient writer)
+      throws IOException, InterruptedException {
+    RolloutStatus.State[] states = RolloutStatus.State.values();
+    List<RolloutStatus.Mark> marks =
+        IntStream.range(0, 1_000)
+            .mapToObj(
+                i -> new RolloutStatus.Mark(i + 1, i + LONG, LONG, states[i % states.length], LONG))
+            .toList();
+    RolloutStatus status =
+        new RolloutStatus(
+            "large",
+            LONG,
+            List.of("/config/big"),
+            List.of("1", "100%"),
+            1,
+            RolloutStatus.Phase.OBSERVING,
+            RolloutStatus.Outcome.RUNNING,
+            "",
+            0,
+            marks,
+            List.of(),
+            List.of(),
+            List.of(LONG));
+    writer.multi(
+        Op.create(
+            Mirror.ROLLOUTS.entry("/config/big", "large"),
+            new ObjectMapper().writeValueAsBytes(status),
+            CreateMode.EPHEMERAL));
+  }
+
   private static void visitChanges(Browser browser) throws IOException {
     browser.click("Changes");
     browser.type("Path or subtree", "/greeting", Keys.ENTER);
@@ -324,6 +422,9 @@ class BrowserTest {
     views.put("service?path=/services/big", "200 down[^§]*1–4 of 100");
     views.put("configuration", "1–6 of 2\\d\\d");
     views.put("effective?application=storefront&profiles=prod", "encrypted[^§]*1–6 of");
+    views.put("processes", "1–5 of");
+    views.put("rollouts", "rolled back[^§]*1,50%,100%");
+    views.put("rollout?id=large", "Unhealthy: 111[^§]*1–4 of 1000");
     views.put("releases", "1–5 of");
     views.put("release?number=1", "1–3 of");
     views.put("config?path=/config/big", "1–3 of 20");

@@ -83,8 +83,8 @@ export function ProcessTable({ root, parameters }) {
         ...PROCESS_COLUMNS,
         [
           'Release',
-          (row) =>
-            row.release ? html`<a href=${to('release', { root, number: row.release })}>${row.release}</a>` : 'none',
+          ({ path, release }) =>
+            release ? html`<a href=${to('release', { root: path, number: release })}>${release}</a>` : 'none',
           'short',
         ],
         ['Reads', (row) => html`<span class="path">${row.path}</span>`, 'wide'],
