@@ -26,6 +26,9 @@ final class Mirrors {
   /** An entry can always grow to this size, so that a full mirror does not silence it. */
   private static final int GUARANTEED_BYTES = 1 << 10;
 
+  /** A generous estimate of the weight of an entry without its data. */
+  private static final int OVERHEAD_BYTES = 2 << 10;
+
   private Mirrors() {}
 
   /** Returns the list that decides about a znode of a mirror. */
@@ -157,10 +160,14 @@ final class Mirrors {
       return;
     }
     String subject = tree.nearest(Mirror.subjectOf(entry));
+    FoundZnode folder = tree.at(mirror.folder(subject));
+    long own = HistoryStore.weight(folder);
+    if (folder != null && subject.equals(Mirror.subjectOf(entry))) {
+      // A flood about one value must not silence the readers of its folder.
+      own = Math.min(own, (long) folder.childCount() * (mirror.entryBytesMax() + OVERHEAD_BYTES));
+    }
     long used =
-        HistoryStore.weight(tree.at(mirror.folder(subject)))
-            + HistoryStore.weight(tree.at(mirror.folder(HistoryRecorder.topOf(subject))))
-            + bytes;
+        own + HistoryStore.weight(tree.at(mirror.folder(HistoryRecorder.topOf(subject)))) + bytes;
     unless(used <= mirror.bytesMax(), ErrorCode.QUOTA_EXCEEDED, mirror.bytesMax(), used);
   }
 

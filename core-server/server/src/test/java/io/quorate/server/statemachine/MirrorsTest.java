@@ -85,6 +85,7 @@ class MirrorsTest {
             List.of(
                 subject.write(new WriteOp.SetData(early, new byte[1_000], -1)),
                 file(Mirror.READERS.entry("/a/quiet", "x"), max),
+                file(Mirror.READERS.entry("/a", "x"), max),
                 file(Mirror.READERS.entry("/b", "x"), max),
                 file(Mirror.CANDIDATES.entry("/a/loud", "x"), max),
                 subject.create("/c")))
