@@ -71,7 +71,11 @@ record Candidate(
       String path = places.relative(Mirror.subjectOf(entry.getKey()));
       decoded.add(order);
       chosen.addAll(order.chosen());
-      changes.computeIfAbsent(path, any -> znodes.get(places.entry(path, id)));
+      Znode data = znodes.get(places.entry(path, id));
+      if (data != null
+          && data.stat().ephemeralOwner() == entry.getValue().stat().ephemeralOwner()) {
+        changes.put(path, data);
+      }
       isOverwritten |= Order.versionOf(znodes.get(path)) != order.base();
     }
     boolean isComplete = changes.size() == orders.size();

@@ -254,6 +254,7 @@ public final class Config<T> extends FollowedConfig<T> {
   @Nullable T store(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
     Znode found = znodes.get(path());
     copied = found;
+    needsRestart = false;
     if (found == null || isUnset(found)) {
       checked(path(), initial == null ? absent() : null);
       rejection = initial == null ? path() + " does not exist" : null;
@@ -263,6 +264,7 @@ public final class Config<T> extends FollowedConfig<T> {
         value = initial;
         return initial;
       }
+      needsRestart = !Objects.equals(value, initial);
       return null;
     }
     if (changes.isEmpty()) {

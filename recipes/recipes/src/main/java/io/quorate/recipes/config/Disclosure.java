@@ -45,6 +45,8 @@ final class Disclosure {
               + "]++|,(?! ?\"))*+)");
 
   private static final Pattern URL_PASSWORD = Pattern.compile("://[^/:@\\s]*+:([^/@\\s]++)@");
+  private static final Pattern URL_PARAMETER =
+      Pattern.compile("(?i)(?:password|pwd|secret|token|api_?key)=([^\\s&;]++)");
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]++");
 
   /**
@@ -104,6 +106,11 @@ final class Disclosure {
     Set<String> quoted = words(reason).collect(Collectors.toSet());
     List<String> cut = quoted.stream().filter(word -> reason.contains(word + "...")).toList();
     NavigableSet<String> secrets = new TreeSet<>();
+    // A health check can quote a password that is in none of these values.
+    Stream.of(URL_PASSWORD, URL_PARAMETER)
+        .flatMap(it -> it.matcher(reason).results())
+        .flatMap(it -> words(it.group(1)))
+        .forEach(secrets::add);
     textsByPath.forEach(
         (path, text) -> {
           boolean isSecret =

@@ -258,7 +258,6 @@ public final class Draft {
   Draft copy(boolean isForced) {
     Draft copy = withConditions(new Draft(client, releases, rollback));
     copy.wanted.putAll(wanted);
-    copy.after = after;
     copy.forced = isForced;
     return copy;
   }
@@ -269,9 +268,7 @@ public final class Draft {
     return this;
   }
 
-  /**
-   * Returns a draft with the changes of a plan. Changes of other values since then do not matter.
-   */
+  /** Returns a draft with the changes of a plan. Other values matter only for the conditions. */
   Draft exactly(Plan plan) {
     Draft copy = withConditions(fixed(new Rollback(plan.restores(), -1, false, plan.changes())));
     for (ValueChange change : plan.changes()) {
@@ -280,8 +277,6 @@ public final class Draft {
           change.key(),
           old == null || change.before() == null ? Optional.empty() : Optional.of(old.stat()));
     }
-    // Any condition makes the servers record later plain writes below the root.
-    copy.after = after < 0 ? after : Long.MAX_VALUE;
     return copy;
   }
 
@@ -303,6 +298,7 @@ public final class Draft {
   private Draft withConditions(Draft other) {
     other.expected.putAll(expected);
     other.further.addAll(further);
+    other.after = after;
     return other.message(message).commit(commit);
   }
 

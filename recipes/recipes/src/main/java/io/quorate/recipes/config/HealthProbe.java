@@ -67,8 +67,9 @@ final class HealthProbe {
     running = true;
     calls = context.healthChecks().stream().map(Futures::call).toList();
     context.when(
-        Futures.all(calls),
-        failure -> List.of(Map.of("health check", RolloutTexts.of(failure))),
+        // A check that was broken before must not hide the other one.
+        Futures.all(calls.stream().map(it -> it.exceptionally(HealthProbe::broken)).toList()),
+        failure -> List.of(broken(failure)),
         results -> {
           running = false;
           Map<String, String> failures = new TreeMap<>();
@@ -77,6 +78,10 @@ final class HealthProbe {
             judge(failures, round, onWorse);
           }
         });
+  }
+
+  private static Map<String, String> broken(Throwable failure) {
+    return Map.of("health check", RolloutTexts.of(Futures.unwrap(failure)));
   }
 
   private void judge(Map<String, String> failures, int round, Consumer<String> onWorse) {

@@ -80,6 +80,11 @@ record Participant(
     return answers.stream().map(Answer::sickness).filter(it -> !it.isEmpty()).findFirst();
   }
 
+  /** Tells apart applications, and the readers of different values of the release. */
+  String role() {
+    return application + answers.stream().map(Answer::via).distinct().sorted().toList();
+  }
+
   boolean hasLabel(String label) {
     return labels.entrySet().stream()
         .anyMatch(it -> label.equals(it.getKey() + "=" + it.getValue()));

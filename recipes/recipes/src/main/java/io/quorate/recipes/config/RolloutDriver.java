@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
+import io.quorate.client.Op;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -22,8 +23,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -57,8 +60,11 @@ final class RolloutDriver implements SubtreeFollower.Owner {
   /** The changed values by each path at which their readers can report. All paths are absolute. */
   private final SortedMap<String, List<String>> subjects = new TreeMap<>();
 
-  /** The subjects whose readers can all read these values. */
-  private final Set<String> open = ConcurrentHashMap.newKeySet();
+  /** Pairs of paths. Each client that may read the first one may also read the second. */
+  private final Set<List<String>> open = ConcurrentHashMap.newKeySet();
+
+  /** The values and the subjects of reports whose texts can appear in the progress. */
+  private final Set<String> quoted = new TreeSet<>();
 
   /** The subjects whose reports this client may not read. */
   private final Set<String> hidden = new TreeSet<>();
@@ -81,6 +87,7 @@ final class RolloutDriver implements SubtreeFollower.Owner {
   private boolean isWatching;
 
   private boolean isAborted;
+  private long seenZxid;
   private Subscription losses = () -> {};
   private Subscription timer = () -> {};
   private CompletableFuture<?> checking = completedFuture(true);
@@ -107,6 +114,7 @@ final class RolloutDriver implements SubtreeFollower.Owner {
     for (String path : proposal.plan.paths()) {
       String value = proposal.places.absolute(path);
       unread.add(value);
+      quoted.add(value);
       proposal
           .places
           .upwards(path)
@@ -161,6 +169,7 @@ final class RolloutDriver implements SubtreeFollower.Owner {
 
   @Override
   public void changed(long zxid, Map<String, Znode> all, List<ZnodeChange> changes) {
+    seenZxid = zxid;
     for (ZnodeChange change : changes) {
       if (Mirror.of(change.path()) == Mirror.READERS) {
         readers.compute(change.path(), (path, old) -> readerOf(path, change.now()));
@@ -185,6 +194,9 @@ final class RolloutDriver implements SubtreeFollower.Owner {
     String proof = Order.proof(proposal.nonce, owner);
     List<ReaderReport.Answer> proven =
         report.answers().stream().filter(it -> it.proof().equals(proof)).limit(1).toList();
+    if (proven.stream().anyMatch(it -> it.verdict().rejects() || !it.sickness().isEmpty())) {
+      quoted.add(subject);
+    }
     return new Participant(
         owner,
         report.name(),
@@ -192,7 +204,10 @@ final class RolloutDriver implements SubtreeFollower.Owner {
         report.labels(),
         List.of(path),
         proven,
-        !proven.isEmpty() || open.contains(subject));
+        !proven.isEmpty()
+            || subjects.getOrDefault(subject, List.of()).stream()
+                .anyMatch(
+                    it -> report.follows(subject, it) && open.contains(List.of(subject, it))));
   }
 
   @Override
@@ -243,9 +258,13 @@ final class RolloutDriver implements SubtreeFollower.Owner {
   }
 
   private boolean isWithdrawn() {
-    return proposal.isAnnounced()
-        && !(znodes.keySet().containsAll(proposal.entries(RolloutZnodes.ORDER))
-            && (at.isStored() || znodes.keySet().containsAll(proposal.entries(""))));
+    return proposal.isAnnounced() && !(owns(RolloutZnodes.ORDER) && (at.isStored() || owns("")));
+  }
+
+  private boolean owns(String suffix) {
+    return proposal.entries(suffix).stream()
+        .map(znodes::get)
+        .allMatch(it -> it != null && it.stat().ephemeralOwner() == session);
   }
 
   private Optional<String> conflict() {
@@ -301,8 +320,8 @@ final class RolloutDriver implements SubtreeFollower.Owner {
       case CHECKING -> {
         watch();
         try {
-          checking = check.apply(status());
-        } catch (RuntimeException e) {
+          checking = Objects.requireNonNull(check.apply(status()), "it returned no future");
+        } catch (RuntimeException | Error e) {
           checking = CompletableFuture.failedFuture(e);
         }
         then(
@@ -331,16 +350,23 @@ final class RolloutDriver implements SubtreeFollower.Owner {
   }
 
   private CompletableFuture<?> prepare() {
-    List<CompletableFuture<Boolean>> reads = new ArrayList<>();
-    subjects.forEach(
-        (subject, values) -> {
-          if (proposal.mode == Mode.STAGED
-              || (subject.equals(home) && values.size() <= Proposal.VALUES_MAX)) {
-            reads.add(
-                Disclosure.isOpen(client, subject, values)
-                    .thenApply(is -> is && open.add(subject)));
-          }
-        });
+    Set<List<String>> pairs = new LinkedHashSet<>();
+    if (proposal.plan.paths().size() <= Proposal.VALUES_MAX) {
+      subjects.forEach(
+          (subject, values) -> {
+            pairs.add(List.of(home, subject));
+            if (proposal.mode == Mode.STAGED) {
+              values.forEach(value -> pairs.add(List.of(subject, value)));
+            }
+          });
+    }
+    List<CompletableFuture<Boolean>> reads =
+        pairs.stream()
+            .map(
+                it ->
+                    Disclosure.isOpen(client, it.get(0), List.of(it.get(1)))
+                        .thenApply(is -> is && open.add(it)))
+            .toList();
     return Futures.all(reads)
         .thenRunAsync(
             () -> {
@@ -361,13 +387,29 @@ final class RolloutDriver implements SubtreeFollower.Owner {
   private void watch() {
     isWatching = true;
     tell();
+    startTimer(seenZxid);
+  }
+
+  private void startTimer(long sinceZxid) {
+    QuorateClient untimed = client.spi().withoutRequestTimeout();
     CompletableFuture<Void> due = new CompletableFuture<>();
     machine.timeout().ifPresent(time -> timer = after(time, () -> due.complete(null)));
     // A driver that was paused or cut off must not take unread answers for silence.
     then(
-        due.thenCompose(over -> client.spi().withoutRequestTimeout().syncAsync())
-            .thenCompose(synced -> follower.catchUp()),
-        shown -> machine.timedOut(),
+        due.thenCompose(over -> untimed.syncAsync())
+            .thenCompose(
+                synced -> untimed.multiAsync(Op.exists(Mirror.ROLLOUTS.entry(home, proposal.id))))
+            .thenCompose(read -> follower.catchUp().thenApply(shown -> read.zxid())),
+        zxid -> {
+          // Nobody can answer during an election. The upper half of a zxid is the leader's epoch.
+          if ((zxid >>> 32) > (sinceZxid >>> 32)
+              && at.phase() != Phase.OBSERVING
+              && at.phase() != Phase.CHECKING) {
+            startTimer(zxid);
+          } else {
+            machine.timedOut();
+          }
+        },
         this::onFailure);
   }
 
@@ -465,7 +507,10 @@ final class RolloutDriver implements SubtreeFollower.Owner {
     if (proposal.isAnnounced() && client.sessionId() == session) {
       proposal.show(
           Mirror.ROLLOUTS.entry(home, proposal.id),
-          Fleet.progressOf(now, proposal.places, open.contains(home)));
+          Fleet.progressOf(
+              now,
+              proposal.places,
+              quoted.stream().allMatch(it -> open.contains(List.of(home, it)))));
     }
   }
 }

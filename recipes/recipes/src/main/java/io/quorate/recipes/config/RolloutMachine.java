@@ -71,6 +71,7 @@ final class RolloutMachine {
   private long stageNanos;
   private boolean isOvertime;
   private boolean isApproved;
+  private boolean hasSkippedStages;
   private boolean isStored;
   private int storedRound;
 
@@ -208,6 +209,10 @@ final class RolloutMachine {
       fail("Refused by " + RolloutTexts.rejections(affected().toList()));
     } else if (!silent().isEmpty()) {
       failForSilence();
+    } else if (hasSkippedStages && !eligible().isEmpty()) {
+      hasSkippedStages = false;
+      lines.add("Further processes have answered, so the stages begin.");
+      firstStage();
     } else if (stage > 0) {
       order(Step.STORED, Phase.STORING);
     } else {
@@ -227,11 +232,28 @@ final class RolloutMachine {
       fail("No process that could try the release has answered");
     } else if (eligible().isEmpty()) {
       lines.add("Not proven: no running process can try this release.");
+      hasSkippedStages = stages.steps().size() > 1;
       enterStage(stages.steps().size());
     } else if (unmatched.isPresent()) {
       failForStep(unmatched.get());
     } else {
+      noteUntried();
       enterStage(1);
+    }
+  }
+
+  /** A stage proves nothing about other applications, or about values that it does not read. */
+  private void noteUntried() {
+    Set<Long> early = new HashSet<>();
+    stages.steps().subList(0, stages.steps().size() - 1).forEach(it -> early.addAll(select(it)));
+    Map<String, String> untried = new TreeMap<>();
+    eligible().forEach(it -> untried.putIfAbsent(it.role(), it.name()));
+    all().filter(it -> early.contains(it.session())).forEach(it -> untried.remove(it.role()));
+    if (!early.isEmpty() && !untried.isEmpty()) {
+      lines.add(
+          "Not proven: only the last stage reaches processes like "
+              + RolloutTexts.list(untried.values())
+              + ".");
     }
   }
 
@@ -288,13 +310,13 @@ final class RolloutMachine {
 
   private Optional<String> faultOf(Participant it) {
     String after = " after " + time(Duration.ofNanos(nowNanos - stageNanos));
-    if (it.rejection().isPresent() || !isChosen(it)) {
+    if (it.rejection().isPresent()) {
       return it.rejection().map(why -> it.name() + " rejected the value (" + why + ")");
-    } else if (it.sickness().isPresent()) {
+    } else if (it.sickness().isPresent() && (isChosen(it) || it.isAffected())) {
       return it.sickness().map(why -> it.name() + " became unhealthy" + after + " (" + why + ")");
-    } else if (it.isGone()) {
+    } else if (isChosen(it) && it.isGone()) {
       return Optional.of(it.name() + " stopped or lost its session" + after);
-    } else if (!isStored && !it.canTry()) {
+    } else if (isChosen(it) && !isStored && !it.canTry()) {
       return Optional.of(it.name() + " returned to the old value" + after);
     }
     return Optional.empty();
@@ -322,7 +344,7 @@ final class RolloutMachine {
     return eligible.stream().limit(count).map(Participant::session).toList();
   }
 
-  /** Returns the chosen processes, and then the best one of each application in turn. */
+  /** Returns the chosen processes, and then the best one of each role in turn. */
   private List<Participant> eligible() {
     Comparator<Participant> chosenFirst = Comparator.comparing(it -> !isChosen(it));
     List<Participant> best =
@@ -332,7 +354,7 @@ final class RolloutMachine {
             .toList();
     Map<String, Integer> counts = new HashMap<>();
     Map<Long, Integer> turns = new HashMap<>();
-    best.forEach(it -> turns.put(it.session(), counts.merge(it.application(), 1, Integer::sum)));
+    best.forEach(it -> turns.put(it.session(), counts.merge(it.role(), 1, Integer::sum)));
     return best.stream()
         .sorted(chosenFirst.thenComparingInt(it -> turns.getOrDefault(it.session(), 0)))
         .toList();

@@ -166,6 +166,57 @@ class RolloutMachineTest {
   }
 
   @Test
+  void fleetThatStartsBeforeTheCommit_getsItsStages() {
+    staged(Stages.parse("1").withApproval(), 0);
+    put(1, true);
+    put(2, true);
+    machine.approved();
+    allAnswer(Verdict.ACCEPTED);
+
+    assertThat(chosen()).containsExactly(1L);
+    assertThat(status().stage()).isEqualTo(1);
+  }
+
+  @Test
+  void applicationThatNoStageHasTried_isNamedBeforeTheApproval() {
+    staged(Stages.parse("1").withApproval(), 14);
+    passStage();
+
+    assertThat(status().lines())
+        .containsOnlyOnce("Not proven: only the last stage reaches processes like visits-13.");
+  }
+
+  @Test
+  void stages_spreadOverTheChangedValues() {
+    start(Mode.STAGED, Stages.parse("2"), 3);
+    for (int session = 1; session <= 3; session++) {
+      put(session, true, new Answer("", session / 3, 1, Verdict.ACCEPTED, "", false, true));
+    }
+    see();
+
+    assertThat(chosen()).containsExactly(1L, 3L);
+  }
+
+  @Test
+  void processThatMissedTheLastQuestion_canStillFailTheLastStage() {
+    staged(Stages.parse("100%"), 2);
+    answer(1, Verdict.ACCEPTED, "", false);
+    see();
+    machine.timedOut();
+    machine.stored(7);
+    answer(2, Verdict.ACCEPTED, "db: down", false);
+    see();
+
+    assertThat(status().phase()).isEqualTo(Phase.UNDOING);
+  }
+
+  @Test
+  void reason_hasNoPasswordFromElsewhere() {
+    assertThat(Disclosure.mask("pg://ann:hunter2@db?sslPassword=swordfish&pool=3", Map.of()))
+        .isEqualTo("pg://ann:******@db?sslPassword=******&pool=3");
+  }
+
+  @Test
   void silence_isUnchecked() {
     start(Mode.ASKED, Stages.parse("1"), 2);
     answer(1, Verdict.ACCEPTED, "", false);

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
+import io.quorate.client.Deadline;
 import io.quorate.client.NoNodeException;
+import io.quorate.client.Op;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RolloutRequiredException;
@@ -193,7 +195,7 @@ class RolloutTest extends EnsembleFixture {
   @Test
   void storedValue_staysUntilTheLastStage() throws InterruptedException {
     App a = app("a");
-    Rollout rollout = waiting(put("pool", "2").after(1).rollout());
+    Rollout rollout = waiting(put("pool", "2").after(Long.MAX_VALUE).rollout());
     App late = app("late");
     put("unrelated", "x").publish();
 
@@ -410,6 +412,147 @@ class RolloutTest extends EnsembleFixture {
             CreateMode.EPHEMERAL);
 
     end(put("min", "2").rollout().stages(QUICK).deadline(Duration.ofMillis(1)), Outcome.RELEASED);
+  }
+
+  @Test
+  void progress_doesNotQuoteAClosedFolder() throws InterruptedException {
+    writer.addCredential(Identity.DIGEST, "ann:a");
+    put("private", "hunter2").publish();
+    writer.setAcl(path + "/private", Acl.CREATOR_ALL);
+    writer.setAcl(path, Acl.CREATOR_ALL);
+    Quorate.on(writer)
+        .configTree(path)
+        .validate(
+            texts -> {
+              if (texts.values().containsValue("2")) {
+                throw new IllegalArgumentException(texts.values().toString());
+              }
+            })
+        .start();
+    awaitReport("writer", 1);
+    // This reader keeps the question open.
+    App slow = app("slow");
+    Releases stranger = Quorate.on(client("stranger")).releases(path + "/pool");
+
+    try (Subscription frozen = ensemble.freeze(slow.client)) {
+      Rollout rollout = pool("2").start();
+      await("the rejection", () -> stranger.rollouts().toString().contains("REJECTED"));
+      assertThat(stranger.rollouts().toString()).doesNotContain("hunter2");
+      assertThat(rollout.status().toString()).contains("hunter2");
+    }
+  }
+
+  @Test
+  void frozenFleet_refusesStages_alsoIfOneValueIsClosed() throws InterruptedException {
+    writer.addCredential(Identity.DIGEST, "ann:a");
+    QuorateClient reader = client("a");
+    range(reader);
+    writer.setAcl(path + "/pool", Acl.CREATOR_ALL);
+    Rollout rollout = put("min", "2").put("pool", "2".getBytes(UTF_8)).rollout();
+
+    try (Subscription frozen = ensemble.freeze(reader)) {
+      end(rollout.stages(QUICK).deadline(Duration.ofMillis(1)), Outcome.REFUSED);
+    }
+  }
+
+  @Test
+  void dataThatAnotherWriterHasReplaced_endsTheRollout() throws InterruptedException {
+    App a = app("a");
+    Rollout rollout = waiting(pool("2"));
+    String data = Mirror.CANDIDATES.entry(path + "/pool", rollout.id());
+    QuorateClient forger = client("forger");
+
+    try (Subscription frozen = ensemble.freeze(writer)) {
+      forger.multi(Op.delete(data), Op.create(data, "7".getBytes(UTF_8), CreateMode.EPHEMERAL));
+      awaitValue(a, 1);
+    }
+
+    assertThat(end(rollout, Outcome.ROLLED_BACK).reason()).contains("aborted");
+  }
+
+  @Test
+  void conditionOnTheFolder_holdsUntilTheCommit() throws InterruptedException {
+    app("a");
+    Rollout rollout = waiting(put("pool", "2").after(1).rollout());
+    put("other", "x").publish();
+    releases.approve(rollout.id(), 1);
+
+    assertThat(end(rollout, Outcome.ROLLED_BACK).reason()).contains("after release 1");
+  }
+
+  @Test
+  void deletedValueThatStaysInUse_needsARestart() throws InterruptedException {
+    App a = app("a");
+
+    end(put("other", "x").delete("pool").rollout().deadline(LONG), Outcome.RELEASED);
+
+    assertThat(a.config.value()).isEqualTo(1);
+    assertThat(releases.readers())
+        .map(ReaderStatus::state)
+        .containsExactly(ReaderStatus.State.NEEDS_RESTART);
+  }
+
+  @Test
+  void brokenHealthCheck_hidesNoOther() {
+    Quorate.on(app("a").client).health(() -> failedFuture(new IOException("broken")));
+
+    end(pool("0").stages(QUICK), Outcome.ROLLED_BACK);
+  }
+
+  @Test
+  void checkWithoutAFuture_failsTheStage() {
+    App a = app("a");
+
+    end(pool("2").stages(QUICK).check(now -> null), Outcome.ROLLED_BACK);
+
+    awaitValue(a, 1);
+  }
+
+  @Test
+  void undo_outlivesTheSession_butSparesALaterWrite() throws InterruptedException {
+    Draft draft = put("pool", "2");
+    Proposal proposal =
+        new Proposal(writer, "id", draft, get(draft.plan(writer)), RolloutMachine.Mode.STAGED);
+    draft.publish();
+    CompletableFuture<?> undone;
+    try (Subscription frozen = ensemble.freeze(writer)) {
+      undone = proposal.undo(2);
+      ensemble.expireSession(writer.sessionId());
+    }
+    get(undone);
+    get(proposal.undo(2));
+    assertThat(stored()).isEqualTo("1");
+
+    put("pool", "3").publish();
+    assertThatThrownBy(() -> get(proposal.undo(2))).isInstanceOf(ReleaseConflictException.class);
+  }
+
+  @Test
+  @Tag("long")
+  void newLeader_doesNotEndAStage() throws InterruptedException {
+    App a = app("a");
+    Rollout rollout = waiting(pool("2"));
+    releases.approve(rollout.id(), 1);
+    ensemble.killLeader();
+
+    end(rollout, Outcome.RELEASED);
+    assertThat(a.heard).containsOnlyOnce(1).endsWith(2);
+  }
+
+  @Test
+  @Tag("long")
+  void timeWithoutALeader_isNotSilence() throws InterruptedException {
+    App a = app("a");
+    Rollout rollout = pool("sixty").deadline(Duration.ofSeconds(3));
+    try (Subscription frozen = ensemble.freeze(a.client)) {
+      rollout.start();
+      await("the question", () -> rollout.status().phase() == Phase.ASKING);
+      Deadline first = Deadline.after(Duration.ofMillis(3_500), System::nanoTime);
+      ensemble.killLeader();
+      await("the first deadline", first::hasPassed);
+    }
+
+    end(rollout, Outcome.REFUSED);
   }
 
   @Test
