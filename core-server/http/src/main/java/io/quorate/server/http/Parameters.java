@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,10 +72,12 @@ final class Parameters {
       }
     }
     schema.path("properties").forEach(Parameters::requireSupported);
-    Stream.of("additionalProperties", "items")
-        .map(schema::path)
-        .filter(JsonNode::isObject)
-        .forEach(Parameters::requireSupported);
+    if (schema.path("additionalProperties").isObject()) {
+      requireSupported(schema.path("additionalProperties"));
+    }
+    if (known.contains("items")) {
+      requireSupported(schema.path("items"));
+    }
   }
 
   static Parameters ofBody(Description.Operation operation, byte[] body) {

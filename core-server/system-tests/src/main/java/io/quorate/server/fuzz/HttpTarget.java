@@ -96,7 +96,8 @@ final class HttpTarget implements FuzzTarget {
           known.get("path").add(deadLetter(root + "-queue-" + i));
         }
         boolean prepares =
-            Stream.of("lease", "fencingToken", "id", "release").anyMatch(operation::takes)
+            (Stream.of("lease", "fencingToken", "id", "release").anyMatch(operation::takes)
+                    || operation.id().equals("purgeHistory"))
                 && damage.random().nextBoolean();
         Map<String, List<String>> fitting = prepares ? withLeaseFor(operation, known) : known;
         if (Stream.of("reader", "ticket", "rollout").anyMatch(operation::takes)) {
@@ -169,7 +170,7 @@ final class HttpTarget implements FuzzTarget {
           case "renewLock", "releaseLock", "recallLock", "breakLock" -> "acquireLock";
           case "renewLeadership", "releaseLeadership" -> "acquireLeadership";
           case "drain", "deregister", "drainTraffic", "resumeTraffic", "setWeight" -> "register";
-          case "getChanges", "rollBack" -> "setConfig";
+          case "getChanges", "rollBack", "purgeHistory" -> "setConfig";
           default -> "";
         };
     Map<String, List<String>> fitting = new HashMap<>(known);
@@ -203,7 +204,7 @@ final class HttpTarget implements FuzzTarget {
                     "value",
                     "1",
                     "stages",
-                    "1",
+                    "100%",
                     "observeMillis",
                     0,
                     "approval",

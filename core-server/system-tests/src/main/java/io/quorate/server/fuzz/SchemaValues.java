@@ -117,7 +117,9 @@ final class SchemaValues {
     List<String> required = schema.path("required").valueStream().map(JsonNode::asText).toList();
     for (Map.Entry<String, JsonNode> field : schema.path("properties").properties()) {
       boolean isUsual = required.contains(field.getKey()) || field.getKey().equals("value");
-      if (isUsual ? !oneIn(4 * oddOneIn) : oneIn(4)) {
+      if (isUsual
+          ? !oneIn(4 * oddOneIn)
+          : oneIn(Math.max(4, schema.path("properties").size() / 2))) {
         object.set(field.getKey(), of(field.getKey(), field.getValue()));
       }
     }
