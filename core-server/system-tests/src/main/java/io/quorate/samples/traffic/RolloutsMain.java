@@ -125,7 +125,7 @@ public final class RolloutsMain {
     judge("frozen-chosen", new Counts(1, 0, 0), "good");
 
     signal("STOP", fleet.get(0));
-    finish(apply("frozen-other", VALID, "--deadline 2s"), true, "unchecked");
+    finish(apply("frozen-other", VALID, ""), true, "Unchecked: vets-0");
     signal("CONT", fleet.get(0));
     judge("frozen-other", new Counts(PROCESSES, 0, 0), "frozen-other");
 
