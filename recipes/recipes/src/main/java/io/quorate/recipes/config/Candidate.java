@@ -3,6 +3,7 @@ package io.quorate.recipes.config;
 import io.quorate.client.Znode;
 import io.quorate.data.Mirror;
 import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.internal.report.Reports;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,7 +65,7 @@ record Candidate(
     SortedMap<String, Znode> changes = new TreeMap<>();
     boolean isOverwritten = false;
     for (Map.Entry<String, Znode> entry : orders.entrySet()) {
-      Order order = RolloutZnodes.decode(Order.CODEC, entry.getValue()).orElse(null);
+      Order order = Reports.decode(Order.CODEC, entry.getValue().data()).orElse(null);
       if (order == null) {
         return Optional.empty();
       }

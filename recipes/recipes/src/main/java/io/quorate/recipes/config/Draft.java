@@ -82,7 +82,11 @@ public final class Draft {
       long zxid,
       List<String> paths,
       Map<String, Znode> found,
-      long restores) {}
+      long restores) {
+    List<String> keys() {
+      return changes.stream().map(ValueChange::key).toList();
+    }
+  }
 
   /**
    * @param zxid a reader that has reached it has the wanted values, or newer ones
@@ -264,7 +268,7 @@ public final class Draft {
 
   /** Refuses to change other values than those of a plan. */
   Draft within(Plan plan) {
-    isChecked = plan.changes().stream().map(ValueChange::key).toList()::contains;
+    isChecked = plan.keys()::contains;
     return this;
   }
 
@@ -325,7 +329,6 @@ public final class Draft {
     if (plan.changes().isEmpty()) {
       return completedFuture(new Outcome(Optional.empty(), plan.zxid()));
     }
-    List<String> keys = plan.changes().stream().map(ValueChange::key).toList();
     return inTime
         .multiAsync(plan.ops())
         .thenApply(
@@ -340,7 +343,7 @@ public final class Draft {
                           made.author(),
                           message,
                           commit,
-                          keys,
+                          plan.keys(),
                           false,
                           forced)),
                   done.zxid());

@@ -3,7 +3,6 @@ package io.quorate.recipes.config;
 import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.CodecException;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Reports.Filed;
@@ -99,13 +98,9 @@ public final class Fleet {
    * @param data its data
    */
   public static Optional<RolloutStatus> progressIn(String path, byte @Nullable [] data) {
-    try {
-      return Optional.ofNullable(data)
-          .filter(any -> Mirror.of(path) == Mirror.ROLLOUTS)
-          .map(PROGRESS.codec()::decode);
-    } catch (CodecException e) {
-      return Optional.empty();
-    }
+    return Mirror.of(path) == Mirror.ROLLOUTS
+        ? Reports.decode(PROGRESS.codec(), data)
+        : Optional.empty();
   }
 
   /**
@@ -115,8 +110,8 @@ public final class Fleet {
    */
   public Optional<Stages> policy(String path) {
     return places.upwards(path).stream()
-        .flatMap(
-            at -> RolloutZnodes.decode(POLICIES.codec(), tree.get(Mirror.policyOf(at))).stream())
+        .flatMap(at -> Stream.ofNullable(tree.get(Mirror.policyOf(at))))
+        .flatMap(znode -> Reports.decode(POLICIES.codec(), znode.data()).stream())
         .findFirst();
   }
 

@@ -256,7 +256,6 @@ final class Proposal {
   }
 
   private Release withKeys(Release it) {
-    List<String> keys = plan.changes().stream().map(ValueChange::key).toList();
     return new Release(
         it.number(),
         it.zxid(),
@@ -264,7 +263,7 @@ final class Proposal {
         it.author(),
         it.message(),
         it.commit(),
-        keys,
+        plan.keys(),
         it.isOutside(),
         it.isForced());
   }

@@ -49,7 +49,6 @@ public final class Rollout {
   private boolean dryRun;
   private Consumer<RolloutStatus> listener = status -> {};
   private volatile RolloutStatus status;
-  private volatile List<ValueChange> changes = List.of();
   private volatile @Nullable RolloutDriver driver;
 
   Rollout(QuorateClient client, Draft draft) {
@@ -163,7 +162,6 @@ public final class Rollout {
   }
 
   private CompletableFuture<Optional<Stages>> stagesFor(Draft.Plan plan) {
-    changes = plan.changes();
     if (forced || dryRun) {
       return completedFuture(Optional.empty());
     }
@@ -203,11 +201,6 @@ public final class Rollout {
   /** {@return the newest status} Does not wait. */
   public RolloutStatus status() {
     return status;
-  }
-
-  /** {@return the values that differ} The list is empty before the first progress. */
-  public List<ValueChange> changes() {
-    return changes;
   }
 
   /** {@return the release, as soon as it is stored} */

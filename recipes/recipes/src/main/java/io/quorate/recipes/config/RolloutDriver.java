@@ -19,6 +19,7 @@ import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.SubtreeFollower;
+import io.quorate.recipes.internal.report.Reports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -181,7 +182,8 @@ final class RolloutDriver implements SubtreeFollower.Owner {
   }
 
   private @Nullable Participant readerOf(String path, @Nullable Znode znode) {
-    ReaderReport report = RolloutZnodes.decode(ReaderReport.ALL.codec(), znode).orElse(null);
+    ReaderReport report =
+        Reports.decode(ReaderReport.ALL.codec(), znode == null ? null : znode.data()).orElse(null);
     String subject = Mirror.subjectOf(path);
     if (znode == null
         || report == null

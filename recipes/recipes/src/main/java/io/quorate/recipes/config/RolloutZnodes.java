@@ -1,18 +1,14 @@
 package io.quorate.recipes.config;
 
-import io.quorate.client.Znode;
 import io.quorate.data.ConfigZnodes;
 import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.CodecException;
 import io.quorate.recipes.Json;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The paths of the znodes of rollouts, for a client with a namespace. */
 record RolloutZnodes(String namespace) {
@@ -57,14 +53,5 @@ record RolloutZnodes(String namespace) {
         type.getSimpleName(),
         value -> loaded.computeIfAbsent(type, Json::of).encode(value),
         bytes -> loaded.computeIfAbsent(type, Json::of).decode(bytes));
-  }
-
-  /** Returns empty for a missing znode, and for invalid data of another client. */
-  static <T> Optional<T> decode(Codec<T> codec, @Nullable Znode znode) {
-    try {
-      return Optional.ofNullable(znode).map(Znode::data).map(codec::decode);
-    } catch (CodecException e) {
-      return Optional.empty();
-    }
   }
 }

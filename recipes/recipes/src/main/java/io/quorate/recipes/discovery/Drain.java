@@ -11,9 +11,7 @@ import io.quorate.recipes.internal.report.Reports.Filed;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -35,7 +33,7 @@ final class Drain {
   // ---- confined to the executor
   private long zxid;
   private long beganNanos;
-  private @Nullable Map<String, Callers.Confirmation> reports;
+  private @Nullable List<Callers.Confirmation> reports;
   private boolean hadReports;
 
   /** The time that the callers needed to confirm; null while one has not. */
@@ -67,7 +65,7 @@ final class Drain {
           beganNanos = client.spi().nanoTime();
           String service = Mirror.absolute(client.namespace(), ZnodePath.parent(path));
           Subscription following =
-              Callers.REPORTS.follow(client, List.of(service), executor, this::onReports);
+              Callers.REPORTS.follow(client, service, executor, this::onReports);
           Subscription losses = client.onSessionLost(loss -> endIfClientIsClosed());
           var unused =
               result.whenComplete(
@@ -94,19 +92,15 @@ final class Drain {
         });
   }
 
-  private void onReports(
-      List<Filed<Callers.Confirmation>> written, List<Filed<Callers.Confirmation>> gone) {
-    Map<String, Callers.Confirmation> now = reports == null ? new TreeMap<>() : reports;
-    gone.forEach(it -> now.remove(it.path()));
-    written.forEach(it -> now.put(it.path(), it.value()));
-    reports = now;
+  private void onReports(List<Filed<Callers.Confirmation>> now) {
+    reports = now.stream().map(Filed::value).toList();
     hadReports |= !now.isEmpty();
     check();
   }
 
   private void check() {
     timer.close();
-    List<Callers.Confirmation> all = reports == null ? List.of() : List.copyOf(reports.values());
+    List<Callers.Confirmation> all = reports == null ? List.of() : reports;
     String id = ZnodePath.name(path);
 
     Duration elapsed = Duration.ofNanos(client.spi().nanoTime() - beganNanos);

@@ -10,7 +10,6 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggerGroup;
@@ -40,8 +39,7 @@ final class LogLevels {
     for (String key : trial.keys()) {
       if (key.startsWith(PREFIX)) {
         BindResult<LogLevel> level =
-            Binder.get(trial.environment())
-                .bind(ConfigurationPropertyName.adapt(key, '.'), Bindable.of(LogLevel.class));
+            Binder.get(trial.environment()).bind(Trial.nameOf(key), Bindable.of(LogLevel.class));
         levels.add(
             new Level(
                 key.substring(PREFIX.length()),

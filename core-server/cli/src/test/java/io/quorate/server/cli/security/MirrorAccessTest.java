@@ -303,42 +303,45 @@ class MirrorAccessTest {
   }
 
   @Test
-  void follower_getsOnlyTheChanges_andAReportReturnsInTheNextSession() throws Exception {
-    Reports<String> reports = new Reports<>(Mirror.READERS, Codec.TEXT);
-    as("reader")
+  void follower_decodesOnlyTheChanges_andAReportReturnsInTheNextSession() throws Exception {
+    BlockingQueue<String> decoded = new LinkedBlockingQueue<>();
+    Codec<String> codec =
+        Codec.of(
+            "a text",
+            Codec.TEXT::encode,
+            data -> {
+              String text = Codec.TEXT.decode(data);
+              decoded.add(text);
+              return text;
+            });
+    Reports<String> reports = new Reports<>(Mirror.READERS, codec);
+    as("owner")
         .multi(
             IntStream.range(0, 1_000)
-                .mapToObj(i -> file(Mirror.READERS.entry(tenant, "r" + i)))
+                .mapToObj(i -> file(Mirror.READERS.entry(value, "r" + i)))
                 .toList());
-    BlockingQueue<Reports.Filed<String>> written = new LinkedBlockingQueue<>();
-    BlockingQueue<Reports.Filed<String>> gone = new LinkedBlockingQueue<>();
+    AtomicReference<List<Reports.Filed<String>>> all = new AtomicReference<>(List.of());
     Subscription following =
-        reports.follow(
-            as("owner"),
-            List.of(value, tenant, "/"),
-            as("owner").spi().executor(),
-            (now, removed) -> {
-              written.addAll(now);
-              gone.addAll(removed);
-            });
-    ensemble.await("the first reports", () -> written.size() == 1_000);
-    written.clear();
+        reports.follow(as("owner"), value, as("owner").spi().executor(), all::set);
+    ensemble.await("the first reports", () -> all.get().size() == 1_000);
+    decoded.clear();
     QuorateClient app = connect("app", "/");
     AtomicReference<String> state = new AtomicReference<>("a");
 
     try (Report<String> report = new Report<>(app, reports, value, state::get)) {
       report.changed();
-      long first = next(written).session();
-      assertThat(first).isEqualTo(app.sessionId());
+      assertThat(next(decoded)).isEqualTo("a");
+      long first = app.sessionId();
       state.set("b");
       report.flush();
-      assertThat(next(written).value()).isEqualTo("b");
+      assertThat(next(decoded)).isEqualTo("b");
+      assertThat(all.get()).anyMatch(it -> it.session() == first && it.subject().equals(value));
 
       ensemble.expireSession(app);
-      assertThat(next(gone).session()).isEqualTo(first);
-      assertThat(next(written).session()).isGreaterThan(first);
+      ensemble.await(
+          "the next report", () -> all.get().stream().anyMatch(it -> it.session() > first));
     }
-    assertThat(next(gone).subject()).isEqualTo(value);
+    ensemble.await("the removal of both", () -> all.get().size() == 1_000);
     following.close();
   }
 }

@@ -13,12 +13,12 @@ import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.SubtreeFollower;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,17 +38,6 @@ public record Reports<T>(Mirror mirror, Codec<T> codec) {
     public String subject() {
       return Mirror.subjectOf(path);
     }
-  }
-
-  /** Hears about the reports that {@link #follow} finds. */
-  public interface Listener<T> {
-    /**
-     * Gets the changes since the last call. The first call has all reports, even if there are none.
-     *
-     * @param written the new and the changed reports
-     * @param gone the last content of the reports that were removed
-     */
-    void changed(List<Filed<T>> written, List<Filed<T>> gone);
   }
 
   /** Reads the first {@code max} reports about a subject. */
@@ -81,33 +70,22 @@ public record Reports<T>(Mirror mirror, Codec<T> codec) {
   }
 
   /**
-   * Follows the readable reports about exactly these subjects. The cost of a change does not depend
-   * on the number of reports.
+   * Follows the readable reports about exactly this subject. It decodes only those that change.
    *
    * @param executor runs the calls one after another
+   * @param listener gets all reports, first even if there are none, and then after each change
    */
   public Subscription follow(
-      QuorateClient client, Collection<String> subjects, Executor executor, Listener<T> listener) {
-    List<String> folders = subjects.stream().map(mirror::folder).distinct().sorted().toList();
-    Map<String, Filed<T>> known = new HashMap<>();
+      QuorateClient client, String subject, Executor executor, Consumer<List<Filed<T>>> listener) {
+    Map<String, Filed<T>> known = new TreeMap<>();
     SubtreeFollower.Owner owner =
         new SubtreeFollower.Owner() {
           @Override
           public void changed(long zxid, Map<String, Znode> all, List<ZnodeChange> changes) {
-            List<Filed<T>> written = new ArrayList<>();
-            List<Filed<T>> gone = new ArrayList<>();
             for (ZnodeChange change : changes) {
-              Filed<T> was = known.remove(change.path());
-              Filed<T> now = decode(change.path(), change.now()).orElse(null);
-              if (was != null && (now == null || now.session() != was.session())) {
-                gone.add(was);
-              }
-              if (now != null) {
-                known.put(now.path(), now);
-                written.add(now);
-              }
+              known.compute(change.path(), (path, old) -> decode(path, change.now()).orElse(null));
             }
-            listener.changed(written, gone);
+            listener.accept(List.copyOf(known.values()));
           }
 
           @Override
@@ -123,18 +101,21 @@ public record Reports<T>(Mirror mirror, Codec<T> codec) {
             return false;
           }
         };
-    SubtreeFollower follower = new SubtreeFollower(client, folders, executor, owner);
+    SubtreeFollower follower =
+        new SubtreeFollower(client, List.of(mirror.folder(subject)), executor, owner);
     follower.start(1);
     return follower::close;
   }
 
   private Optional<Filed<T>> decode(String path, @Nullable Znode znode) {
-    byte[] data = znode == null ? null : znode.data();
-    if (znode == null || data == null) {
-      return Optional.empty();
-    }
+    return Optional.ofNullable(znode)
+        .flatMap(it -> decode(codec, it.data()).map(value -> new Filed<>(path, value, it.stat())));
+  }
+
+  /** Returns empty for missing data, and for invalid data of another client. */
+  public static <V> Optional<V> decode(Codec<V> codec, byte @Nullable [] data) {
     try {
-      return Optional.of(new Filed<>(path, codec.decode(data), znode.stat()));
+      return Optional.ofNullable(data).map(codec::decode);
     } catch (CodecException e) {
       return Optional.empty();
     }
