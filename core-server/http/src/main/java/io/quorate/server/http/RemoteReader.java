@@ -51,6 +51,12 @@ final class RemoteReader implements ConfigReader.Application {
   private final Set<String> unreadable = new HashSet<>();
   private int lastTask;
 
+  /** The size of the last valid stored values. The reader keeps them for an undo. */
+  private long validBytes;
+
+  /** How much of that size exceeds the present values. */
+  private long surplusBytes;
+
   /** Whether the client has accepted stored values, to which it can return. */
   private boolean canReturn;
 
@@ -112,13 +118,24 @@ final class RemoteReader implements ConfigReader.Application {
 
   @Override
   public CompletableFuture<Verdict> apply(ConfigReader.Values values) {
+    long bytes = bytesOf(values.stored());
+    holdSurplus(Math.max(0, validBytes - bytes));
     return send(
         "apply",
         values,
         in -> {
           canReturn |= !in.has("problem");
+          if (!in.has("problem") && !values.isCandidate()) {
+            validBytes = bytes;
+            holdSurplus(0);
+          }
           return unlessRejected(in, Verdict.ACCEPTED);
         });
+  }
+
+  private void holdSurplus(long bytes) {
+    session.hold(bytes - surplusBytes);
+    surplusBytes = bytes;
   }
 
   private static Verdict unlessRejected(Parameters in, Verdict verdict) {

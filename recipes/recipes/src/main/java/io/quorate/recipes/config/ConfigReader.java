@@ -50,6 +50,8 @@ public final class ConfigReader implements AutoCloseable {
      *
      * <p>Stored values end the use of a candidate even if they are invalid. The application then
      * returns to its last valid stored values. It must never save a candidate for its next start.
+     * If a rollout is undone to values that it has rejected, it first gets the valid ones from
+     * before.
      *
      * @param values the stored values, or a candidate that {@link #check} has accepted
      * @return completes when the values are in effect or rejected
@@ -122,6 +124,9 @@ public final class ConfigReader implements AutoCloseable {
 
   private @Nullable Delivery delivery;
 
+  /** Null for a {@link FollowedConfig}, which can also return to a default or a local copy. */
+  private @Nullable UndoFallback fallback;
+
   /** One call of {@link Application#apply}. */
   private record Delivery(
       long generation, @Nullable Trial trial, CompletableFuture<Verdict> call) {}
@@ -134,6 +139,7 @@ public final class ConfigReader implements AutoCloseable {
    */
   public ConfigReader(QuorateClient client, Application application) {
     this(client, application, client.spi().forRecipes().spi().newSerialExecutor("a config reader"));
+    fallback = new UndoFallback(application, executor);
   }
 
   ConfigReader(QuorateClient client, Application application, Executor executor) {
@@ -292,7 +298,13 @@ public final class ConfigReader implements AutoCloseable {
     Values values = trial == null ? base : trial.candidate().over(base);
     View source = loaded;
     String changed = lastChanged;
-    Delivery next = new Delivery(generation, trial, Futures.call(() -> application.apply(values)));
+    Delivery next =
+        new Delivery(
+            generation,
+            trial,
+            trial == null && fallback != null
+                ? fallback.apply(values, isObserved())
+                : Futures.call(() -> application.apply(values)));
     if (delivery != null) {
       delivery.call.cancel(false);
     }

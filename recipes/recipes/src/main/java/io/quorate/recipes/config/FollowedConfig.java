@@ -48,14 +48,14 @@ abstract class FollowedConfig<C> extends LocalCopy<C> {
   /** The state before the last stage of a rollout, if its value did not come from its znodes. */
   private @Nullable Earlier earlier;
 
-  private record Earlier(Map<String, Znode> znodes, Runnable restore) {
-    boolean matches(Map<String, Znode> others) {
-      return Stream.concat(znodes.keySet().stream(), others.keySet().stream())
-          .allMatch(
-              path ->
-                  Arrays.equals(
-                      Releases.dataOf(znodes.get(path)), Releases.dataOf(others.get(path))));
-    }
+  private record Earlier(Map<String, Znode> znodes, Runnable restore) {}
+
+  static boolean haveSameData(Map<String, Znode> znodes, Map<String, Znode> others) {
+    return Stream.concat(znodes.keySet().stream(), others.keySet().stream())
+        .allMatch(
+            path ->
+                Arrays.equals(
+                    Releases.dataOf(znodes.get(path)), Releases.dataOf(others.get(path))));
   }
 
   FollowedConfig(QuorateClient client, String what, String path) {
@@ -161,7 +161,7 @@ abstract class FollowedConfig<C> extends LocalCopy<C> {
      * An undo can restore a missing or invalid value. The failed release must not stay in use then.
      */
     private void noteUndo(Map<String, Znode> next) {
-      if (earlier != null && earlier.matches(next)) {
+      if (earlier != null && haveSameData(earlier.znodes(), next)) {
         earlier.restore().run();
         earlier = null;
         isOverlayNew = true;

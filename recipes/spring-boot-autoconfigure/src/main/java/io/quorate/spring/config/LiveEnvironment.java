@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -43,6 +44,11 @@ final class LiveEnvironment {
   static final String CLOUD_EVENT =
       "org.springframework.cloud.context.environment.EnvironmentChangeEvent";
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^${}:]+)");
+
+  /** A placeholder whose name is composed or escaped, so that it can refer to any property. */
+  private static final Pattern INDIRECT =
+      Pattern.compile("\\$\\{[^$\\\\}:]*+[$\\\\]|\\$\\\\|\\\\[xuU]0*+24");
+
   private static final Pattern CONDITION =
       Pattern.compile("@ConditionalOn\\w*Property \\(([^=)]+)");
 
@@ -266,7 +272,13 @@ final class LiveEnvironment {
   }
 
   /** Spring Cloud would create these beans at their next use, and only that request would fail. */
-  void createRefreshedBeans() {
+  CompletableFuture<Void> createRefreshedBeans(Executor threads) {
+    return beans.getRegisteredScope("refresh") == null
+        ? completedFuture(null)
+        : CompletableFuture.runAsync(this::createRefreshedBeans, threads);
+  }
+
+  private void createRefreshedBeans() {
     for (String name : beans.getBeanDefinitionNames()) {
       BeanDefinition definition = beans.getBeanDefinition(name);
       if ("refresh".equals(definition.getScope()) && !definition.isLazyInit()) {
@@ -318,10 +330,14 @@ final class LiveEnvironment {
             .map(it -> new String(it.bytes(), UTF_8))
             .collect(Collectors.joining("\n"));
     Stream<String> named = PLACEHOLDER.matcher(documents).results().map(it -> it.group(1));
-    Stream<String> changed =
-        values.failure() == null ? values.difference(imported.accepted()).stream() : Stream.empty();
+    Stream<String> others = Stream.empty();
+    if (values.failure() == null) {
+      others = values.difference(imported.accepted()).stream();
+    } else if (INDIRECT.matcher(documents).find()) {
+      others = Sources.of(all).stream().flatMap(it -> Loading.keysOf(it).stream());
+    }
     List<String> fetched =
-        Stream.concat(named, changed)
+        Stream.concat(named, others)
             .map(key -> valueOf(all, key))
             .filter(it -> !documents.contains(it))
             .toList();

@@ -57,6 +57,9 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
   private final Map<String, Object> proxies = new ConcurrentHashMap<>();
   private final Set<String> followed = ConcurrentHashMap.newKeySet();
 
+  /** The classes whose setters get the values of a candidate. */
+  private final Set<Class<?>> testedTypes = ConcurrentHashMap.newKeySet();
+
   /** By bean name. Writers hold the lock of this object. */
   private volatile Map<String, Object> current = Map.of();
 
@@ -77,6 +80,9 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
       return bean;
     }
     Class<?> type = ClassUtils.getUserClass(bean);
+    if (isTestable(name, type)) {
+      testedTypes.add(type);
+    }
     if (!beans.isSingleton(name) || !isReplaceable(name, type)) {
       return bean;
     }
@@ -324,8 +330,8 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
   Runnable checkpoint() {
     Map<String, Object> saved = current;
     Map<Field, @Nullable Object> statics = new HashMap<>();
-    for (Object bean : saved.values()) {
-      staticFields(ClassUtils.getUserClass(bean))
+    for (Class<?> type : testedTypes) {
+      staticFields(type)
           .forEach(field -> statics.put(field, ReflectionUtils.getField(field, null)));
     }
     return () -> {

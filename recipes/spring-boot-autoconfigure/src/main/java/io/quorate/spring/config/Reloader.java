@@ -14,6 +14,7 @@ import io.quorate.spring.ProblemSource;
 import io.quorate.spring.QuorateEvents;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +58,9 @@ final class Reloader
   private volatile @Nullable String problem;
 
   private volatile @Nullable String copyProblem;
+
+  /** The candidate in use. Confined to the applier. */
+  private @Nullable Values tried;
 
   Reloader(
       ConfigImport imported, LiveEnvironment live, QuorateClient client, QuorateEvents events) {
@@ -168,18 +172,34 @@ final class Reloader
       return follow(next, Set.of());
     }
     try {
+      tried = values;
       live.apply(next, true, () -> {});
     } catch (RuntimeException | Error e) {
       return completedFuture(refuse(live.reason(e, next)));
     }
-    return live.state()
-        .thenCombine(
-            CompletableFuture.runAsync(live::createRefreshedBeans, checkers),
-            (state, done) -> state)
-        .exceptionally(e -> refuse(live.reason(Futures.unwrap(e), next)));
+    return state().exceptionally(e -> refuse(live.reason(Futures.unwrap(e), next)));
+  }
+
+  private CompletableFuture<Verdict> state() {
+    return live.state().thenCombine(live.createRefreshedBeans(checkers), (state, done) -> state);
+  }
+
+  private static boolean isStored(Values candidate, Values now) {
+    return candidate.proposed().stream()
+        .allMatch(path -> Arrays.equals(dataAt(candidate, path), dataAt(now, path)));
+  }
+
+  private static byte @Nullable [] dataAt(Values values, String path) {
+    var znode = values.znodes().get(path);
+    return znode == null ? null : znode.data();
   }
 
   private CompletableFuture<Verdict> applyStored(Values values) {
+    if (tried != null && !isStored(tried, values)) {
+      // Other values need not overwrite the static fields and system properties that it has set.
+      live.returnTo(stored);
+    }
+    tried = null;
     Snapshot snapshot = snapshots.of(values);
     boolean isSame = snapshot.within(stored.lookup().asked).equals(stored.used());
     Loading.Result next = isSame ? stored : live.load(snapshot);
@@ -201,10 +221,12 @@ final class Reloader
       var unused = follow(next, values.stored().keySet());
     }
     saveCopy();
-    return live.state()
+    return state()
         .exceptionally(
             e ->
-                Verdict.rejected("A listener has failed: " + live.reason(Futures.unwrap(e), next)));
+                Verdict.rejected(
+                    "A listener or a refreshed bean has failed: "
+                        + live.reason(Futures.unwrap(e), next)));
   }
 
   private void accept(Loading.Result valid) {

@@ -36,7 +36,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.actuate.autoconfigure.health.HealthEndpointAutoConfiguration;
 import org.springframework.boot.actuate.health.CompositeHealthContributor;
 import org.springframework.boot.actuate.health.Health;
@@ -50,7 +52,9 @@ import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Scope;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.util.Assert;
 import reactor.core.publisher.Mono;
 
@@ -166,6 +170,7 @@ class ImportRolloutTest {
             "pool.size: 100", "the pool is too large",
             "limits.max: ${local}", "limits.max: \"******\" is not a number",
             "spring.config.import: ${local}.yml", "******.yml",
+            "spring.config.import: ${lo${x:}cal}.yml", "******.yml",
             "spring.config.import: missing.yml", "missing.yml");
     for (var each : reasons.entrySet()) {
       RolloutStatus status = rollout(document(each.getKey())).start().await();
@@ -292,6 +297,74 @@ class ImportRolloutTest {
         .isEqualTo(LogLevel.WARN);
     document("limits.max: 6").publish();
     awaitMax(6);
+  }
+
+  @ConfigurationProperties("shared")
+  public static class WiredGlobal {
+    private static volatile int rate;
+    @Autowired Listener other;
+
+    public void setRate(int next) {
+      rate = next;
+    }
+  }
+
+  @Test
+  void candidate_leavesNoStaticField_ifAnotherWriteEndsIt() throws Exception {
+    start(Listener.class, Global.class, WiredGlobal.class);
+    hold(document("{limits.max: 6, global.rate: 3, shared.rate: 3}"));
+    assertThat(List.of(Global.rate, WiredGlobal.rate)).containsOnly(3);
+
+    document("limits.max: 7").publish();
+
+    awaitMax(7);
+    assertThat(List.of(Global.rate, WiredGlobal.rate)).containsOnly(0);
+  }
+
+  @Test
+  void undoToAnInvalidValue_endsTheUndoneOne() throws Exception {
+    start(Fragile.class);
+    rollout(document("limits.max: many")).force().start().await();
+
+    RolloutStatus status =
+        rollout(document("limits.max: 2")).stages(Stages.parse("100%")).start().await();
+
+    assertThat(status.outcome()).isEqualTo(Outcome.ROLLED_BACK);
+    ensemble.await("the rejection", () -> shop.getBean(Reloader.class).problem().isPresent());
+    assertThat(limits().max()).isEqualTo(5);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  static class Refreshed {
+    @Bean
+    static BeanFactoryPostProcessor scope() {
+      return beans ->
+          beans.registerScope(
+              "refresh",
+              new SimpleThreadScope() {
+                @Override
+                public Object get(String name, ObjectFactory<?> factory) {
+                  return factory.getObject();
+                }
+              });
+    }
+
+    @Bean
+    @Scope("refresh")
+    String refreshed(Shop shop) {
+      Assert.state(shop.limits.get().max() != 3, "cannot create it");
+      return "";
+    }
+  }
+
+  @Test
+  void storedValueThatBreaksARefreshedBean_isNotReportedAsApplied() throws Exception {
+    start(Refreshed.class);
+
+    RolloutStatus status = rollout(document("limits.max: 3")).start().await();
+
+    assertThat(status.outcome()).isEqualTo(Outcome.FAILED);
+    assertThat(status.reason()).contains("cannot create it");
   }
 
   /** Apollo #2932: stages by label. */

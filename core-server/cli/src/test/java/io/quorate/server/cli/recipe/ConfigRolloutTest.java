@@ -261,6 +261,17 @@ class ConfigRolloutTest extends ProgramFixture {
     awaitOldValue();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"set @/v typo --force", "delete @/v --force"})
+  void undoToAnUnusableValue_takesTheUndoneOneOutOfTheFile(String write) {
+    watch("a", CHECK, HEALTH);
+    run(5, write);
+
+    run(4, "set @/v harmful --stages 100%");
+
+    awaitOldValue();
+  }
+
   @Test
   void stoppedWatcher_restoresItsFile() throws Exception {
     CommandRun watcher = watch("a");
