@@ -109,7 +109,7 @@ public final class SecretMask {
     SecretMask wider = of(environment);
     wider.texts.addAll(texts);
     values.stream().filter(it -> it.strip().length() >= PART_LENGTH_MIN).forEach(wider::add);
-    return LOGIN_IN_URL.matcher(wider.apply(text)).replaceAll("******");
+    return LOGIN_IN_URL.matcher(wider.apply(text)).replaceAll(login -> "******");
   }
 
   /**
