@@ -134,10 +134,10 @@ public final class Draft {
    * @param key the path of the value below the root
    * @param data the new value
    * @return this
+   * @throws IllegalStateException if this draft is a rollback
    */
   public Draft put(String key, byte[] data) {
-    wanted.put(valid(key), Optional.of(data));
-    return this;
+    return edit(key, Optional.of(data));
   }
 
   /**
@@ -145,9 +145,19 @@ public final class Draft {
    *
    * @param key the path of the value below the root
    * @return this
+   * @throws IllegalStateException if this draft is a rollback
    */
   public Draft delete(String key) {
-    wanted.put(valid(key), Optional.empty());
+    return edit(key, Optional.empty());
+  }
+
+  private Draft edit(String key, Optional<byte[]> data) {
+    // No policy holds up a rollback, so it must not carry a new value.
+    if (rollback != null) {
+      throw new IllegalStateException(
+          "A rollback only restores values. Change " + key + " in a release of its own.");
+    }
+    wanted.put(valid(key), data);
     return this;
   }
 
@@ -253,10 +263,6 @@ public final class Draft {
 
   Releases releases() {
     return releases;
-  }
-
-  boolean hasEdits() {
-    return !wanted.isEmpty();
   }
 
   Draft copy(boolean isForced) {

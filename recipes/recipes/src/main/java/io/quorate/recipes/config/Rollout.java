@@ -165,7 +165,7 @@ public final class Rollout {
     if (forced || dryRun) {
       return completedFuture(Optional.empty());
     }
-    List<String> paths = plan.restores() >= 0 && !draft.hasEdits() ? List.of() : plan.paths();
+    List<String> paths = plan.restores() >= 0 ? List.of() : plan.paths();
     return RemoteTree.read(
             client,
             tree -> paths.stream().flatMap(path -> new Fleet(tree).policy(path).stream()).toList())

@@ -314,6 +314,8 @@ class RolloutTest extends EnsembleFixture {
 
     releases.setPolicy("", QUICK.withApproval());
     assertThat(releases.policies()).isEqualTo(Map.of(path, QUICK.withApproval()));
+    assertThatThrownBy(() -> releases.undo(2).put("new", new byte[1]).publish())
+        .hasMessageContaining("A rollback only restores values");
     end(releases.rollbackTo(1).rollout(), Outcome.RELEASED);
     end(pool("3").force(), Outcome.RELEASED);
     assertThat(releases.removePolicy("")).isTrue();
