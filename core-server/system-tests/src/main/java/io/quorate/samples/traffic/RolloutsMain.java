@@ -149,7 +149,11 @@ public final class RolloutsMain {
         List.of(
             Application.classPath("samples/traffic/vets"),
             Application.classPath("recipes/spring-boot-starter")),
-        List.of("quorate.connect=" + servers.connectString(), "quorate.client-name=vets-" + index));
+        List.of(
+            "quorate.connect=" + servers.connectString(),
+            // A frozen process must keep its session until the command has started and asked.
+            "quorate.session-timeout=25s",
+            "quorate.client-name=vets-" + index));
   }
 
   private void sendRequests() {
