@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.recipes.internal.Passwords;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -28,10 +28,6 @@ import org.springframework.util.StringUtils;
  */
 public final class SecretMask {
   private static final int PART_LENGTH_MIN = 4;
-  private static final Pattern SECRET_KEY =
-      Pattern.compile("(?i)passw|passphrase|[._-](pass|pwd)$|secret|key|token|credential");
-  private static final Pattern LOGIN_IN_URL =
-      Pattern.compile("(?i)(?<=://)[^/\\s]+(?=@)|(?<=(password|pwd|secret|key|token)=)[^&;\\s\"]+");
 
   /** The longest comes first, so that its parts cannot hide it from the search. */
   private final Set<String> texts =
@@ -84,7 +80,7 @@ public final class SecretMask {
   public String apply(String text) {
     String masked = text;
     for (String secret : texts) {
-      masked = masked.replace(secret, "******");
+      masked = masked.replace(secret, Passwords.MASK);
     }
     return masked;
   }
@@ -102,23 +98,14 @@ public final class SecretMask {
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (source instanceof EnumerablePropertySource<?> listed) {
         Stream.of(listed.getPropertyNames())
-            .filter(key -> isSecretKey(key) || isOfJasypt(source, key))
+            .filter(key -> Passwords.isSecretKey(key) || isOfJasypt(source, key))
             .forEach(key -> values.add(valueOf(environment, source, key)));
       }
     }
     SecretMask wider = of(environment);
     wider.texts.addAll(texts);
     values.stream().filter(it -> it.strip().length() >= PART_LENGTH_MIN).forEach(wider::add);
-    return LOGIN_IN_URL.matcher(wider.apply(text)).replaceAll(login -> "******");
-  }
-
-  /**
-   * {@return whether the name of a property suggests a secret}
-   *
-   * @param key the name
-   */
-  public static boolean isSecretKey(String key) {
-    return SECRET_KEY.matcher(key).find();
+    return Passwords.maskUrls(wider.apply(text));
   }
 
   private static boolean isOfJasypt(PropertySource<?> source, String key) {

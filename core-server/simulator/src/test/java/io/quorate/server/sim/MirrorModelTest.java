@@ -29,7 +29,7 @@ class MirrorModelTest {
       HistoryModel model = new HistoryModel();
       for (int zxid = 1; zxid <= 202; zxid++) {
         int session = 2 - zxid % 2;
-        long number = (zxid - 1) / 2;
+        long number = (zxid - 1L) / 2;
         List<Identity> user = List.of(Workload.IDENTITIES.get(session));
         WriteOp op = random.nextInt(4) == 0 ? new WriteOp.Multi(List.of(op(), op())) : op();
         Command command =

@@ -1,5 +1,6 @@
 package io.quorate.recipes.config;
 
+import static io.quorate.recipes.internal.Passwords.KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -10,6 +11,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.Passwords;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -29,14 +31,11 @@ import org.slf4j.LoggerFactory;
 /** Keeps secrets out of the reasons that other clients can read. */
 final class Disclosure {
   private static final Logger LOG = LoggerFactory.getLogger(Disclosure.class);
-  private static final String MASK = "******";
-  private static final String SECRET = "(?i)(?:passw|passphrase|pwd|secret|key|token|credential)";
-  private static final Pattern SECRET_NAME = Pattern.compile(SECRET);
 
   /** A password-like key, followed by a quoted text, a YAML block, or the rest of the line. */
   private static final Pattern ASSIGNMENT =
       Pattern.compile(
-          SECRET
+          KEY
               + "[\\w.-]{0,20}+[\"']?+ {0,20}+[:=] *+(\"(?:[^\"\\\\]++|\\\\.)*+|[|>].*+(?:\\R"
               + " [^:\\r"
               + "\\n"
@@ -45,8 +44,6 @@ final class Disclosure {
               + "]++|,(?! ?\"))*+)");
 
   private static final Pattern URL_PASSWORD = Pattern.compile("://[^/:@\\s]*+:([^/@\\s]++)@");
-  private static final Pattern URL_PARAMETER =
-      Pattern.compile("(?i)(?:password|pwd|secret|token|api_?key)=([^\\s&;]++)");
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]++");
 
   /**
@@ -106,15 +103,10 @@ final class Disclosure {
     Set<String> quoted = words(reason).collect(Collectors.toSet());
     List<String> cut = quoted.stream().filter(word -> reason.contains(word + "...")).toList();
     NavigableSet<String> secrets = new TreeSet<>();
-    // A health check can quote a password that is in none of these values.
-    Stream.of(URL_PASSWORD, URL_PARAMETER)
-        .flatMap(it -> it.matcher(reason).results())
-        .flatMap(it -> words(it.group(1)))
-        .forEach(secrets::add);
     textsByPath.forEach(
         (path, text) -> {
           boolean isSecret =
-              SECRET_NAME.matcher(ZnodePath.name(path)).find()
+              Passwords.isSecretKey(ZnodePath.name(path))
                   && Documents.formatOf(path) == Documents.Format.TEXT;
           (isSecret
                   ? Stream.of(text)
@@ -125,13 +117,15 @@ final class Disclosure {
               .filter(word -> quoted.contains(word) || cut.stream().anyMatch(word::startsWith))
               .forEach(secrets::add);
         });
-    return WORD.matcher(reason)
+    // A health check can quote a password that is in none of these values.
+    String rest = Passwords.maskUrls(reason);
+    return WORD.matcher(rest)
         .replaceAll(
             match -> {
               String word = match.group();
               String next = Objects.requireNonNullElse(secrets.ceiling(word), "");
-              boolean isCut = reason.startsWith("...", match.end());
-              return (isCut ? next.startsWith(word) : next.equals(word)) ? MASK : word;
+              boolean isCut = rest.startsWith("...", match.end());
+              return (isCut ? next.startsWith(word) : next.equals(word)) ? Passwords.MASK : word;
             });
   }
 

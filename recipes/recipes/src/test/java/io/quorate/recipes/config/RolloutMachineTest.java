@@ -212,8 +212,8 @@ class RolloutMachineTest {
 
   @Test
   void reason_hasNoPasswordFromElsewhere() {
-    assertThat(Disclosure.mask("pg://ann:hunter2@db?sslPassword=swordfish&pool=3", Map.of()))
-        .isEqualTo("pg://ann:******@db?sslPassword=******&pool=3");
+    assertThat(Disclosure.mask("pg://ann:hunter2@db?sslPassword=swordfish&key=k&pool=3", Map.of()))
+        .isEqualTo("pg://******@db?sslPassword=******&key=******&pool=3");
   }
 
   @Test
@@ -295,6 +295,7 @@ class RolloutMachineTest {
             "db:\n  password: a-hunter2\n  pool: sixty",
             "{\"apiKey\":\"a\\\"hunter2\",\"pool\":\"sixty\"}",
             "secret: |\n  a\n  hunter2\npool: sixty",
+            "db.pass=hunter2\nbypass=sixty",
             "url=pg://ann:hunter2@db\npool=sixty")) {
       assertThat(Disclosure.mask("'hunter2' sixty hunt...", Map.of("/a", text)))
           .isEqualTo("'******' sixty ******...");

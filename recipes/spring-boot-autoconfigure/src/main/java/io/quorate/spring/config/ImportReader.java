@@ -47,7 +47,7 @@ final class ImportReader implements AutoCloseable {
   }
 
   private synchronized boolean note(String folder, boolean isReadable) {
-    return isReadable && !folder.equals("/")
+    return (isReadable && !folder.equals("/"))
         ? readableFolders.add(folder)
         : readableFolders.remove(folder);
   }

@@ -1,6 +1,6 @@
 package io.quorate.spring.config;
 
-import io.quorate.spring.SecretMask;
+import io.quorate.recipes.internal.Passwords;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
@@ -80,7 +80,7 @@ final class Reasons {
 
   private static String quote(String key, @Nullable Object value) {
     return key
-        + (value == null || SecretMask.isSecretKey(key) ? ": the value" : ": \"" + value + "\"");
+        + (value == null || Passwords.isSecretKey(key) ? ": the value" : ": \"" + value + "\"");
   }
 
   private static String rootMessage(Throwable failure) {

@@ -1,0 +1,29 @@
+package io.quorate.recipes.internal;
+
+import java.util.regex.Pattern;
+
+/** Recognises passwords that nobody has encrypted, so that no report quotes them. */
+public final class Passwords {
+  public static final String MASK = "******";
+
+  /** Finds the part of a key that suggests a password. */
+  public static final String KEY =
+      "(?i)(?:passw|passphrase|(?<![a-z])pass\\b|pwd|secret|key|token|credential)";
+
+  private static final Pattern IN_KEY = Pattern.compile(KEY);
+  private static final Pattern IN_URL =
+      Pattern.compile(
+          "(?i)(?<=://)[^/\\s]+(?=@)|(?<==)(?<=(password|pwd|secret|key|token)=)[^&;\\s\"]+");
+
+  private Passwords() {}
+
+  /** Returns whether the name of a value suggests a password. */
+  public static boolean isSecretKey(String key) {
+    return IN_KEY.matcher(key).find();
+  }
+
+  /** Masks the logins and the secret parameters of the URLs in a text. */
+  public static String maskUrls(String text) {
+    return IN_URL.matcher(text).replaceAll(MASK);
+  }
+}
