@@ -43,7 +43,6 @@ final class Disclosure {
               + "\\n"
               + "]++|,(?! ?\"))*+)");
 
-  private static final Pattern URL_PASSWORD = Pattern.compile("://[^/:@\\s]*+:([^/@\\s]++)@");
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]++");
 
   /**
@@ -110,14 +109,15 @@ final class Disclosure {
                   && Documents.formatOf(path) == Documents.Format.TEXT;
           (isSecret
                   ? Stream.of(text)
-                  : Stream.of(ASSIGNMENT, URL_PASSWORD)
-                      .flatMap(it -> it.matcher(text).results())
-                      .map(it -> it.group(1)))
+                  : Stream.concat(
+                      ASSIGNMENT.matcher(text).results().map(it -> it.group(1)),
+                      Passwords.inUrls(text)))
               .flatMap(Disclosure::words)
               .filter(word -> quoted.contains(word) || cut.stream().anyMatch(word::startsWith))
               .forEach(secrets::add);
         });
     // A health check can quote a password that is in none of these values.
+    Passwords.inUrls(reason).flatMap(Disclosure::words).forEach(secrets::add);
     String rest = Passwords.maskUrls(reason);
     return WORD.matcher(rest)
         .replaceAll(

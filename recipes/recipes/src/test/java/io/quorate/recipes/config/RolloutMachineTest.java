@@ -214,6 +214,13 @@ class RolloutMachineTest {
   void reason_hasNoPasswordFromElsewhere() {
     assertThat(Disclosure.mask("pg://ann:hunter2@db?sslPassword=swordfish&key=k&pool=3", Map.of()))
         .isEqualTo("pg://******@db?sslPassword=******&key=******&pool=3");
+    for (String reason :
+        List.of(
+            "password=\"a hunter2\"",
+            "db://u:hunter2@h: bad hunter2",
+            "db?pwd=hunter2 bad hunter2")) {
+      assertThat(Disclosure.mask(reason, Map.of())).doesNotContain("hunter2");
+    }
   }
 
   @Test
