@@ -475,7 +475,15 @@ class AccessMatrixTest {
   @TestFactory
   Stream<DynamicTest> everyRecipe() {
     Set<String> local =
-        Set.of("client", "close", "decryptWith", "grants", "keepLocalCopy", "onGrantLost");
+        Set.of(
+            "client",
+            "close",
+            "decryptWith",
+            "grants",
+            "health",
+            "identify",
+            "keepLocalCopy",
+            "onGrantLost");
     assertThat(recipes())
         .extracting(Recipe::name)
         .hasSameElementsAs(

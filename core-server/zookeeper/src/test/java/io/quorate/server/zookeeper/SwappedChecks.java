@@ -19,6 +19,7 @@ enum SwappedChecks {
           requireVersion(op.expectedVersion(), found.stat().version());
       """,
       """
+          context.policies().check(op, path, found);
           if (found.childCount() > 0) {
             HiddenFolders.deleteBelow(context, path, found);
             found = context.existing(path);

@@ -228,8 +228,6 @@ class ReleasesTest extends EnsembleFixture {
             ReleaseConflictException.class,
             releases.draft().expect("a", null),
             ReleaseConflictException.class,
-            releases.undo(first),
-            ReleaseConflictException.class,
             releases.draft().with(Op.check(root + "/a", 0)),
             BadVersionException.class,
             releases.draft().put("c", bytes("{\"max\":200,}")),
@@ -239,6 +237,7 @@ class ReleasesTest extends EnsembleFixture {
         .forEach(
             (draft, failure) ->
                 assertThatThrownBy(draft.put("b", bytes("x"))::publish).isInstanceOf(failure));
+    assertThatThrownBy(releases.undo(first)::publish).isInstanceOf(ReleaseConflictException.class);
     assertThat(texts()).isEqualTo(Map.of("a", "2"));
   }
 
