@@ -267,10 +267,14 @@ public final class ConfigReader implements AutoCloseable {
         });
   }
 
-  /** Returns whether the last stage of a rollout observes the stored values. For the executor. */
-  boolean isObserved() {
-    return !trials.isEmpty()
-        && trials.values().stream().anyMatch(it -> it.order().staged() && it.order().stored());
+  /** Returns the rollout whose last stage observes the stored values. For the executor. */
+  @Nullable String observer() {
+    for (Map.Entry<String, Trial> each : trials.entrySet()) {
+      if (each.getValue().order().staged() && each.getValue().order().stored()) {
+        return each.getKey();
+      }
+    }
+    return null;
   }
 
   /** Does whatever the present facts call for. Each event ends here. */
@@ -303,7 +307,7 @@ public final class ConfigReader implements AutoCloseable {
             generation,
             trial,
             trial == null && fallback != null
-                ? fallback.apply(values, isObserved())
+                ? fallback.apply(values, observer())
                 : Futures.call(() -> application.apply(values)));
     if (delivery != null) {
       delivery.call.cancel(false);

@@ -11,14 +11,13 @@ import io.quorate.recipes.config.ConfigReader.Values;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,19 +43,7 @@ abstract class FollowedConfig<C> extends LocalCopy<C> {
   private long zxid;
   private @Nullable C nextOverlay;
   private boolean isOverlayNew;
-
-  /** The state before the last stage of a rollout, if its value did not come from its znodes. */
-  private @Nullable Earlier earlier;
-
-  private record Earlier(Map<String, Znode> znodes, Runnable restore) {}
-
-  static boolean haveSameData(Map<String, Znode> znodes, Map<String, Znode> others) {
-    return Stream.concat(znodes.keySet().stream(), others.keySet().stream())
-        .allMatch(
-            path ->
-                Arrays.equals(
-                    Releases.dataOf(znodes.get(path)), Releases.dataOf(others.get(path))));
-  }
+  private final UndoPoint<Runnable> undoPoint = new UndoPoint<>();
 
   FollowedConfig(QuorateClient client, String what, String path) {
     super(client, what, RecipePaths.valid(path, "a " + what), (was, now) -> now);
@@ -135,9 +122,13 @@ abstract class FollowedConfig<C> extends LocalCopy<C> {
       C candidate = values.isCandidate() ? open(values, true) : null;
       nextOverlay = candidate;
       isOverlayNew = overlay != null || candidate != null;
-      if (!changes.isEmpty()) {
-        noteUndo(values.stored());
-      }
+      undoPoint
+          .pass(values.stored(), reader.observer(), this::unstoredState)
+          .ifPresent(
+              restore -> {
+                restore.run();
+                isOverlayNew = true;
+              });
       znodes = values.stored();
       show(values.zxid(), changes);
       if (rejection != null && candidate == null) {
@@ -157,19 +148,10 @@ abstract class FollowedConfig<C> extends LocalCopy<C> {
                               + Decryption.of(client).describe(Futures.unwrap(failure))));
     }
 
-    /**
-     * An undo can restore a missing or invalid value. The failed release must not stay in use then.
-     */
-    private void noteUndo(Map<String, Znode> next) {
-      if (earlier != null && haveSameData(earlier.znodes(), next)) {
-        earlier.restore().run();
-        earlier = null;
-        isOverlayNew = true;
-      } else if (!reader.isObserved() || settled() == null) {
-        earlier = null;
-      } else if (rejection != null || znodes.values().stream().allMatch(it -> it.data() == null)) {
-        earlier = new Earlier(znodes, checkpoint());
-      }
+    private Optional<Runnable> unstoredState() {
+      boolean isUnstored =
+          rejection != null || znodes.values().stream().allMatch(it -> it.data() == null);
+      return Optional.ofNullable(settled()).filter(any -> isUnstored).map(any -> checkpoint());
     }
 
     private List<ZnodeChange> changesTo(Map<String, Znode> next) {

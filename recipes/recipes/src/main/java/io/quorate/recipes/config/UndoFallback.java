@@ -2,48 +2,34 @@ package io.quorate.recipes.config;
 
 import io.quorate.recipes.config.ConfigReader.Values;
 import io.quorate.recipes.internal.Futures;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes stored values to an application. An undo can restore values that it rejects, so it would
- * keep the undone ones. It first gets the valid ones from before then. Confined to the executor.
+ * Passes stored values to an application. After an undo, it first passes those of the {@link
+ * UndoPoint}. Confined to the executor.
  */
 final class UndoFallback {
   private final ConfigReader.Application application;
   private final Executor executor;
-  private @Nullable Values last;
+  private final UndoPoint<Values> undoPoint = new UndoPoint<>();
   private @Nullable Values valid;
-  private @Nullable Values rejected;
-
-  /** The state before the last stage of a rollout. */
-  private @Nullable Earlier earlier;
+  private boolean isRejected;
 
   /** The values that must be applied before any others. */
   private @Nullable Values due;
-
-  private record Earlier(Values rejected, Values valid) {}
 
   UndoFallback(ConfigReader.Application application, Executor executor) {
     this.application = application;
     this.executor = executor;
   }
 
-  CompletableFuture<Verdict> apply(Values values, boolean isObserved) {
-    if (earlier != null
-        && FollowedConfig.haveSameData(earlier.rejected.stored(), values.stored())) {
-      due = earlier.valid;
-      earlier = null;
-    } else if (isObserved && earlier == null && rejected != null && valid != null) {
-      earlier =
-          FollowedConfig.haveSameData(rejected.stored(), values.stored())
-              ? null
-              : new Earlier(rejected, valid);
-    } else if (!isObserved && earlier != null && !values.equals(last)) {
-      earlier = null;
-    }
-    last = values;
+  CompletableFuture<Verdict> apply(Values values, @Nullable String observer) {
+    undoPoint
+        .pass(values.stored(), observer, () -> Optional.ofNullable(isRejected ? valid : null))
+        .ifPresent(earlier -> due = earlier);
     if (due == null) {
       return call(values);
     }
@@ -73,10 +59,10 @@ final class UndoFallback {
         call,
         executor,
         verdict -> {
-          rejected = verdict.rejects() ? values : null;
+          isRejected = verdict.rejects();
           valid = verdict.kind() == Verdict.Kind.ACCEPTED ? values : valid;
         },
-        failure -> rejected = call.isCancelled() ? rejected : values);
+        failure -> isRejected |= !call.isCancelled());
     return call;
   }
 }

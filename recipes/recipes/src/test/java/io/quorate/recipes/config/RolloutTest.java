@@ -331,6 +331,28 @@ class RolloutTest extends EnsembleFixture {
   }
 
   @Test
+  void undoToAnInvalidValue_endsTheUndoneOne_afterAnotherKeyHasChanged()
+      throws InterruptedException {
+    ConfigTree tree = range(client("a"));
+    put("max", "0").publish();
+    await("the rejection", () -> tree.problem().isPresent());
+
+    end(
+        put("max", "5")
+            .rollout()
+            .deadline(LONG)
+            .stages(Stages.parse("100%").observe(Duration.ZERO))
+            .check(
+                now ->
+                    tree.updateAsync(Map.of("min", "2"))
+                        .thenCompose(done -> failedFuture(new IOException("errors")))),
+        Outcome.ROLLED_BACK);
+
+    await("the second rejection", () -> tree.problem().isPresent());
+    assertThat(tree.bind(Range.class)).isEqualTo(new Range(1, 9));
+  }
+
+  @Test
   void twoChangesThatAreInvalidTogether_areNotBothStored() throws InterruptedException {
     range(client("a"));
 
