@@ -73,6 +73,7 @@ final class ClientCore {
   final LongSupplier secrets;
   final Listeners<ConnectionState> stateListeners = new Listeners<>("onStateChange");
   final Listeners<SessionLoss> lossListeners = new Listeners<>("onSessionLost");
+  final SessionUsers sessionUsers = new SessionUsers(this::onUnused);
   final AtomicLong watchIds = new AtomicLong();
 
   /** The registry from the settings, or an empty one that records nothing. */
@@ -235,6 +236,10 @@ final class ClientCore {
                 });
   }
 
+  private void onUnused(long lostSessionId) {
+    driver.submit(new SessionInput.Unused(lostSessionId));
+  }
+
   void close() {
     if (closeBegun.compareAndSet(false, true)) {
       long deadline = Deadline.after(settings.requestTimeout(), clock).atNanos();
@@ -291,7 +296,7 @@ final class ClientCore {
         meters.sessionsLost.increment();
         // A listener that is added too late for this event can see that there is no session.
         sessionId = 0;
-        lossListeners.tell(new SessionLoss(ended.sessionId(), ended.reason()));
+        sessionLost(ended.sessionId(), ended.reason());
       } else if (output instanceof SessionOutput.StateChanged changed) {
         stateChanged(changed);
       } else if (output instanceof SessionOutput.ConnectionFailed failed) {
@@ -304,6 +309,16 @@ final class ClientCore {
         meters.close();
         io.shutDown();
         closed.countDown();
+      }
+    }
+
+    /** Work gets at least the time to stop that it has when the servers end the session. */
+    private void sessionLost(long id, String reason) {
+      Subscription margin = sessionUsers.lost(id);
+      lossListeners.tell(new SessionLoss(id, reason), () -> sessionUsers.add(id));
+      if (!closeBegun.get()) {
+        long timeoutNanos = sessionTimeout.toNanos();
+        io.schedule(timeoutNanos - SessionMachine.safeSpan(timeoutNanos), margin::close);
       }
     }
 

@@ -129,6 +129,15 @@ public interface ClientSpi {
    */
   Subscription keepJvmAlive(String why);
 
+  /**
+   * Declares that work still runs under a session. The client ends a lost session at the servers
+   * only after all such work. The servers still end it after its timeout.
+   *
+   * @param sessionId a present or lost session of this client
+   * @return declares the end of the work when it is closed
+   */
+  Subscription keepSession(long sessionId);
+
   /** {@return whether this is a thread of the client, which must not wait for its results} */
   boolean onCallbackThread();
 

@@ -130,6 +130,11 @@ final class DefaultClientSpi implements ClientSpi {
   }
 
   @Override
+  public Subscription keepSession(long sessionId) {
+    return core.sessionUsers.add(sessionId);
+  }
+
+  @Override
   public boolean onCallbackThread() {
     return core.onCallbackThread();
   }

@@ -4,6 +4,7 @@ import io.quorate.client.dispatch.SerialExecutor;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The listeners for one kind of event.
@@ -54,8 +55,22 @@ final class Listeners<T> {
   }
 
   void tell(T what) {
+    tell(what, () -> () -> {});
+  }
+
+  /**
+   * @param calls is asked for a subscription for each listener, which is closed after its call
+   */
+  void tell(T what, Supplier<Subscription> calls) {
     for (Registered registered : all) {
-      registered.executor.execute(registered, () -> registered.tell(what));
+      Subscription call = calls.get();
+      registered.executor.execute(
+          registered,
+          () -> {
+            try (call) {
+              registered.tell(what);
+            }
+          });
     }
   }
 }

@@ -124,6 +124,11 @@ public final class NativeCodec {
               .setClusterId(attach.clusterId()));
     } else if (message instanceof ClientMessage.CloseSession close) {
       frame.setCloseSession(Wire.CloseSession.newBuilder().setXid(close.xid()));
+    } else if (message instanceof ClientMessage.EndLostSession end) {
+      frame.setEndLostSession(
+          Wire.EndLostSession.newBuilder()
+              .setSessionId(end.sessionId())
+              .setSecret(ByteString.copyFrom(end.secret())));
     } else if (message instanceof ClientMessage.StatusQuery query) {
       Wire.StatusQuery.Builder wire = Wire.StatusQuery.newBuilder().setXid(query.xid());
       query.serverId().ifPresent(wire::setServerId);
@@ -170,6 +175,10 @@ public final class NativeCodec {
               WireValues.atLeast(0, frame.getAttachSession().getLastZxid(), "last_zxid"),
               frame.getAttachSession().getClusterId());
       case CLOSE_SESSION -> new ClientMessage.CloseSession(frame.getCloseSession().getXid());
+      case END_LOST_SESSION ->
+          new ClientMessage.EndLostSession(
+              frame.getEndLostSession().getSessionId(),
+              WireValues.secret(frame.getEndLostSession().getSecret()));
       case STATUS_QUERY ->
           new ClientMessage.StatusQuery(
               frame.getStatusQuery().getXid(),

@@ -622,6 +622,10 @@ final class FakeEnsemble implements AutoCloseable {
         done(remove.xid());
       } else if (message instanceof ClientMessage.ResumeWatches resume) {
         resume(resume);
+      } else if (message instanceof ClientMessage.EndLostSession end) {
+        if (sessions.containsKey(end.sessionId())) {
+          endSession(end.sessionId());
+        }
       } else if (message instanceof ClientMessage.CloseSession close) {
         endSession(sessionId);
         done(close.xid());

@@ -82,6 +82,7 @@ public final class ExampleMessages {
     messages.add(new ClientMessage.OpenSession(10_000, "billing-A@host7 pid 4711"));
     messages.add(new ClientMessage.AttachSession(1L << 32, SECRET, 0));
     messages.add(new ClientMessage.CloseSession(9));
+    messages.add(new ClientMessage.EndLostSession(1L << 32, SECRET));
     messages.add(new ClientMessage.Ping(-5, 0));
     messages.add(new ClientMessage.Sync(4));
     messages.add(new ClientMessage.AddWatch(4, 1, "/w", WatchKind.PERSISTENT_RECURSIVE));

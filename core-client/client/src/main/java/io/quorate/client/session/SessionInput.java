@@ -38,6 +38,13 @@ public sealed interface SessionInput {
   record Submit(Object handle, SessionRequest request, long deadlineNanos)
       implements SessionInput {}
 
+  /**
+   * No work runs under a lost session any more, so the machine may end it at the servers.
+   *
+   * @param sessionId from {@link SessionOutput.SessionEnded}
+   */
+  record Unused(long sessionId) implements SessionInput {}
+
   /** Time has passed. Due at {@link SessionMachine#nextTickNanos} at the latest. */
   record Tick() implements SessionInput {}
 

@@ -51,6 +51,7 @@ public final class SessionMachine {
   private final SilenceDetector silence = new SilenceDetector();
   private final SessionWatches watches = new SessionWatches();
   private final OutgoingRequests queue = new OutgoingRequests();
+  private final LostSessions lost = new LostSessions();
   private final RequestPipeline requests;
   private List<SessionOutput> out = new ArrayList<>();
 
@@ -183,6 +184,8 @@ public final class SessionMachine {
       }
     } else if (input instanceof SessionInput.Unread) {
       silence.heard();
+    } else if (input instanceof SessionInput.Unused unused) {
+      lost.unused(unused.sessionId());
     } else if (input instanceof SessionInput.Close close) {
       if (ended) {
         out.add(new SessionOutput.Closed());
@@ -236,6 +239,7 @@ public final class SessionMachine {
 
   /** Sends the waiting requests. If the client is closing, ends the session after them. */
   private void sendRequests(long now) {
+    lost.sendDue(now, this::send);
     requests.sendWaiting(now);
     if (closing && queue.queued() == 0) {
       release(CLIENT_CLOSED, now);
@@ -293,6 +297,7 @@ public final class SessionMachine {
 
   private void connectionLost() {
     safe.connectionLost();
+    lost.connectionLost();
     requests.connectionLost();
   }
 
@@ -443,6 +448,7 @@ public final class SessionMachine {
     advanceTo(pong.zxid());
     if (safe.ponged(pong.pingId())) {
       silence.ponged(pong.pingId(), now);
+      lost.ponged(pong.pingId());
       serverWasUseful();
     }
   }
@@ -534,6 +540,7 @@ public final class SessionMachine {
   /** Gives up a session that is over or no longer safe. The next one is opened at once. */
   private void lose(String reason, long now) {
     release(reason, now);
+    lost.add(sessionId, secret);
     sessionId = 0;
     if (link.stage() == ServerLink.Stage.HANDSHAKE || link.isUp()) {
       out.add(new SessionOutput.Disconnect());

@@ -51,6 +51,14 @@ public sealed interface ClientMessage {
   record CloseSession(long xid) implements ClientMessage {}
 
   /**
+   * Lets a session that this client has lost expire now, so that its locks become free. The server
+   * does not answer, and ignores a session that has ended or has another secret.
+   *
+   * @param secret the 16 bytes from {@link ServerMessage.SessionOpened}
+   */
+  record EndLostSession(long sessionId, byte[] secret) implements ClientMessage {}
+
+  /**
    * Keeps the session alive. The server sends the {@link ServerMessage.Pong} only when the leader
    * has recorded the contact and was confirmed by a majority after that. The pong therefore extends
    * the safe deadline of the client.

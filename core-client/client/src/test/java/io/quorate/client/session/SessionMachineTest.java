@@ -173,6 +173,42 @@ final class SessionMachineTest {
     return completed;
   }
 
+  // ---- lost sessions ----------------------------------------------------------------------------
+
+  /** Lets a session become unsafe, opens the next one, and returns the id of the first. */
+  private long loseSession() {
+    open();
+    long lost = machine.sessionId();
+    now += SAFE;
+    tick();
+    waitForConnect();
+    connected();
+    receive(opened());
+    return lost;
+  }
+
+  @Test
+  void lostSession_isEndedOnlyWhenItIsUnused() {
+    long lost = loseSession();
+    assertThat(sent(ClientMessage.EndLostSession.class)).isEmpty();
+
+    step(new SessionInput.Unused(lost));
+
+    assertThat(sent(ClientMessage.EndLostSession.class))
+        .extracting(ClientMessage.EndLostSession::sessionId)
+        .containsExactly(lost);
+  }
+
+  @Test
+  void endOfALostSession_isRepeatedOnTheNextConnection() {
+    step(new SessionInput.Unused(loseSession()));
+
+    disconnect();
+    attach();
+
+    assertThat(sent(ClientMessage.EndLostSession.class)).hasSize(1);
+  }
+
   // ---- other ensembles --------------------------------------------------------------------------
 
   private void openIn(long clusterId, long at) {

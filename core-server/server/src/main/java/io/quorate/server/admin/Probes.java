@@ -52,8 +52,6 @@ final class Probes {
     return switch (finding.kind()) {
       case NODE_HANGS, NODE_STALLS ->
           "the node thread has made no progress for " + vitals.turnAgeMillis() + " ms";
-      case DISK_HANGS ->
-          "the log thread has waited for the disk for " + vitals.diskWaitMillis() + " ms";
       case NOT_SERVING -> "not serving: " + status.reason();
       case WRITES_HELD -> "alarm: " + node.more().alarm();
       case LAGS ->

@@ -3,6 +3,7 @@ package io.quorate.server.codec;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.replication.ConfirmKind;
+import io.quorate.server.replication.Confirmation;
 import io.quorate.server.replication.DiskSpace;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.EpochBoundary;
@@ -58,13 +59,16 @@ public final class PeerMessageCodec {
       out.putByte(28).putLongs(m.epoch(), m.incarnation(), m.durableZxid());
     } else if (message instanceof Message.Heartbeat m) {
       out.putByte(15).putLongs(m.epoch(), m.syncId(), m.round(), m.commitZxid(), m.sentZxid());
+      out.putBoolean(m.majorityIsFast());
     } else if (message instanceof Message.Forward m) {
       out.putByte(17).putLong(m.epoch()).putInt(m.count()).putBytes(m.commands());
     } else if (message instanceof Message.ConfirmRequest m) {
       out.putByte(18).putLongs(m.epoch(), m.token()).putByte(m.kind().wireNumber());
       out.putList(m.sessionIds(), out::putLong);
     } else if (message instanceof Message.ConfirmReply m) {
-      out.putByte(19).putLongs(m.epoch(), m.token(), m.zxid());
+      Confirmation confirmation = m.confirmation();
+      out.putByte(19).putLongs(m.epoch(), m.token(), confirmation.zxid());
+      out.putList(confirmation.ending(), out::putLong).putLong(confirmation.endZxid());
     } else if (message instanceof Message.SnapshotChunk m) {
       out.putByte(12).putLongs(m.epoch(), m.syncId(), m.offset(), m.totalLength());
       out.putInt(m.checksum()).putBytes(m.bytes());
@@ -111,6 +115,8 @@ public final class PeerMessageCodec {
     } else if (message instanceof Message.VoteReply m) {
       out.putByte(7).putLong(m.epoch()).putBoolean(m.granted());
       out.putLongs(m.promised(), m.incarnation());
+    } else if (message instanceof Message.VotePending m) {
+      out.putByte(40).putLong(m.epoch());
     } else if (message instanceof Message.NewLeader m) {
       out.putByte(8).putLong(m.epoch());
     } else if (message instanceof Message.EpochRefused m) {
@@ -219,7 +225,12 @@ public final class PeerMessageCodec {
               readEntries(in));
       case 15 ->
           new Message.Heartbeat(
-              in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
+              in.readLong(),
+              in.readLong(),
+              in.readLong(),
+              in.readLong(),
+              in.readLong(),
+              in.readBoolean());
       case 16 ->
           new Message.Ack(
               in.readLong(),
@@ -232,7 +243,11 @@ public final class PeerMessageCodec {
       case 18 ->
           new Message.ConfirmRequest(
               in.readLong(), in.readLong(), ConfirmKind.ofWireNumber(in.readByte()), readLongs(in));
-      case 19 -> new Message.ConfirmReply(in.readLong(), in.readLong(), in.readLong());
+      case 19 ->
+          new Message.ConfirmReply(
+              in.readLong(),
+              in.readLong(),
+              new Confirmation(in.readLong(), readLongs(in), in.readLong()));
       case 20 ->
           new Message.DigestQuestion(
               in.readLong(), in.readLong(), in.readLong(), readState(in), in.readLong());
@@ -251,6 +266,7 @@ public final class PeerMessageCodec {
       case 26 -> new Message.EntriesFound(readEntries(in));
       case 27 -> new Message.LeaderAck(in.readLong(), in.readLong(), in.readInt(), readVoters(in));
       case 28 -> new Message.PeerAck(in.readLong(), in.readLong(), in.readLong());
+      case 40 -> new Message.VotePending(in.readLong());
       default -> throw in.malformed("unknown type of peer message: " + type);
     };
   }

@@ -131,8 +131,8 @@ final class LeaderDuties {
    * Returns commands that end the sessions whose timeout is over. Only at the leader. Propose them
    * before the turn confirms pings, so that a ping finds the end of its session in the log.
    */
-  List<Command> expirations() {
-    List<Command> expirations = new ArrayList<>();
+  List<Command.ExpireSession> expirations() {
+    List<Command.ExpireSession> expirations = new ArrayList<>();
     for (long id : leases.expired(awakeNanos)) {
       SessionInfo session = applied.machine().session(id);
       if (session != null) {

@@ -458,14 +458,18 @@ public final class Node {
     }
   }
 
-  private void endSessions(List<Command> expirations) {
-    driver.propose(expirations.stream().map(CommandCodec::encode).toList(), true);
+  private void endSessions(List<Command.ExpireSession> expirations) {
+    if (!expirations.isEmpty()) {
+      driver.propose(
+          expirations.stream().map(CommandCodec::encode).toList(),
+          expirations.stream().map(Command.ExpireSession::sessionId).toList());
+    }
   }
 
   private void proposeFirstEntry() {
     List<Command> commands = mayPropose() ? driver.firstEntry().decide() : null;
     if (commands != null) {
-      driver.propose(commands.stream().map(CommandCodec::encode).toList(), false);
+      driver.propose(commands.stream().map(CommandCodec::encode).toList(), List.of());
       driver.firstEntry().release().forEach(driver::step);
     }
   }
@@ -477,7 +481,7 @@ public final class Node {
     List<byte[]> payloads = proposals.take();
     // Otherwise the connections keep the commands, and propose them again when a leader serves.
     if (mayPropose()) {
-      driver.propose(payloads, false);
+      driver.propose(payloads, List.of());
     }
   }
 

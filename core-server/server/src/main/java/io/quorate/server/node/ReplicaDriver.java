@@ -122,9 +122,9 @@ final class ReplicaDriver {
   /**
    * Proposes commands in their order, with as many in an entry as fit.
    *
-   * @param endsSessions whether the commands end sessions that timed out
+   * @param endedSessions see {@link Input.Propose}
    */
-  void propose(List<byte[]> commands, boolean endsSessions) {
+  void propose(List<byte[]> commands, List<Long> endedSessions) {
     long before = server.availability().roleChanges();
     int next = 0;
     // After a change of the role, the requests are proposed again in the next turn.
@@ -140,7 +140,7 @@ final class ReplicaDriver {
       int count = next - first;
       proposals.logged(bytes);
       ports.observers().forEach(each -> each.proposed(count));
-      step(new Input.Propose(count, payload.toBytes(), endsSessions));
+      step(new Input.Propose(count, payload.toBytes(), endedSessions));
     }
   }
 
@@ -207,7 +207,7 @@ final class ReplicaDriver {
     } else if (effect instanceof Effect.Deliver deliver) {
       applyLoop.deliver(deliver.entries());
     } else if (effect instanceof Effect.Confirmed confirmed) {
-      requests.confirmations().confirmed(confirmed.token(), confirmed.zxid());
+      requests.confirmations().confirmed(confirmed.token(), confirmed.confirmation());
     } else if (effect instanceof Effect.Touched touched) {
       duties.touched(touched.sessionIds());
     } else if (effect instanceof Effect.RoleChanged changed) {

@@ -195,7 +195,9 @@ final class SnapshotCoordinator {
       stateBytes = neededBytes;
     }
     CapturedState agreed = taken;
-    if (agreed != null && agreed.meta().zxid() <= agreedZxid) {
+    // The state can be ahead of the own disk, but a start needs the snapshot's entry in the log.
+    if (agreed != null
+        && agreed.meta().zxid() <= Math.min(agreedZxid, replica.status().durableZxid())) {
       taken = null;
       underWay = agreed;
       port.write(agreed.view(), agreed.meta());

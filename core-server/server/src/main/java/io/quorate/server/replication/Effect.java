@@ -103,8 +103,8 @@ public sealed interface Effect {
   record MeasureSpace() implements Storage {}
 
   /**
-   * Apply these committed and locally durable entries, in order. Each entry is delivered once per
-   * start.
+   * Apply these committed entries, in order. Each entry is delivered once per start. It need not be
+   * durable here yet.
    */
   record Deliver(List<LogEntry> entries) implements Effect {}
 
@@ -128,12 +128,8 @@ public sealed interface Effect {
   /**
    * Answer to {@link Input.Confirm}: the leader recorded the touches, and afterwards a quorum
    * round, begun later, showed that it still leads.
-   *
-   * @param zxid apply up to this entry before you rely on the confirmation. It covers each entry
-   *     that any server had committed when the request arrived. It also covers the last end of a
-   *     silent session in the leader's log, because such a session must get no answer to a ping.
    */
-  record Confirmed(long token, long zxid) implements Effect {}
+  record Confirmed(long token, Confirmation confirmation) implements Effect {}
 
   /**
    * A message about the state, for the comparison of states: a question of the leader, or an answer

@@ -57,6 +57,7 @@ final class Follower implements Role {
   private long leaderCommitZxid;
 
   private DiskSpace room = DiskSpace.UNKNOWN;
+  private boolean majorityIsFast;
 
   Follower(NodeState node, int leader, long epoch) {
     this.node = node;
@@ -89,7 +90,14 @@ final class Follower implements Role {
 
   @Override
   public boolean serving() {
-    return phase == Phase.STREAM && node.log.committedZxid() >= epochZxid();
+    return phase == Phase.STREAM
+        && Math.min(node.log.committedZxid(), node.log.durableZxid()) >= epochZxid();
+  }
+
+  @Override
+  public boolean isBehind() {
+    // A server needs its disk to join a leader, and afterwards only to keep up with it.
+    return serving() ? node.delivery.isLate() && majorityIsFast : node.isStorageStalled();
   }
 
   @Override
@@ -172,7 +180,7 @@ final class Follower implements Role {
     } else if (message instanceof Message.SteppingDown) {
       node.roles.becomeSearching("leader lost: server " + leader + " stepped down");
     } else if (message instanceof Message.ConfirmReply reply) {
-      node.emit(new Effect.Confirmed(reply.token(), reply.zxid()));
+      node.emit(new Effect.Confirmed(reply.token(), reply.confirmation()));
     } else if (message instanceof Message.DigestQuestion) {
       node.emit(new Effect.DigestMessage(from, message));
     }
@@ -382,6 +390,7 @@ final class Follower implements Role {
 
   private void onHeartbeat(Message.Heartbeat message) {
     round = Math.max(round, message.round());
+    majorityIsFast = message.majorityIsFast();
     if (!ofThisSync(message.syncId()) || phase != Phase.STREAM) {
       return;
     }
@@ -405,13 +414,13 @@ final class Follower implements Role {
     }
   }
 
-  /** Commits the entries that a majority has on its disks, as far as they are durable here. */
+  /** Commits the entries that a majority has on its disks, as far as this server has them. */
   private void advanceCommit() {
     if (phase != Phase.STREAM) {
       return;
     }
     long committedZxid = Math.max(leaderCommitZxid, quorum.committedZxid());
-    node.log.commit(Math.min(committedZxid, node.log.durableZxid()));
+    node.log.commit(Math.min(committedZxid, node.log.intactZxid()));
     if (serving() && !served) {
       served = true;
       whySynchronizedAgain = null;
@@ -459,7 +468,7 @@ final class Follower implements Role {
   // --- requests for the leader -------------------------------------------------------------------
 
   @Override
-  public void onPropose(int count, byte[] commands, boolean endsSessions) {
+  public void onPropose(int count, byte[] commands, List<Long> endedSessions) {
     if (serving()) {
       node.send(leader, new Message.Forward(epoch, count, commands));
     }

@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 final class FollowerProgress {
   private static final SyncPlan NO_PLAN = new SyncPlan(SyncPlan.Kind.NOTHING, Zxid.NONE, 0);
 
+  /** A follower whose acknowledgement takes longer is told of commits in any case. */
+  private static final long OWN_COMMIT_NANOS_MAX = 10_000_000L;
+
   /** Entries that were sent in one message and are not acknowledged. */
-  private record Flight(long lastZxid, int bytes) {}
+  private record Flight(long lastZxid, int bytes, long sentNanos) {}
 
   final int peer;
 
@@ -59,11 +62,11 @@ final class FollowerProgress {
 
   long sentHash;
 
-  /**
-   * Newest commit that the peer was told, or will find out by itself. It can therefore exceed the
-   * leader's own commit.
-   */
+  /** The newest commit that the peer was told. */
   long toldCommitZxid = Zxid.NONE;
+
+  /** The peer commits by itself up to here, when its own disk has the entries. */
+  long ownCommitZxid = Zxid.NONE;
 
   /**
    * The zxid of the newest {@link Message.LeaderAck} that has named the peer as a voter that
@@ -92,6 +95,11 @@ final class FollowerProgress {
 
   /** Invariant: their zxids rise, and the last one is {@link #sentZxid}. */
   private final Deque<Flight> flights = new ArrayDeque<>();
+
+  /** When the newest acknowledged entries were sent, and how long their acknowledgement took. */
+  private long syncedSentNanos = Long.MIN_VALUE;
+
+  private long syncNanos;
 
   /** Null until the first piece was read. */
   private @Nullable SnapshotFile snapshotFile;
@@ -161,6 +169,8 @@ final class FollowerProgress {
     plan = chosen;
     matchedZxid = matched;
     toldCommitZxid = Zxid.NONE;
+    ownCommitZxid = Zxid.NONE;
+    syncNanos = 0;
     snapshotFile = staged.isNone() ? null : staged.file();
     chunkSentOffset = staged.offset();
     chunkStoredOffset = staged.offset();
@@ -191,15 +201,15 @@ final class FollowerProgress {
     return lost;
   }
 
-  void sent(LogEntry last, int bytes) {
+  void sent(LogEntry last, int bytes, long nowNanos) {
     sentZxid = last.zxid();
     sentHash = last.chainHash();
-    flights.add(new Flight(last.zxid(), bytes));
+    flights.add(new Flight(last.zxid(), bytes, nowNanos));
     flightBytes += bytes;
   }
 
   /** An ack of this synchronization; false if it claims what was never sent. */
-  boolean acknowledged(long durableZxid, long receivedZxid) {
+  boolean acknowledged(long durableZxid, long receivedZxid, long nowNanos) {
     if (durableZxid > sentZxid || receivedZxid > sentZxid) {
       return false;
     }
@@ -207,9 +217,35 @@ final class FollowerProgress {
     // Nothing of a staged history is durable before all of it is, so there receiving counts.
     long arrivedZxid = durableZxid == Zxid.NONE ? receivedZxid : durableZxid;
     while (!flights.isEmpty() && flights.element().lastZxid() <= arrivedZxid) {
-      flightBytes -= flights.remove().bytes();
+      Flight arrived = flights.remove();
+      flightBytes -= arrived.bytes();
+      syncedSentNanos = arrived.sentNanos();
+      syncNanos = nowNanos - arrived.sentNanos();
     }
     return true;
+  }
+
+  /** The newest commit that the peer knows, or will know in a moment. */
+  long knownCommitZxid(long nowNanos) {
+    return waitedNanos(nowNanos) < OWN_COMMIT_NANOS_MAX
+        ? Math.max(toldCommitZxid, ownCommitZxid)
+        : toldCommitZxid;
+  }
+
+  /** Whether the peer answers, and no acknowledgement has lately taken this long. */
+  boolean isFasterThan(long nanos, long nowNanos) {
+    return (mode == Sync.STREAM || mode == Sync.SNAPSHOT)
+        && nowNanos - heardNanos < nanos
+        && Math.max(syncNanos, waitedNanos(nowNanos)) < nanos;
+  }
+
+  /** Whether the peer has acknowledged entries that were sent at this time or later. */
+  boolean hasSyncedSince(long nanos) {
+    return syncedSentNanos >= nanos;
+  }
+
+  private long waitedNanos(long nowNanos) {
+    return flights.isEmpty() ? 0 : nowNanos - flights.element().sentNanos();
   }
 
   boolean chunkWanted(long inFlightBytesMax) {

@@ -25,6 +25,9 @@ final class Followers {
   private final long epoch;
   private final TreeMap<Integer, FollowerProgress> progress = new TreeMap<>();
 
+  /** See {@link Message.Heartbeat#majorityIsFast}. */
+  boolean majorityIsFast;
+
   Followers(NodeState node, long epoch) {
     this.node = node;
     this.epoch = epoch;
@@ -68,6 +71,11 @@ final class Followers {
       get(peer).becomeAsked();
       node.send(peer, new Message.NewLeader(epoch));
     }
+  }
+
+  /** Whether a server waits for entries or a snapshot from the disk of this leader. */
+  boolean waitForRead() {
+    return progress.values().stream().anyMatch(follower -> follower.reading);
   }
 
   /** Whether that server has lost data, and the log does not say so yet. */
@@ -177,7 +185,7 @@ final class Followers {
     for (LogEntry entry : batch) {
       bytes += entry.bodyLength();
     }
-    follower.sent(batch.get(batch.size() - 1), bytes);
+    follower.sent(batch.get(batch.size() - 1), bytes, node.now());
     follower.toldCommitZxid = Math.max(follower.toldCommitZxid, commit);
   }
 
@@ -288,16 +296,17 @@ final class Followers {
       if (follower.mode == Sync.STREAM) {
         node.send(follower.peer, ack);
         if (!FollowerQuorum.needsPeerAcks(counts, ack.majority())) {
-          follower.toldCommitZxid = ack.durableZxid();
+          follower.ownCommitZxid = ack.durableZxid();
         }
       }
     }
   }
 
-  /** Tells the followers of a commit that they have not been told yet. */
+  /** Tells the followers of a commit that they do not find out by themselves. */
   void tellCommit(long round) {
     for (FollowerProgress follower : progress.values()) {
-      if (follower.mode == Sync.STREAM && follower.toldCommitZxid < node.log.committedZxid()) {
+      if (follower.mode == Sync.STREAM
+          && follower.knownCommitZxid(node.now()) < node.log.committedZxid()) {
         heartbeat(follower, round);
       }
     }
@@ -309,7 +318,12 @@ final class Followers {
     node.send(
         follower.peer,
         new Message.Heartbeat(
-            epoch, follower.syncId, round, commit, streams ? follower.sentZxid : Zxid.NONE));
+            epoch,
+            follower.syncId,
+            round,
+            commit,
+            streams ? follower.sentZxid : Zxid.NONE,
+            majorityIsFast));
     follower.toldCommitZxid = Math.max(follower.toldCommitZxid, commit);
   }
 }

@@ -46,6 +46,10 @@ final class HardStateStore {
     return durable;
   }
 
+  boolean isSaving() {
+    return !pending.isEmpty();
+  }
+
   /**
    * Binds this node at once, and saves.
    *

@@ -32,9 +32,9 @@ public sealed interface Input {
    *
    * @param count number of the commands
    * @param commands payload of the entry
-   * @param endsSessions whether the commands end sessions that timed out
+   * @param endedSessions the sessions that these commands end, because they have timed out
    */
-  record Propose(int count, byte[] commands, boolean endsSessions) implements Input {}
+  record Propose(int count, byte[] commands, List<Long> endedSessions) implements Input {}
 
   /**
    * Asks the leader to confirm its leadership by a later quorum round. Only legal while serving.

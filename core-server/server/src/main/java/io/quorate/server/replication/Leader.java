@@ -6,6 +6,7 @@ import io.quorate.server.replication.PeerStatus.Sync;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ final class Leader implements Role {
 
   /** The newest entry that ends a silent session, or a later one. */
   private long lastEndZxid;
+
+  /** The sessions that these entries end. Empty once {@link #lastEndZxid} is committed. */
+  private final TreeSet<Long> ending = new TreeSet<>();
 
   /** Of the newest {@link Message.LeaderAck}. A follower may have committed up to here. */
   private long acknowledgedZxid;
@@ -203,7 +207,7 @@ final class Leader implements Role {
     follower.round = Math.max(follower.round, ack.round());
     if (follower.mode == Sync.STREAM
         && follower.syncId == ack.syncId()
-        && follower.acknowledged(ack.durableZxid(), ack.receivedZxid())) {
+        && follower.acknowledged(ack.durableZxid(), ack.receivedZxid(), node.now())) {
       advanceCommit();
     }
     confirmRounds();
@@ -245,6 +249,9 @@ final class Leader implements Role {
       phase = Phase.ESTABLISHED;
       node.cause("established: a quorum has stored the first entry of epoch " + epoch);
     }
+    if (node.log.committedZxid() >= lastEndZxid) {
+      ending.clear();
+    }
   }
 
   /**
@@ -268,9 +275,10 @@ final class Leader implements Role {
   }
 
   @Override
-  public void onPropose(int count, byte[] commands, boolean endsSessions) {
+  public void onPropose(int count, byte[] commands, List<Long> endedSessions) {
     propose(count, commands);
-    if (endsSessions) {
+    if (!endedSessions.isEmpty()) {
+      ending.addAll(endedSessions);
       lastEndZxid = node.log.lastZxid();
     }
   }
@@ -377,11 +385,16 @@ final class Leader implements Role {
     if (phase != Phase.ESTABLISHED) {
       return;
     }
-    // A session must not be confirmed once its end is in the log.
-    long zxid = Math.max(node.log.committedZxid(), lastEndZxid);
+    long committedZxid = node.log.committedZxid();
     if (kind == ConfirmKind.READ) {
-      rounds.add(peer, token, Math.max(zxid, acknowledgedZxid), Zxid.NONE);
-    } else if (rounds.add(peer, token, zxid, acknowledgedZxid)) {
+      long zxid = Math.max(committedZxid, lastEndZxid);
+      Confirmation read = new Confirmation(Math.max(zxid, acknowledgedZxid), List.of(), Zxid.NONE);
+      rounds.add(peer, token, read, Zxid.NONE);
+      return;
+    }
+    List<Long> ended = sessionIds.stream().filter(ending::contains).toList();
+    if (rounds.add(
+        peer, token, new Confirmation(committedZxid, ended, lastEndZxid), acknowledgedZxid)) {
       node.emit(new Effect.Touched(sessionIds));
     }
   }
@@ -396,12 +409,14 @@ final class Leader implements Role {
   private void confirmRounds() {
     for (Rounds.Waiting confirmed :
         rounds.confirm(quorum.round(rounds), this::knowsEarlierCommits)) {
-      long zxid =
-          Math.max(confirmed.zxid(), Math.min(confirmed.leaderAckZxid(), node.log.committedZxid()));
+      Confirmation answer =
+          confirmed
+              .confirmation()
+              .atLeast(Math.min(confirmed.leaderAckZxid(), node.log.committedZxid()));
       if (confirmed.peer() == node.id()) {
-        node.emit(new Effect.Confirmed(confirmed.token(), zxid));
+        node.emit(new Effect.Confirmed(confirmed.token(), answer));
       } else {
-        node.send(confirmed.peer(), new Message.ConfirmReply(epoch, confirmed.token(), zxid));
+        node.send(confirmed.peer(), new Message.ConfirmReply(epoch, confirmed.token(), answer));
       }
     }
   }
@@ -415,18 +430,19 @@ final class Leader implements Role {
 
   @Override
   public void onTick() {
-    // With full disks everywhere, no other leader could write either, and this one still serves
-    // reads.
-    boolean couldWriteElsewhere = space.room().level() != DiskSpace.Level.SCARCE;
-    if (node.storage.hangs(node.now()) && (couldWriteElsewhere || phase == Phase.DRAINING)) {
-      long millis = node.storage.stalledNanos(node.now()) / NANOS_PER_MILLI;
-      stepDown("its storage has completed nothing for " + millis + " ms");
+    if (mustYieldForDisk()) {
+      resign(
+          "hands over, because its disk does not keep up: it has %s, and has completed nothing for %d ms"
+              .formatted(
+                  Zxid.format(node.log.durableZxid()),
+                  node.storage.stalledNanos(node.now()) / NANOS_PER_MILLI));
       return;
     }
     if (!quorum.heard()) {
       stepDown("leadership lost: no contact with a quorum in epoch " + epoch + silence());
       return;
     }
+    followers.majorityIsFast = quorum.isFast();
     space.onTick();
     followers.askStalled();
     boolean refusedForLong =
@@ -444,12 +460,39 @@ final class Leader implements Role {
     }
   }
 
+  /**
+   * Whether a leader with a sick disk should step down. An election needs the disks of a majority,
+   * and pings do not. So a leader that serves stays unless the others have shown that they can
+   * write.
+   */
+  private boolean mustYieldForDisk() {
+    long now = node.now();
+    if (phase != Phase.ESTABLISHED) {
+      return node.storage.hangs(now);
+    }
+    if (node.delivery.isTooFarAhead() && node.delivery.isLate()) {
+      return true;
+    }
+    if (node.isStorageStalled() && (node.delivery.isReading() || followers.waitForRead())) {
+      return quorum.writesWithoutLeader(now - node.storage.stalledNanos(now));
+    }
+    // Shared storage can stop one disk a moment before the others, so an old proof does not count.
+    return node.storage.hangs(now)
+        && quorum.writesWithoutLeader(now - node.config.fastSyncNanosMax());
+  }
+
   /** Steps down when all entries are committed. Does nothing unless this leader serves. */
   void handOver(String reason) {
     if (phase == Phase.ESTABLISHED) {
       handsOver = true;
       drain("hands over, because " + reason);
     }
+  }
+
+  /** Steps down and says so, so that the others need not wait until this server is silent. */
+  private void resign(String why) {
+    followers.broadcast(new Message.SteppingDown(epoch));
+    stepDown(why);
   }
 
   private void stepDown(String why) {
@@ -484,12 +527,10 @@ final class Leader implements Role {
     if (rounds.wanted()) {
       beginRound();
     }
-    boolean drained = node.log.committedZxid() == node.log.lastZxid() && node.atRest();
-    if (phase == Phase.DRAINING && drained && handsOver) {
-      // So that the others need not wait until this server is silent.
-      followers.broadcast(new Message.SteppingDown(epoch));
-      stepDown("leadership handed over");
-    } else if (phase == Phase.DRAINING && drained) {
+    boolean drained = phase == Phase.DRAINING && node.log.committedZxid() == node.log.lastZxid();
+    if (drained && handsOver) {
+      resign("leadership handed over");
+    } else if (drained && node.atRest()) {
       long greatest = epoch;
       for (Message.EpochRefused refused : refusals.values()) {
         greatest = Math.max(greatest, refused.promised());

@@ -26,7 +26,7 @@ final class LeaderQuorum {
   }
 
   private long durableAt(EnsembleMember member) {
-    if (member.id() == node.id()) {
+    if (isSelf(member)) {
       return counts(member, node.hardState.durable().incarnation())
           ? node.log.durableZxid()
           : Zxid.NONE;
@@ -93,7 +93,7 @@ final class LeaderQuorum {
   }
 
   private long answered(EnsembleMember member, Rounds rounds) {
-    if (member.id() == node.id()) {
+    if (isSelf(member)) {
       return rounds.begun();
     }
     FollowerProgress follower = followers.get(member.id());
@@ -106,13 +106,42 @@ final class LeaderQuorum {
   }
 
   private boolean heardRecently(EnsembleMember member) {
-    if (member.id() == node.id()) {
+    if (isSelf(member)) {
       return true;
     }
     FollowerProgress follower = followers.get(member.id());
     boolean mayCount = follower.incarnation == 0 || counts(member, follower.incarnation);
     long silence = node.now() - follower.heardNanos;
     return mayCount && silence < node.config.electionTimeoutMaxNanos();
+  }
+
+  /** Whether a majority has a disk that syncs quickly, as far as this leader can tell. */
+  boolean isFast() {
+    boolean ownIsFast = node.storage.stalledNanos(node.now()) < node.config.fastSyncNanosMax();
+    return reached(member -> (isSelf(member) ? ownIsFast : isFast(member)) ? 1 : 0) > 0;
+  }
+
+  /**
+   * Whether the followers have shown since that time that they can write without this leader. A
+   * follower that waits for the leader's disk has nothing to write, so it needs no proof.
+   */
+  boolean writesWithoutLeader(long sinceNanos) {
+    return reached(member -> !isSelf(member) && hasWritten(member, sinceNanos) ? 1 : 0) > 0;
+  }
+
+  private boolean hasWritten(EnsembleMember member, long sinceNanos) {
+    FollowerProgress follower = followers.get(member.id());
+    return isFast(member) && (follower.reading || follower.hasSyncedSince(sinceNanos));
+  }
+
+  private boolean isFast(EnsembleMember member) {
+    FollowerProgress follower = followers.get(member.id());
+    return follower.isFasterThan(node.config.fastSyncNanosMax(), node.now())
+        && counts(member, follower.incarnation);
+  }
+
+  private boolean isSelf(EnsembleMember member) {
+    return member.id() == node.id();
   }
 
   private boolean counts(EnsembleMember member, long incarnation) {

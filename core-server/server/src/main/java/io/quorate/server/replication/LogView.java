@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * What this node knows of its log, without doing any I/O. docs/log-pointers.md draws it.
  *
  * <pre>
- *   base &lt;= snapshot &lt;= delivered &lt;= committed &lt;= durable &lt;= last
+ *   base &lt;= snapshot &lt;= delivered &lt;= committed &lt;= last
+ *           snapshot &lt;= durable &lt;= last
  * </pre>
  *
  * <p>All are zxids of entries of one history (or of what it begins after), so that plain comparison
@@ -115,12 +116,19 @@ final class LogView {
     return ids.lastHash();
   }
 
-  /**
-   * Up to here every entry is durable and can be read: what may be acknowledged, committed and
-   * delivered.
-   */
+  /** Up to here every entry is durable and can be read, so it may be acknowledged. */
   long durableZxid() {
     return holes.isEmpty() ? storedZxid : before(holes.firstKey()).lastZxid();
+  }
+
+  /** Up to here every entry is in memory or can be read, so it may be committed and delivered. */
+  long intactZxid() {
+    return holes.isEmpty() ? lastZxid() : durableZxid();
+  }
+
+  /** Frees the memory of entries that storage has. */
+  void trimCache() {
+    cache.trim(storedZxid);
   }
 
   /** Whether every entry can be read. */
@@ -279,10 +287,11 @@ final class LogView {
   /** A newer snapshot exists. */
   void snapshotTaken(SnapshotMeta meta) {
     Invariant.check(
-        meta.zxid() <= deliveredZxid,
-        "a snapshot at 0x%x, delivered up to 0x%x",
+        meta.zxid() <= Math.min(deliveredZxid, storedZxid),
+        "a snapshot at 0x%x, delivered up to 0x%x, durable up to 0x%x",
         meta.zxid(),
-        deliveredZxid);
+        deliveredZxid,
+        storedZxid);
     if (meta.zxid() > snapshotZxid()) {
       snapshot = meta;
     }

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Looks for a leader. First it asks the others whether they would vote for it (pre-vote). If a
  * majority would, it stands for election in a new epoch. A server whose vote does not count waits
  * for a leader.
+ *
+ * <p>The timeout of an election does not run while a vote is being saved. Otherwise, servers with
+ * slow disks would begin a new election before the last one could end.
  */
 final class Looking implements Role {
   private enum Stage {
@@ -37,6 +40,9 @@ final class Looking implements Role {
   private int votedFor = NOBODY;
 
   private long voteBindsUntilNanos;
+
+  /** When it tells its candidate again that the vote is being saved. */
+  private long nextPendingNanos;
 
   /** Counts pre-votes; replies to earlier ones do not count. */
   private long round;
@@ -70,7 +76,6 @@ final class Looking implements Role {
     Looking looking = new Looking(node);
     looking.votedFor = candidate;
     looking.epoch = epoch;
-    looking.voteBindsUntilNanos = node.now() + node.config.electionTimeoutMinNanos();
     return looking;
   }
 
@@ -98,7 +103,9 @@ final class Looking implements Role {
     if (stage == Stage.VOTE) {
       return true;
     }
-    return votedFor != NOBODY && votedFor != candidate && node.now() - voteBindsUntilNanos < 0;
+    return votedFor != NOBODY
+        && votedFor != candidate
+        && (isSavingVote() || node.now() - voteBindsUntilNanos < 0);
   }
 
   /** Stops waiting for a candidate that sends pre-votes again, because it has lost its election. */
@@ -114,10 +121,37 @@ final class Looking implements Role {
     if (stage == Stage.VOTE) {
       stand();
     } else if (votedFor != NOBODY) {
-      restartLong();
-      node.hardState.vote(epoch, votedFor, this::sendVote);
+      vote(votedFor, this::sendVote);
     } else {
       askAround();
+    }
+  }
+
+  private void vote(int candidate, Runnable then) {
+    restartLong();
+    long startNanos = node.now();
+    nextPendingNanos = startNanos + node.config.heartbeatNanos();
+    node.hardState.vote(
+        epoch,
+        candidate,
+        () -> {
+          nextAskNanos += node.now() - startNanos;
+          voteBindsUntilNanos = node.now() + node.config.electionTimeoutMinNanos();
+          then.run();
+        });
+  }
+
+  private boolean isSavingVote() {
+    return (stage == Stage.VOTE || votedFor != NOBODY) && node.hardState.isSaving();
+  }
+
+  /** Keeps the candidate waiting, unless the disk hangs. */
+  private void sendVotePending() {
+    if (votedFor != NOBODY
+        && node.now() - nextPendingNanos >= 0
+        && !node.storage.hangs(node.now())) {
+      nextPendingNanos = node.now() + node.config.heartbeatNanos();
+      node.send(votedFor, new Message.VotePending(epoch));
     }
   }
 
@@ -149,6 +183,10 @@ final class Looking implements Role {
 
   @Override
   public void onTick() {
+    if (isSavingVote()) {
+      sendVotePending();
+      return;
+    }
     if (node.now() - nextAskNanos < 0) {
       return;
     }
@@ -256,6 +294,10 @@ final class Looking implements Role {
       onPreVoteReply(from, reply);
     } else if (message instanceof Message.VoteReply reply) {
       onVoteReply(from, reply);
+    } else if (message instanceof Message.VotePending pending
+        && stage == Stage.VOTE
+        && pending.epoch() == epoch) {
+      restartLong();
     }
   }
 
@@ -279,10 +321,9 @@ final class Looking implements Role {
   }
 
   private void stand() {
-    restartLong();
     beginTally();
     long candidacy = epoch;
-    node.hardState.vote(epoch, node.id(), () -> askForVotes(candidacy));
+    vote(node.id(), () -> askForVotes(candidacy));
   }
 
   private void beginTally() {

@@ -110,6 +110,9 @@ public sealed interface Message {
   record VoteReply(long epoch, boolean granted, long promised, long incarnation)
       implements Message {}
 
+  /** The sender votes for the receiver in {@code epoch}, and is still saving that vote. */
+  record VotePending(long epoch) implements Message {}
+
   /**
    * A quorum voted for the sender in {@code epoch}. It asks for the {@link Position}. To a server
    * of another ensemble, the message only says that the ensemble of the sender serves.
@@ -203,8 +206,11 @@ public sealed interface Message {
    * @param commitZxid committed at the leader
    * @param sentZxid last entry sent on this link, so that the follower notices a gap; {@code
    *     Zxid.NONE} while the link carries no entries
+   * @param majorityIsFast whether a majority syncs quickly, so that clients gain by leaving a
+   *     server that is behind
    */
-  record Heartbeat(long epoch, long syncId, long round, long commitZxid, long sentZxid)
+  record Heartbeat(
+      long epoch, long syncId, long round, long commitZxid, long sentZxid, boolean majorityIsFast)
       implements FromLeader {}
 
   /**
@@ -254,10 +260,8 @@ public sealed interface Message {
     }
   }
 
-  /**
-   * @param zxid as in {@link Effect.Confirmed}
-   */
-  record ConfirmReply(long epoch, long token, long zxid) implements FromLeader {}
+  /** The answer to a {@link ConfirmRequest}; see {@link Effect.Confirmed}. */
+  record ConfirmReply(long epoch, long token, Confirmation confirmation) implements FromLeader {}
 
   /** How much room a majority of the voters has at least. */
   record WriteRoom(long epoch, DiskSpace space) implements FromLeader {}

@@ -269,6 +269,11 @@ final class NodeState {
         && !peers.isStranger(peer);
   }
 
+  /** Whether storage has completed nothing for as long as a dead leader may be silent. */
+  boolean isStorageStalled() {
+    return storage.stalledNanos(now()) >= config.electionTimeoutMinNanos();
+  }
+
   /** Whether no write of the log is pending, so that the position is certain. */
   boolean atRest() {
     return storage.logWrites() == 0;

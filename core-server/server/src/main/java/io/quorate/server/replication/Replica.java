@@ -70,6 +70,7 @@ public final class Replica {
     }
     node.repair.pump();
     node.delivery.pump();
+    node.log.trimCache();
     learnFromLog();
     connect();
     sayHello();
@@ -95,7 +96,7 @@ public final class Replica {
     if (input instanceof Input.Receive receive) {
       receive(receive.from(), receive.message());
     } else if (input instanceof Input.Propose propose) {
-      node.role().onPropose(propose.count(), propose.commands(), propose.endsSessions());
+      node.role().onPropose(propose.count(), propose.commands(), propose.endedSessions());
     } else if (input instanceof Input.Confirm confirm) {
       node.role().onConfirm(confirm.token(), confirm.kind(), confirm.sessionIds());
     } else if (input instanceof Input.Tick) {
@@ -128,6 +129,7 @@ public final class Replica {
     if (node.pins.expire(node.now())) {
       node.emit(new Effect.Retain(node.pins.zxids()));
     }
+    node.delivery.onTick();
     node.role().onTick();
     rivals.onTick();
   }
@@ -513,6 +515,11 @@ public final class Replica {
   /** Why clients are not served, in one line for operators; null if they are. */
   public @Nullable String whyNotServing() {
     return diagnosis.whyNotServing();
+  }
+
+  /** Whether clients would be better off at another server, because this one does not keep up. */
+  public boolean isBehind() {
+    return node.role().isBehind();
   }
 
   /** What the leader has committed, as far as this replica heard; 0 without a leader. */

@@ -36,7 +36,8 @@ public record ReplicaConfig(
    *
    * @param tailCacheBytesMax memory for the newest entries
    * @param appendBytesMax size of one append message, about; also of one read of the log
-   * @param inFlightBytesMax sent to one follower and not yet acknowledged
+   * @param inFlightBytesMax sent to one follower and not yet acknowledged; also delivered and not
+   *     yet durable
    * @param snapshotChunkBytes size of one piece of a snapshot
    * @param deliverEntriesMax entries in one delivery
    * @param counterMax counter from which on a leader changes the epoch; one entry may exceed it
@@ -80,6 +81,11 @@ public record ReplicaConfig(
    */
   long leaderSilenceMaxNanos() {
     return Math.min(electionTimeoutMaxNanos, electionTimeoutMinNanos + electionTimeoutMinNanos / 7);
+  }
+
+  /** A server whose acknowledgements take this long counts as slow. */
+  long fastSyncNanosMax() {
+    return electionTimeoutMinNanos / 2;
   }
 
   /** The defaults of production, without a founding delay. */

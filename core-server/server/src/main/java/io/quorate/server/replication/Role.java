@@ -27,6 +27,11 @@ sealed interface Role permits Unfounded, Looking, Follower, Leader, Dissolved {
     return false;
   }
 
+  /** See {@link Replica#isBehind}. */
+  default boolean isBehind() {
+    return false;
+  }
+
   /** What the leader of this node is known to have committed; 0 without one. */
   default long leaderCommitZxid() {
     return Zxid.NONE;
@@ -78,7 +83,7 @@ sealed interface Role permits Unfounded, Looking, Follower, Leader, Dissolved {
   default void onNotRepaired(int peer) {}
 
   /** See {@link Input.Propose}. */
-  default void onPropose(int count, byte[] commands, boolean endsSessions) {}
+  default void onPropose(int count, byte[] commands, List<Long> endedSessions) {}
 
   default void onConfirm(long token, ConfirmKind kind, List<Long> sessionIds) {}
 

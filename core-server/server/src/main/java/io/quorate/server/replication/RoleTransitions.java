@@ -19,7 +19,7 @@ import io.quorate.server.base.Invariant;
  *   Follower    Looking     its leader is gone or silent; it gives its vote to another
  *   Follower    Follower    a leader of a higher epoch shows itself
  *   Leader      Looking     no quorum answers; a quorum promised a higher epoch; epoch roll;
- *                           a peer knows newer members
+ *                           a peer knows newer members; it hands over
  *   Leader      Follower    a leader of a higher epoch shows itself
  *   any         Dissolved   its ensemble has stopped for good
  * </pre>

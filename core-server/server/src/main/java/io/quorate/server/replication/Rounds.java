@@ -19,11 +19,11 @@ final class Rounds {
   /**
    * @param peer that asked, which may be this node
    * @param token the asker's
-   * @param zxid that the asker has to apply before it relies on the confirmation
+   * @param confirmation as of the arrival of the request
    * @param leaderAckZxid for a ping, the newest entry that the leader had acknowledged when it
    *     arrived. A follower may have committed up to there. 0 for other requests.
    */
-  record Waiting(long round, int peer, long token, long zxid, long leaderAckZxid) {}
+  record Waiting(long round, int peer, long token, Confirmation confirmation, long leaderAckZxid) {}
 
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
@@ -39,11 +39,11 @@ final class Rounds {
   }
 
   /** Waits for a round that begins later; false if too many wait. */
-  boolean add(int peer, long token, long zxid, long leaderAckZxid) {
+  boolean add(int peer, long token, Confirmation confirmation, long leaderAckZxid) {
     if (waiting.size() + held.size() >= WAITING_MAX) {
       return false;
     }
-    waiting.add(new Waiting(begun + 1, peer, token, zxid, leaderAckZxid));
+    waiting.add(new Waiting(begun + 1, peer, token, confirmation, leaderAckZxid));
     return true;
   }
 

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the newest entries of the log in memory, without a gap, up to a number of bytes. Older
- * entries are read from storage.
+ * entries are read from storage. Entries that are not durable stay in any case, because storage may
+ * hang. The queue of storage keeps them in memory anyway.
  */
 final class TailCache {
   /** Memory for an entry without its payload, about. */
@@ -40,7 +41,11 @@ final class TailCache {
   void add(LogEntry entry) {
     entries.put(entry.zxid(), entry);
     bytes += cost(entry);
-    while (bytes > bytesMax) {
+  }
+
+  /** Drops the oldest entries while there are too many, but none above {@code durableZxid}. */
+  void trim(long durableZxid) {
+    while (bytes > bytesMax && entries.firstKey() <= durableZxid) {
       LogEntry oldest = entries.pollFirstEntry().getValue();
       bytes -= cost(oldest);
       previousZxid = oldest.zxid();

@@ -1,6 +1,7 @@
 package io.quorate.server.request;
 
 import io.quorate.server.replication.ConfirmKind;
+import io.quorate.server.replication.Confirmation;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -84,10 +85,11 @@ public final class Confirmations {
   }
 
   /** The leader confirmed the round. Ignores unknown tokens, which belong to earlier attempts. */
-  public void confirmed(long token, long zxid) {
+  public void confirmed(long token, Confirmation confirmation) {
     List<Waiter> waiters = underWay.remove(token);
-    if (waiters != null) {
-      unapplied.computeIfAbsent(zxid, index -> new ArrayList<>()).addAll(waiters);
+    for (Waiter waiter : waiters == null ? List.<Waiter>of() : waiters) {
+      long zxid = confirmation.zxidFor(waiter.touchedSession());
+      unapplied.computeIfAbsent(zxid, index -> new ArrayList<>()).add(waiter);
     }
   }
 

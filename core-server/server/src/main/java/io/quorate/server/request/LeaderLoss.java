@@ -89,9 +89,8 @@ public final class LeaderLoss {
     if (shortage != null && shortage.logsNothing()) {
       giveUpWrites(nowNanos);
     }
-    if (!server.hearsLeader()) {
-      connections.refuseSessions(
-          ErrorCode.NOT_SERVING, "this server has not heard from its leader for a while");
+    if (!server.keepsUp()) {
+      connections.refuseSessions(ErrorCode.NOT_SERVING, "this server: " + server.whyNotServing());
     }
   }
 

@@ -226,6 +226,8 @@ public final class RequestAdmission {
       ping(connection, ping.pingId());
     } else if (message instanceof ClientMessage.CloseSession close) {
       writes.close(connection, close);
+    } else if (message instanceof ClientMessage.EndLostSession end) {
+      gate.endLost(end);
     } else if (message instanceof ClientMessage.OpenSession
         || message instanceof ClientMessage.AttachSession) {
       malformed(connection, "this connection has a session already", message);

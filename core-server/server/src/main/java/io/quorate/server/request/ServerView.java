@@ -85,7 +85,7 @@ public final class ServerView {
   }
 
   public Service service() {
-    if (server.serves() && server.hearsLeader()) {
+    if (server.serves() && server.keepsUp()) {
       return Service.ALL;
     }
     return readOnly ? Service.READ_ONLY : Service.NONE;

@@ -16,6 +16,7 @@ import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.status.Shortage;
 import java.util.ArrayDeque;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,9 @@ final class SessionGate {
 
   /** Sessions whose client disconnected before it got the answer. They have to be closed. */
   private final ArrayDeque<Long> unclaimed = new ArrayDeque<>();
+
+  /** Sessions that their clients have lost, and whose end is proposed. */
+  private final TreeSet<Long> ending = new TreeSet<>();
 
   SessionGate(
       ServerConfig config,
@@ -109,7 +113,7 @@ final class SessionGate {
 
   /** Whether sessions are accepted. Otherwise the client should try another server. */
   boolean takesSessions() {
-    return server.serves() && server.hearsLeader() && !server.holdsWrites() && !server.isLeaving();
+    return server.serves() && server.keepsUp() && !server.holdsWrites() && !server.isLeaving();
   }
 
   void attach(ClientState connection, ClientMessage.AttachSession request) {
@@ -258,8 +262,26 @@ final class SessionGate {
     }
   }
 
+  /** Lets a session expire that its client has lost, if the secret is right. */
+  void endLost(ClientMessage.EndLostSession request) {
+    long id = request.sessionId();
+    if (applied.machine().mayAttach(id, hash.of(request.secret())) && ending.add(id)) {
+      proposeEnd(id);
+    }
+  }
+
+  /** Returns false if the session has ended already. */
+  private boolean proposeEnd(long sessionId) {
+    SessionInfo session = applied.machine().session(sessionId);
+    if (session != null) {
+      proposals.add(new Command.ExpireSession(sessionId, session.attachZxid()));
+    }
+    return session != null;
+  }
+
   /** The session has expired. Refuses its connection. */
   void expired(Command.ExpireSession command, ApplyResult result) {
+    ending.remove(command.sessionId());
     ClientState connection = connections.ofSession(command.sessionId());
     if (connection != null && result.answer() instanceof OpResult.Done) {
       connections.refuse(
@@ -285,6 +307,7 @@ final class SessionGate {
   /** This server serves again, and has applied all entries of the former leader. */
   void servesAgain() {
     closeUnclaimed();
+    ending.removeIf(id -> !proposeEnd(id));
     connections.forgetAbandonedOpenings();
   }
 

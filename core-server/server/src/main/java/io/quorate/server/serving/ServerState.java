@@ -87,10 +87,14 @@ public final class ServerState {
   }
 
   /**
-   * Whether the leader was heard of lately. After a while without it, clients are sent to other
-   * servers; the replica may look for another leader only later.
+   * Whether this server hears its leader and keeps up with it. Otherwise, its clients are sent to
+   * other servers. The replica may look for another leader only later.
    */
-  public boolean hearsLeader() {
+  public boolean keepsUp() {
+    return hearsLeader() && !replica.isBehind();
+  }
+
+  private boolean hearsLeader() {
     return leaderSilentNanos() < suspendAfterNanos;
   }
 
@@ -185,7 +189,11 @@ public final class ServerState {
 
   /** Whether clients that accept an old state may read this one, although there is no leader. */
   public boolean showsOldState() {
-    return !role().serving() && !applied.isLoading() && availability.trusted() && !stopped;
+    return !role().serving()
+        && !replica.isBehind()
+        && !applied.isLoading()
+        && availability.trusted()
+        && !stopped;
   }
 
   // --- divergence --------------------------------------------------------------------------------
@@ -243,6 +251,11 @@ public final class ServerState {
       return "suspended: has not heard from leader %d for %d ms"
           .formatted(role().leaderId(), leaderSilentNanos() / NANOS_PER_MILLI);
     }
+    if (replica.isBehind()) {
+      return "suspended: is too slow for the other servers. They have committed %s, and its disk has %s"
+          .formatted(
+              Zxid.format(replica.leaderCommitZxid()), Zxid.format(replica.status().durableZxid()));
+    }
     return "";
   }
 
@@ -277,7 +290,7 @@ public final class ServerState {
     status =
         new NodeStatus(
             replica.status(),
-            serves() && hearsLeader() && !leaving,
+            serves() && keepsUp() && !leaving,
             shown == null ? 0 : shown.appliedZxid(),
             shown == null ? 0 : applied.digest(),
             shown == null ? 0 : shown.sessionCount(),

@@ -25,12 +25,13 @@ public record HealthFinding(Kind kind, int serverId, String text, String advice)
   /** What was found. A probe reports the first kind that applies. */
   public enum Kind {
     NODE_HANGS(Severity.NOT_LIVE),
-    DISK_HANGS(Severity.NOT_LIVE),
     NODE_STALLS(Severity.NOT_READY),
     NOT_SERVING(Severity.NOT_READY),
     WRITES_HELD(Severity.NOT_READY),
     /** The server has not applied what it knows to be committed. */
     LAGS(Severity.NOT_READY),
+    /** The server still keeps sessions alive, and a restart would need the disk. */
+    DISK_HANGS(Severity.PROBLEM),
     /** The server waits for its disk, or the leader waits for its acknowledgements. */
     ACKNOWLEDGES_LATE(Severity.PROBLEM),
     /** A server that is short of disk or memory stays ready: clients can read and delete data. */

@@ -19,9 +19,11 @@ import org.jspecify.annotations.Nullable;
  * top} and the console all call {@link #findings}, and only choose how to show the result.
  */
 public final class HealthRules {
-  // Liveness has long limits, because killing the process does not help against a long pause of the
-  // JVM or a slow disk. The node thread normally takes a turn every 10 ms.
+  // Liveness has a long limit, because killing the process does not help against a long pause of
+  // the
+  // JVM. The node thread normally takes a turn every 10 ms.
   private static final long NODE_HANG_MILLIS = 10_000;
+
   private static final long DISK_HANG_MILLIS = 30_000;
 
   /** A member has had this time to answer the question for its status. */

@@ -25,8 +25,7 @@ class ProbesTest {
     "0, 0, true, live",
     "10, 0, true, live",
     "11, 0, false, the node thread has made no progress for 11000 ms",
-    "0, 30, true, live",
-    "0, 31, false, the log thread has waited for the disk for 31000 ms",
+    "0, 600, true, live",
     "11, 31, false, the node thread has made no progress for 11000 ms",
   })
   void live_isProgress(long pictureSeconds, long diskSeconds, boolean ok, String reason) {
@@ -90,10 +89,9 @@ class ProbesTest {
         .isEqualTo(ok);
   }
 
-  @ParameterizedTest
-  @CsvSource({"30, true", "31, false"})
-  void ready_toleratesASlowDisk_untilTheServerIsNotLive(long diskSeconds, boolean ok) {
-    Probes probes = probes(Pictures.serving().build(), TimeUnit.SECONDS.toNanos(diskSeconds), 0);
-    assertThat(probes.ready().ok()).isEqualTo(ok);
+  @Test
+  void ready_toleratesADiskThatHangs_becauseClientsStillRenewTheirSessions() {
+    Probes probes = probes(Pictures.serving().build(), TimeUnit.MINUTES.toNanos(10), 0);
+    assertThat(probes.ready().ok()).isTrue();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.server.replication.ConfirmKind;
+import io.quorate.server.replication.Confirmation;
 import io.quorate.server.replication.DiskSpace;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.EntryKind;
@@ -82,13 +83,14 @@ class PeerMessageCodecTest {
         new Message.SnapshotAck(1, 2, 3, true),
         new Message.Append(1, 2, 3, 4, 5, List.of(first, second)),
         new Message.Append(1, 2, 3, 4, 5, List.of()),
-        new Message.Heartbeat(1, 2, 3, 4, 5),
+        new Message.Heartbeat(1, 2, 3, 4, 5, true),
+        new Message.VotePending(1),
         new Message.Ack(1, 2, 3, 4, 5, 6),
         new Message.LeaderAck(1, 3, 2, List.of(new Message.CountedVoter(4, -5))),
         new Message.PeerAck(1, -2, 3),
         new Message.Forward(1, 2, new byte[] {3, 4}),
         new Message.ConfirmRequest(1, 2, ConfirmKind.PING, List.of(3L, -4L)),
-        new Message.ConfirmReply(1, 2, 3),
+        new Message.ConfirmReply(1, 2, new Confirmation(3, List.of(4L, 5L), 6)),
         new Message.DigestQuestion(1, 2, 3, new StateDigest(4, 5, -6), 7),
         new Message.DigestAnswer(1, 2, 3, new StateDigest(4, 5, -6), 7, true),
         new Message.DiskReport(new DiskSpace(DiskSpace.Level.SCARCE, 3)),

@@ -184,17 +184,20 @@ class ElectionBoundTest {
 
   @ParameterizedTest
   @CsvSource({"3", "5"})
-  void leaderWhoseStorageHangs_isReplacedWithinTheStallAndTheElectionBound(int servers) {
+  void leaderWhoseStorageHangs_appliesWritesUntilItIsReplaced(int servers) {
     long longest = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
       TestEnsemble ensemble = started(servers, seed);
       int former = leader(ensemble, 0);
       ensemble.hang(former, true);
-      ensemble.propose(former, "hangs");
+      for (long millis = 0; millis < STORAGE_STALL_MILLIS; millis += 250) {
+        int before = ensemble.node(former).appliedCount();
+        ensemble.propose(former, "hangs");
+        ensemble.run(250);
+        assertThat(ensemble.node(former).appliedCount()).isEqualTo(before + 1);
+      }
       long gap = untilAnotherWrites(ensemble, former);
-      assertThat(gap)
-          .as("seed %d", seed)
-          .isBetween(STORAGE_STALL_MILLIS, STORAGE_STALL_MILLIS + BOUND_MILLIS);
+      assertThat(gap).as("seed %d", seed).isLessThanOrEqualTo(BOUND_MILLIS);
       assertThat(leads(ensemble, former)).isFalse();
       longest = Math.max(longest, gap);
       ensemble.hang(former, false);

@@ -110,9 +110,9 @@ class FollowerTest {
     assertThat(appended).hasSize(2);
     Effect.Append write = (Effect.Append) appended.get(0);
     assertThat(write.entries()).containsExactly(record);
-    // The old entries are committed as far as they are durable here; the record is not durable.
+    // The commit does not wait for the own disk, but joining the leader does.
     assertThat(appended.get(1)).isInstanceOf(Effect.ReadLog.class);
-    assertThat(replica.status().committedZxid()).isEqualTo(Zxid.of(1, 2));
+    assertThat(replica.status().committedZxid()).isEqualTo(Zxid.of(2, 0));
     assertThat(replica.status().serving()).isFalse();
     List<Effect> durable = step(new Input.Appended(record.zxid()));
     assertThat(durable).contains(ack(position, Zxid.of(2, 0), Zxid.of(2, 0)));

@@ -357,7 +357,7 @@ final class TestEnsemble {
     if (!node.isUp() || !node.replica().status().serving()) {
       return false;
     }
-    step(id, new Input.Propose(1, text.getBytes(StandardCharsets.UTF_8), false));
+    step(id, new Input.Propose(1, text.getBytes(StandardCharsets.UTF_8), List.of()));
     return true;
   }
 
@@ -373,7 +373,8 @@ final class TestEnsemble {
 
   void snapshot(int id) {
     TestNode node = node(id);
-    if (node.appliedZxid() > node.replica().status().snapshotZxid()) {
+    ReplicaStatus status = node.replica().status();
+    if (node.appliedZxid() > status.snapshotZxid() && node.appliedZxid() <= status.durableZxid()) {
       SnapshotMeta meta =
           node.replica().snapshotMetaAt(node.appliedZxid(), node.appliedMillis(), 1, 0);
       if (meta.chainHash() != node.appliedHash()) {
@@ -517,8 +518,9 @@ final class TestEnsemble {
               + describe(synced.plan().zxid())
               + (synced.resumedAt() == 0 ? "" : " from byte " + synced.resumedAt()));
     } else if (effect instanceof Effect.Confirmed confirmed) {
-      node.confirmed().add(confirmed.token() + "@" + describe(confirmed.zxid()));
-      note(node.id() + " confirms " + confirmed.token() + "@" + describe(confirmed.zxid()));
+      String text = confirmed.token() + "@" + describe(confirmed.confirmation().zxid());
+      node.confirmed().add(text);
+      note(node.id() + " confirms " + text);
     } else if (effect instanceof Effect.Touched touched) {
       note(node.id() + " touches " + touched.sessionIds());
     } else if (effect instanceof Effect.Notice notice) {

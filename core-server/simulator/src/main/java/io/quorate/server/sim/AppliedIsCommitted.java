@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /**
  * Z1, Z2, Z8, S5, S10, E6: the entries that a server has applied are a prefix of the committed
- * sequence and are durable on its disk. Its digest equals the reference digest for that prefix.
+ * sequence. Its digest equals the reference digest for that prefix.
  *
  * <p>A server whose state was altered on purpose may differ until it detects the divergence. The
  * end of the run checks that it did.
@@ -29,11 +29,6 @@ final class AppliedIsCommitted extends Checker {
   void applied(Machine machine, long zxid, long digest) {
     LogEntry entry = oracle.find(zxid);
     require(entry != null, machine.id(), "applied 0x%x, which is not committed", zxid);
-    require(
-        oracle.holds(machine.log(), zxid, entry.chainHash()),
-        machine.id(),
-        "applied 0x%x, which its own disk does not hold",
-        zxid);
     boolean right = oracle.digestAt(zxid) == digest;
     if (!right && machine.corruption().wasAltered()) {
       altered.add(digest);

@@ -1,5 +1,6 @@
 package io.quorate.server.sim;
 
+import io.quorate.client.session.SessionState;
 import io.quorate.data.WatchEvent;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.replication.HardState;
@@ -77,6 +78,9 @@ abstract class Checker {
   /** A message from this session has reached a serving leader. */
   void heard(Machine leader, long session) {}
 
+  /** A client has asked a server to end a session that it has lost. */
+  void givenUp(long session) {}
+
   /** A client that is connected to the leader sent this write. The leader may not propose it. */
   void writeArrived(Machine leader, long session, long number) {}
 
@@ -94,6 +98,9 @@ abstract class Checker {
 
   /** A server answers a request of that session. */
   void responded(int server, long session, ServerMessage.Response response) {}
+
+  /** The state of a client's session has changed. */
+  void stateChanged(SimClient client, SessionState to, String cause) {}
 
   /** A client makes a call. */
   void called(SimClient client, ClientCall call) {}

@@ -146,6 +146,8 @@ final class ClientNetwork {
         ClientMessage message = NativeCodec.decodeClient(ByteBuffer.wrap(bytes));
         if (message instanceof ClientMessage.Write write && session != 0) {
           machine().process().writeArrived(session, write.number());
+        } else if (message instanceof ClientMessage.EndLostSession end) {
+          checkers.forEach(checker -> checker.givenUp(end.sessionId()));
         }
         machine().process().clientReceived(this, message);
       } catch (ProtocolException e) {

@@ -144,6 +144,10 @@ enum CoveragePoint {
   CLOCK_LEAP,
   /** The disk of a leader hung. */
   LEADERS_DISK_HANGS,
+  /** Disks were slow or hung while a majority was healthy, and nothing else went wrong. */
+  SICK_MINORITY,
+  /** The same without a healthy majority. */
+  SICK_MAJORITY,
   /** Another program filled the disk of a server. */
   DISK_FILLED,
   /** A process ended because its disk was full to the last byte. */

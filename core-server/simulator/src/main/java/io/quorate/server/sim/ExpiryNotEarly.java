@@ -7,10 +7,12 @@ import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.statemachine.Command;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * E2: a leader proposes the expiry of a session only if it has led for a whole timeout and has
- * heard nothing from the session in that time. Both are measured on its monotonic clock.
+ * heard nothing from the session in that time. Both are measured on its monotonic clock. Only a
+ * session that its own client has given up may end earlier.
  *
  * <p>A write from a client that is connected to the leader counts from its arrival, but only once
  * it is in the log. Until then it may wait behind earlier requests or for disk space. If it is
@@ -24,6 +26,8 @@ final class ExpiryNotEarly extends Checker {
 
   /** What each leader has heard since it began to lead, by server id. */
   private final TreeMap<Integer, Leadership> leaderships = new TreeMap<>();
+
+  private final TreeSet<Long> givenUp = new TreeSet<>();
 
   /** Times are those of the leader's monotonic clock. */
   private static final class Leadership {
@@ -58,6 +62,11 @@ final class ExpiryNotEarly extends Checker {
   }
 
   @Override
+  void givenUp(long session) {
+    givenUp.add(session);
+  }
+
+  @Override
   void heard(Machine leader, long session) {
     Leadership leadership = leaderships.get(leader.id());
     if (leadership != null) {
@@ -86,7 +95,7 @@ final class ExpiryNotEarly extends Checker {
   }
 
   private void proposed(Machine leader, Command command) {
-    if (command instanceof Command.ExpireSession expire) {
+    if (command instanceof Command.ExpireSession expire && !givenUp.contains(expire.sessionId())) {
       requireSilence(leader, expire.sessionId());
     } else if (command instanceof Command.Write write) {
       takenUp(leader, write.sessionId(), write.number());

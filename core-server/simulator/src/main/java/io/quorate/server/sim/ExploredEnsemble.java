@@ -163,7 +163,7 @@ final class ExploredEnsemble {
       }
       case WRITE -> {
         byte[] text = ("w" + ++proposals).getBytes(StandardCharsets.UTF_8);
-        step(server, new Input.Propose(1, text, false));
+        step(server, new Input.Propose(1, text, List.of()));
       }
       case ISOLATE -> isolated = server.id();
       case REJOIN -> isolated = 0;
@@ -278,19 +278,24 @@ final class ExploredEnsemble {
 
   /**
    * Whether the ensemble is quiescent. All connected, working servers follow one leader and have
-   * its committed entries, and no isolated or hanging server leads.
+   * its committed entries, and no isolated server leads. A majority that needs a hanging server may
+   * keep its leader, but cannot elect one.
    */
   private boolean isQuiet() {
     int voters = 0;
+    int connected = 0;
     for (ExploredServer server : servers) {
       voters += isAble(server) && server.lostLog() == null ? 1 : 0;
+      connected += server.isUp() && server.id() != isolated && server.lostLog() == null ? 1 : 0;
     }
     for (ExploredServer server : servers) {
       ReplicaStatus status = server.status();
-      if (status == null) {
+      boolean able = isAble(server);
+      boolean mayStay =
+          server.id() != isolated && connected > SERVERS / 2 && (!able || voters <= SERVERS / 2);
+      if (status == null || (mayStay && !(able && server.hasWork()))) {
         continue;
       }
-      boolean able = isAble(server);
       boolean mayServe = voters > SERVERS / 2 && able;
       boolean complete = status.committedZxid() == invariants.committed().lastZxid();
       boolean asItShould =

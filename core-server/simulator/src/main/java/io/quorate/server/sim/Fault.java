@@ -70,15 +70,17 @@ enum Fault {
   CLOCK_LEAP(9),
   /** A disk is slow for a while. */
   SLOW_DISK(6),
-  /** The leader's disk hangs, so the leader is alive but makes no progress. */
+  /** The disk of the leader hangs, or those of several servers. The processes stay alive. */
   HUNG_DISK(8),
+  /** See {@link SickDisks}. It occurs only in its own preset. */
+  SICK_DISKS(1),
   /** A server's state is corrupted without its knowledge. */
   ALTERATION(4),
   /** Another program fills disks for a while, either into the reserve or completely. */
   FULL_DISK(6),
   /** A process receives SIGTERM and starts again. */
   SHUTDOWN(3),
-  /** An operator adds, removes, promotes, demotes or replaces servers. Every run has this. */
+  /** An operator adds, removes, promotes, demotes or replaces servers. */
   CHANGE_OF_MEMBERS(3);
 
   /** The mean number of seconds between two such faults in a run with all families. */

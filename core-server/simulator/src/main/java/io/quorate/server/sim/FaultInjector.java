@@ -19,8 +19,8 @@ final class FaultInjector {
 
   private final Simulation simulation;
   private final Scheduler scheduler;
+  private final SimConfig config;
   private final SimConfig.Faults faults;
-  private final long networkDelayNanos;
   private final Xoshiro256 random;
   private final Xoshiro256 probes;
 
@@ -35,8 +35,8 @@ final class FaultInjector {
   FaultInjector(Simulation simulation, Scheduler scheduler, SimConfig config) {
     this.simulation = simulation;
     this.scheduler = scheduler;
+    this.config = config;
     this.faults = config.faults();
-    this.networkDelayNanos = config.networkDelayNanos();
     this.random = scheduler.random("faults");
     this.probes = scheduler.random("faults/probes");
     this.watched = scheduler.random("faults/watched");
@@ -87,6 +87,7 @@ final class FaultInjector {
       case CLOCK_LEAP -> clockLeap();
       case SLOW_DISK -> slowDisk();
       case HUNG_DISK -> hungDisk();
+      case SICK_DISKS -> act(StepKind.SICK_DISKS, simulation.sickDisks().draw(random, config));
       case ALTERATION -> alteration();
       case FULL_DISK -> fullDisk();
       case CHANGE_OF_MEMBERS -> act(StepKind.CHANGE_MEMBERS, any().id(), random.nextLong());
@@ -387,7 +388,8 @@ final class FaultInjector {
     }
     act(StepKind.CLIENT_CLOSE, client.id());
     scheduler.after(
-        random.between(1, 5) * networkDelayNanos, () -> act(StepKind.CUT, server, leader.id()));
+        random.between(1, 5) * config.networkDelayNanos(),
+        () -> act(StepKind.CUT, server, leader.id()));
   }
 
   private void wipe() {
@@ -544,11 +546,16 @@ final class FaultInjector {
   }
 
   private void hungDisk() {
-    Machine machine = simulation.leader();
-    if (machine != null) {
-      long nanos = random.between(1_000, 6_000) * MILLI;
-      scheduler.coverage().hit(CoveragePoint.LEADERS_DISK_HANGS);
-      act(StepKind.SLOW_DISK, machine.id(), millis(nanos), millis(nanos));
+    long millis = random.between(1_000, 8_000);
+    boolean several = random.chance(1, 2);
+    Machine leader = simulation.leader();
+    for (Machine machine : simulation.members()) {
+      if (several ? random.chance(2, 3) : machine == leader) {
+        act(StepKind.HANG_DISK, machine.id(), millis);
+        if (machine == leader) {
+          scheduler.coverage().hit(CoveragePoint.LEADERS_DISK_HANGS);
+        }
+      }
     }
   }
 

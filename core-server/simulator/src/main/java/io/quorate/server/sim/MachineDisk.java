@@ -38,6 +38,8 @@ final class MachineDisk {
   private boolean stages;
 
   private long slowNanos;
+  private long sickUntilNanos;
+  private long sickSyncNanos;
   private long refusedWritesAtStart;
 
   /** An earlier content of the disk, and the hard state that it contains. */
@@ -122,14 +124,30 @@ final class MachineDisk {
     slowNanos = nanos;
   }
 
+  /**
+   * Makes each operation that begins in the given time slow.
+   *
+   * @param syncNanos the longest additional time of an operation; 0 if none ends in that time
+   */
+  void sicken(long syncNanos, long nanos) {
+    sickSyncNanos = syncNanos;
+    sickUntilNanos = scheduler.now() + nanos;
+  }
+
   /** Restores the normal speed for current and future disk operations. */
   void heal() {
     slowNanos = 0;
+    sickUntilNanos = 0;
     machine.process().logThread().reschedule();
   }
 
   long delay() {
-    return random.around(config.diskDelayNanos()) + (slowNanos == 0 ? 0 : random.around(slowNanos));
+    long nanos =
+        random.around(config.diskDelayNanos()) + (slowNanos == 0 ? 0 : random.around(slowNanos));
+    long sickNanos = Math.max(0, sickUntilNanos - scheduler.now());
+    return sickNanos == 0 || sickSyncNanos == 0
+        ? nanos + sickNanos
+        : nanos + Math.min(sickNanos, random.between(sickSyncNanos * 3 / 4, sickSyncNanos));
   }
 
   /**

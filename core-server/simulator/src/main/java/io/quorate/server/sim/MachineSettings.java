@@ -59,9 +59,16 @@ final class MachineSettings {
   }
 
   ReplicaConfig replicaConfig() {
+    int windowBytes = hasSmallWindow(config) ? 2_000 : config.tailBytes() / 4;
     return ReplicaConfig.defaults(id, configured)
         .withTimings(HEARTBEAT_NANOS, ELECTION_MIN_NANOS, ELECTION_MAX_NANOS)
-        .withLimits(new ReplicaConfig.Limits(config.tailBytes(), 600, 2_000, 700, 7, counterMax()));
+        .withLimits(
+            new ReplicaConfig.Limits(config.tailBytes(), 600, windowBytes, 700, 7, counterMax()));
+  }
+
+  /** Whether a few writes fill the window of entries that a follower has not acknowledged. */
+  static boolean hasSmallWindow(SimConfig config) {
+    return config.tailBytes() < SimConfig.LARGE_TAIL_BYTES;
   }
 
   StorageOptions storageOptions() {

@@ -48,6 +48,8 @@ enum Preset {
   LOSSES,
   /** Epochs and zxid counters start near their maximum, together with crashes and cut links. */
   LIMITS,
+  /** Disks are slow or hang, clients die, and nothing else goes wrong. The members stay. */
+  SICK_DISK,
   /** A random subset of everything. */
   SWARM;
 
@@ -184,9 +186,12 @@ enum Preset {
               .with(Fault.PARTITION, 8)
               .with(Fault.DEPOSE, 9)
               .with(Fault.WIPE, 15);
+      case SICK_DISK -> draw.with(Fault.SICK_DISKS, 1).with(Fault.CLIENT_DEATH, 6);
       case SWARM -> {
         for (Fault fault : Fault.values()) {
-          if (fault != Fault.CHANGE_OF_MEMBERS && random.chance(1, 2)) {
+          if (fault != Fault.CHANGE_OF_MEMBERS
+              && fault != Fault.SICK_DISKS
+              && random.chance(1, 2)) {
             draw.with(fault, fault.usualSeconds);
           }
         }
@@ -195,8 +200,10 @@ enum Preset {
     boolean syncPhaseOnly = this == SYNC_STORM || (this == SWARM && random.chance(1, 5));
     boolean upgrade = this == DIVERGENCE || (this == SWARM && random.chance(1, 4));
     boolean nearLimits = this == LIMITS || (this == SWARM && random.chance(1, 6));
-    draw.intervals.put(
-        Fault.CHANGE_OF_MEMBERS, Fault.CHANGE_OF_MEMBERS.usualSeconds * SimConfig.SECOND);
+    if (this != SICK_DISK) {
+      draw.intervals.put(
+          Fault.CHANGE_OF_MEMBERS, Fault.CHANGE_OF_MEMBERS.usualSeconds * SimConfig.SECOND);
+    }
     return new SimConfig.Faults(draw.intervals, syncPhaseOnly, upgrade, nearLimits, this == LOSSES);
   }
 

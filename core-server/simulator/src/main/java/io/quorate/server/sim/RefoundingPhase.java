@@ -229,7 +229,7 @@ final class RefoundingPhase {
     }
     ReplicaOnlyServer asked = servers.get(random.below(SERVERS));
     if (asked.serves()) {
-      asked.step(new Input.Propose(1, new byte[1], false));
+      asked.step(new Input.Propose(1, new byte[1], List.of()));
     }
     scheduler.after(random.between(20, 60) * MILLI, this::connectAndPropose);
   }

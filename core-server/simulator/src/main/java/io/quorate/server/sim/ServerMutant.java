@@ -167,19 +167,19 @@ record ServerMutant(Mutant mutant, Preset preset) {
               new Mutant(
                       "read-index-reused",
                       REPLICATION + "Leader.java",
-                      "new Message.ConfirmReply(epoch, confirmed.token(), zxid)",
+                      "new Message.ConfirmReply(epoch, confirmed.token(), answer)",
                       """
                       new Message.ConfirmReply(
                           epoch,
                           confirmed.token(),
                           java.util.Objects.requireNonNullElse(
-                              lastIndex.put(confirmed.peer(), zxid), zxid))
+                              lastIndex.put(confirmed.peer(), answer), answer))
                       """)
                   .and(
                       "  private long nextHeartbeatNanos;\n",
                       """
                       private long nextHeartbeatNanos;
-                      private final java.util.Map<Integer, Long> lastIndex =
+                      private final java.util.Map<Integer, Confirmation> lastIndex =
                           new java.util.TreeMap<>();
                       """),
               Preset.DISK),
@@ -325,6 +325,48 @@ record ServerMutant(Mutant mutant, Preset preset) {
               "rounds.confirm(quorum.round(rounds),",
               "rounds.confirm(rounds.begun(),",
               Preset.NET),
+          mutation(
+              "commit-waits-for-own-disk",
+              REPLICATION + "Follower.java",
+              "node.log.intactZxid()",
+              "node.log.durableZxid()",
+              Preset.SICK_DISK),
+          mutation(
+              "late-server-keeps-clients",
+              REPLICATION + "Replica.java",
+              "return node.role().isBehind();",
+              "return false;",
+              Preset.SICK_DISK),
+          mutation(
+              "leader-yields-to-nobody",
+              REPLICATION + "LeaderQuorum.java",
+              "!isSelf(member) && hasWritten(member, sinceNanos)",
+              "!isSelf(member)",
+              Preset.SICK_DISK),
+          mutation(
+              "all-pings-wait-for-one-expiry",
+              REPLICATION + "Confirmation.java",
+              "ending.contains(sessionId) ?",
+              "true ?",
+              Preset.SICK_DISK),
+          mutation(
+              "election-outruns-its-votes",
+              REPLICATION + "Looking.java",
+              "&& node.hardState.isSaving();",
+              "&& false;",
+              Preset.SICK_DISK),
+          mutation(
+              "lost-session-stays",
+              SERVER + "request/RequestAdmission.java",
+              "gate.endLost(end);",
+              "",
+              Preset.SICK_DISK),
+          mutation(
+              "snapshot-ahead-of-log",
+              SERVER + "node/SnapshotCoordinator.java",
+              "Math.min(agreedZxid, replica.status().durableZxid())",
+              "agreedZxid",
+              Preset.SLOW_DISK),
           mutation(
               "answer-before-events",
               SERVER + "request/Replies.java",

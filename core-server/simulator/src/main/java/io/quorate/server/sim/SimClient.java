@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class SimClient {
   private static final long MILLI = SimConfig.MILLI;
 
+  /** The longest time for which a client still works after the loss of its session. */
+  static final long WORK_NANOS_MAX = 100 * MILLI;
+
   /** A one-shot watch that a read has set. */
   static final class Watch {
     final long id;
@@ -159,6 +162,15 @@ final class SimClient {
     return machine != null && machine.nextTickNanos() - clock.monotonicNanos() <= MILLI;
   }
 
+  /** Changes with each start and each death of the process. */
+  long incarnation() {
+    return incarnation;
+  }
+
+  boolean isClosing() {
+    return closing;
+  }
+
   boolean isPaused() {
     return scheduler.now() < pausedUntilNanos || !backlog.isEmpty();
   }
@@ -219,6 +231,7 @@ final class SimClient {
             recursive ? WatchKind.PERSISTENT_RECURSIVE : WatchKind.PERSISTENT);
     lastingWatches.add(watch);
     ClientCall call = workload.addWatch();
+    call.calledAtNanos = scheduler.now();
     call.then =
         () -> {
           if (call.outcome == ClientCall.Outcome.ANSWERED && call.result instanceof OpResult.Done) {
@@ -563,6 +576,14 @@ final class SimClient {
         requireEnded(ended.sessionId());
       }
       sessionGone();
+      long process = incarnation;
+      scheduler.after(
+          random.between(0, WORK_NANOS_MAX),
+          () -> {
+            if (process == incarnation) {
+              run(new SessionInput.Unused(ended.sessionId()));
+            }
+          });
     } else if (output instanceof SessionOutput.StateChanged changed) {
       if (changed.cause().contains("server fault")) {
         throw new Violation("Z13 OnlyLegalMessages", id, changed.cause());
@@ -576,6 +597,9 @@ final class SimClient {
               sessionId,
               2 + changed.to().ordinal(),
               changed.to() + ": " + changed.cause());
+      for (Checker checker : simulation.checkers()) {
+        checker.stateChanged(this, changed.to(), changed.cause());
+      }
       if (changed.to() == SessionState.LOST) {
         scheduler.coverage().hit(CoveragePoint.LOST);
       }

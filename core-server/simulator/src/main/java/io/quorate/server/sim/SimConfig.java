@@ -72,6 +72,9 @@ record SimConfig(
 
   private static final int SPARES_MAX = 2;
 
+  /** More than the log of any run. */
+  static final int LARGE_TAIL_BYTES = 1 << 20;
+
   static final long MILLI = 1_000_000L;
   static final long SECOND = 1_000_000_000L;
 
@@ -119,7 +122,9 @@ record SimConfig(
         segmentBytes,
         (int) random.between(5, 50),
         KEPT[Xoshiro256.named(seed, "kept/" + preset.name()).below(KEPT.length)],
-        (int) random.between(0, 3_000),
+        preset == Preset.SICK_DISK && (voters == 1 || random.chance(2, 3))
+            ? LARGE_TAIL_BYTES
+            : (int) random.between(0, 3_000),
         HISTORIES[shape.below(HISTORIES.length)],
         SLICES[slices.below(SLICES.length)],
         slices.chance(1, 4) ? Integer.MAX_VALUE : (int) slices.between(1, 3),
@@ -162,7 +167,7 @@ record SimConfig(
         SEGMENT_BYTES_MAX,
         1_000,
         1,
-        1 << 20,
+        LARGE_TAIL_BYTES,
         10_000,
         128,
         Integer.MAX_VALUE,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   --seeds N         N seeds, from --from (0) on
  *   --minutes M       as many seeds as begin in M minutes
  *   --from S          the first of them
- *   --preset P        calm, net, crash, disk, clock, sync-storm, session, slow-disk, rot, divergence,
+ *   --preset P        calm, net, crash, disk, clock, sync-storm, session, slow-disk, sick-disk, rot, divergence,
  *                     low-disk, wire, damage, losses, limits, swarm; all: in turn (default)
  *   --mutant M        with a deliberate mistake, see ServerMutant
  *   --threads T       seeds at a time; 1 (default) or more

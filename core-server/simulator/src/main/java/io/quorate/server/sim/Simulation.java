@@ -59,6 +59,7 @@ final class Simulation {
   private final PeerNetwork network;
   private final ClientNetwork clientNetwork;
   private final FaultInjector faults;
+  private final SickDisks sickDisks;
   private final Xoshiro256 random;
   private final ExpiryNotTooLate expiryNotTooLate;
   private final @Nullable Application application;
@@ -124,6 +125,11 @@ final class Simulation {
     checkers.add(new EventsMatchModel(scheduler, oracle));
     checkers.add(new ExactlyOnce(oracle));
     checkers.add(new FenceNeverGoesBack(scheduler));
+    sickDisks = new SickDisks(this);
+    checkers.add(new SickServerCostsLittle(this));
+    checkers.add(new SlowDisksCostNoSession(this));
+    checkers.add(new SlowDisksElect(this));
+    checkers.add(new LostSessionsEnd(this));
     for (int i = 0; i < config.clients(); i++) {
       clients.add(new SimClient(this, scheduler, config, i));
     }
@@ -231,6 +237,7 @@ final class Simulation {
       step();
     }
     faults.stop();
+    sickDisks.stop();
     lostSinceNanos = scheduler.now();
   }
 
@@ -679,6 +686,10 @@ final class Simulation {
     return checkers;
   }
 
+  SickDisks sickDisks() {
+    return sickDisks;
+  }
+
   Oracle oracle() {
     return oracle;
   }
@@ -789,6 +800,7 @@ final class Simulation {
     scheduler
         .trace()
         .add(scheduler.now(), Trace.Kind.FAULT, step.target(), kind.ordinal(), 0, text);
+    sickDisks.acted(kind);
     kind.apply(this, step.values());
     faultsEndNanos = Math.max(faultsEndNanos, scheduler.now() + kind.lastsNanos(step.values()));
   }

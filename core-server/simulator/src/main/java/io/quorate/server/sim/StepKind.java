@@ -4,6 +4,7 @@ import io.quorate.server.storage.file.SimDisk;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The actions that can be applied to a run, most of which are faults. Each has named parameters, so
@@ -56,6 +57,12 @@ enum StepKind {
         run.scheduler().after(nanos(v, 2), () -> machine.disk().slowDown(0));
       }),
 
+  /** A disk completes nothing. */
+  HANG_DISK("server millis", (run, v) -> server(run, v).disk().sicken(0, nanos(v, 1))),
+  /** An episode of {@link SickDisks}. With 0 as the time of a sync, the disks hang. */
+  SICK_DISKS(
+      "servers sync-millis leader-dies millis",
+      (run, v) -> run.sickDisks().begin(servers(run, v), nanos(v, 1), yes(v, 2), nanos(v, 3))),
   /** Another program fills a disk for a while and leaves the given number of bytes free. */
   FILL_DISK(
       "server bytes reserve-holds millis",
@@ -189,7 +196,7 @@ enum StepKind {
     void apply(Simulation run, List<String> values);
   }
 
-  private static final Set<String> SERVERS = Set.of("server", "peer", "from", "to");
+  private static final Set<String> SERVERS = Set.of("server", "servers", "peer", "from", "to");
 
   private final List<String> parameters;
   private final Effect effect;
@@ -241,6 +248,10 @@ enum StepKind {
 
   private static Machine server(Simulation run, List<String> values) {
     return run.machines().get(number(values, 0) - 1);
+  }
+
+  private static List<Machine> servers(Simulation run, List<String> values) {
+    return Stream.of(values.get(0).split(",")).map(id -> server(run, List.of(id))).toList();
   }
 
   private static SimClient client(Simulation run, List<String> values) {

@@ -46,6 +46,9 @@ public abstract class AbstractGrant implements Grant {
 
   private volatile boolean metered;
 
+  /** Keeps the session from the loss until the release, because the work may still run. */
+  private volatile @Nullable Subscription keptSession;
+
   /**
    * @param client a view on the I/O thread
    */
@@ -107,6 +110,10 @@ public abstract class AbstractGrant implements Grant {
   final void reportLoss(GrantLoss.Cause cause, String reason) {
     if (metered) {
       meters.lost();
+      keptSession = client.spi().keepSession(node.sessionId());
+      if (givenBack) {
+        endWork();
+      }
     }
     lost.complete(new GrantLoss(path, cause, token, reason));
   }
@@ -119,7 +126,16 @@ public abstract class AbstractGrant implements Grant {
   final CompletableFuture<Void> release() {
     givenBack = true;
     end();
+    endWork();
     return giveBack();
+  }
+
+  /** Notes that no work runs under this grant any more. */
+  final void endWork() {
+    Subscription kept = keptSession;
+    if (kept != null) {
+      kept.close();
+    }
   }
 
   @Override

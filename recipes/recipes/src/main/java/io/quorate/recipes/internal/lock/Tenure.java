@@ -102,6 +102,9 @@ public final class Tenure extends ForwardingGrant {
     if (grant.isHeld()) {
       overdue = client.spi().schedule(handOver, () -> executor.execute(this::onOverdue));
     } else {
+      Subscription session = client.spi().keepSession(grant.node().sessionId());
+      var unused =
+          CompletableFuture.allOf(dealtWith, work).whenComplete((done, failure) -> session.close());
       giveBack();
     }
     Futures.then(

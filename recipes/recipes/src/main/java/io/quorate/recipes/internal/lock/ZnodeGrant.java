@@ -119,6 +119,7 @@ public final class ZnodeGrant extends AbstractGrant {
   public void endBy(CompletableFuture<?> transaction) {
     removing.set(true);
     end();
+    endWork();
     var unused = transaction.whenComplete((done, failure) -> released.complete(null));
   }
 
