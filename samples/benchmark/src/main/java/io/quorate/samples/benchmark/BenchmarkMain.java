@@ -162,7 +162,16 @@ final class BenchmarkMain {
     measure(
         "loopback",
         loopback,
-        chosen.stream().filter(each -> !each.group.isDelayed() && !each.group.isFleet()).toList());
+        chosen.stream()
+            .filter(each -> !each.group.isDelayed() && !each.group.isFleet())
+            .filter(each -> !each.group.hasSickDisks())
+            .toList());
+    List<Workload> sick = chosen.stream().filter(each -> each.group.hasSickDisks()).toList();
+    if (!sick.isEmpty()) {
+      Path classes = directory.resolve("disk-classes");
+      MethodProbes.writeSyncs(classes);
+      measure("disks", loopback.withProbes(classes), sick);
+    }
     for (Workload.Group group : Workload.Group.values()) {
       if (group.isFleet()) {
         measure(

@@ -24,6 +24,11 @@ interface Coordinator extends AutoCloseable {
     default OptionalLong token() {
       return OptionalLong.empty();
     }
+
+    /** Whether the holder has had no reason to stop its work since it got the lock. */
+    default boolean wasAlwaysSafe() {
+      throw new UnsupportedOperationException("This library does not tell.");
+    }
   }
 
   /** A resource that must be closed. */
@@ -36,6 +41,9 @@ interface Coordinator extends AutoCloseable {
   interface Writer extends Handle {
     /** Returns when the value is written. */
     void write(String value) throws Exception;
+
+    @Override
+    default void close() throws Exception {}
   }
 
   /** Returns the lock at {@code path}, for the client with this number. */
@@ -51,6 +59,11 @@ interface Coordinator extends AutoCloseable {
    * value when this returns.
    */
   Writer value(String path, Consumer<String> onChange) throws Exception;
+
+  /** Returns a writer for a new plain znode. */
+  default Writer writer(int client, String path) throws Exception {
+    throw new UnsupportedOperationException(getClass().getSimpleName() + " has no znodes.");
+  }
 
   /** One service as seen by one connected client. */
   interface Registry {

@@ -4,8 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -32,6 +34,10 @@ class CuratorContender implements TreeCoordinator {
   private static final String SERVICES = "/services";
 
   private final List<CuratorFramework> clients = new ArrayList<>();
+
+  /** How often each client has lost its connection. Curator tells its lock holders to stop then. */
+  private final List<AtomicInteger> disconnects = new CopyOnWriteArrayList<>();
+
   private final List<String> servers;
 
   CuratorContender(List<String> servers) {
@@ -44,6 +50,11 @@ class CuratorContender implements TreeCoordinator {
       String server = servers.get(clients.size() % servers.size());
       CuratorFramework client =
           CuratorFrameworkFactory.newClient(server, new ExponentialBackoffRetry(100, 5));
+      AtomicInteger own = new AtomicInteger();
+      client
+          .getConnectionStateListenable()
+          .addListener((source, state) -> own.addAndGet(state.isConnected() ? 0 : 1));
+      disconnects.add(own);
       client.start();
       clients.add(client);
       require(client.blockUntilConnected((int) TIMEOUT_SECONDS, TimeUnit.SECONDS), "connection");
@@ -102,10 +113,17 @@ class CuratorContender implements TreeCoordinator {
   @Override
   public Lock lock(int client, String path) throws InterruptedException {
     InterProcessMutex mutex = new InterProcessMutex(curator(client), path);
+    AtomicInteger own = disconnects.get(client);
+    int before = own.get();
     return new Lock() {
       @Override
       public void acquire() throws Exception {
         require(mutex.acquire(TIMEOUT_SECONDS, TimeUnit.SECONDS), "lock");
+      }
+
+      @Override
+      public boolean wasAlwaysSafe() {
+        return own.get() == before;
       }
 
       @Override

@@ -38,18 +38,18 @@ final class FailoverWorkloads {
       if (!client.exists(path)) {
         client.create(path, DATA);
       }
-      operations.add(() -> set(client, path, failed));
+      operations.add(() -> retry(() -> client.set(path, DATA), failed));
     }
     long nanos = round.number() > 0 ? Math.max(round.nanos(), ROUND_NANOS_MIN) : round.nanos();
     return Crowd.run(nanos, operations).withFailed(failed.sum());
   }
 
-  private static void set(TreeCoordinator.Client client, String path, LongAdder failed)
-      throws Exception {
+  /** Repeats a write until it succeeds, and counts the failures. */
+  static void retry(Crowd.Operation write, LongAdder failed) throws Exception {
     long start = System.nanoTime();
     while (true) {
       try {
-        client.set(path, DATA);
+        write.run();
         return;
       } catch (Exception e) { // Each library has its own exceptions.
         failed.increment();

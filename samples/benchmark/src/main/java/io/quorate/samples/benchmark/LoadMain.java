@@ -44,9 +44,7 @@ final class LoadMain {
     try {
       Workload workload = Workload.of(order[0]);
       List<String> servers =
-          workload.group == Workload.Group.FAILOVER
-              ? List.of(connectString)
-              : followersFirst(connectString);
+          workload.group.failsOver() ? List.of(connectString) : followersFirst(connectString);
       if (!servers.equals(coordinator.servers())) {
         coordinator.close();
         coordinator = side.connect(servers);
@@ -58,6 +56,7 @@ final class LoadMain {
               side + "-" + order[0] + "-" + order[1],
               Integer.parseInt(order[1]),
               TimeUnit.MILLISECONDS.toNanos(Long.parseLong(order[2])),
+              List.of(connectString.split(",", -1)),
               Arrays.stream(order).skip(3).map(Long::valueOf).toList());
       return DONE + round.withCpu(workload.run(round)).toLine();
     } catch (Exception e) { // The parent process reports any failure.

@@ -27,6 +27,11 @@ record Measured(
     long cpuNanos,
     long heapBytes) {
 
+  /** Returns a result that only says how many of the expected operations have succeeded. */
+  static Measured share(long count, long expected) {
+    return new Measured(count, Math.max(0, expected - count), 1, 0, 0, 0, 0, 0);
+  }
+
   double perSecond() {
     return count * (double) TimeUnit.SECONDS.toNanos(1) / nanos;
   }

@@ -17,7 +17,7 @@ import org.objectweb.asm.Type;
 
 /**
  * The steps of the {@link Timeline}. Copies of the classes call {@link Probe} at each step, so the
- * product needs no code for the timeline.
+ * product needs no code for the timeline. Other copies call {@link SickDisk} before each sync.
  */
 final class MethodProbes {
   static final String BEGIN = "calls set";
@@ -32,7 +32,9 @@ final class MethodProbes {
     /** The entry of a static method that takes a message. */
     ARGUMENT,
     /** The exit of a method that returns a message. */
-    RESULT
+    RESULT,
+    /** The entry of a method that syncs a file. */
+    SYNC
   }
 
   private record Step(String type, String method, Place place, String text) {}
@@ -96,6 +98,12 @@ final class MethodProbes {
           entry(ZOOKEEPER + "ClientCnxn$SendThread", "readResponse", "has read the reply"),
           exit(BENCHMARK + "ZooKeeperContender$Plain", "set", END));
 
+  private static final List<Step> SYNCS =
+      List.of(
+          new Step(SERVER + "storage.file.RealDisk$OpenFile", "sync", Place.SYNC, ""),
+          new Step(SERVER + "storage.file.RealDisk", "syncNames", Place.SYNC, ""),
+          new Step(ZOOKEEPER + "server.persistence.FileTxnLog", "commit", Place.SYNC, ""));
+
   private MethodProbes() {}
 
   private static Step entry(String type, String method, String text) {
@@ -115,9 +123,16 @@ final class MethodProbes {
   static void write(Side side, Path directory, int port) throws IOException {
     Files.writeString(
         Files.createDirectories(directory).resolve(Probe.PORT), Integer.toString(port));
-    Map<String, List<Step>> byType =
-        (side == Side.QUORATE ? OF_QUORATE : OF_ZOOKEEPER)
-            .stream().collect(Collectors.groupingBy(Step::type));
+    write(side == Side.QUORATE ? OF_QUORATE : OF_ZOOKEEPER, directory);
+  }
+
+  /** Writes the classes of all servers whose syncs a {@link SickDisk} can delay. */
+  static void writeSyncs(Path directory) throws IOException {
+    write(SYNCS, directory);
+  }
+
+  private static void write(List<Step> steps, Path directory) throws IOException {
+    Map<String, List<Step>> byType = steps.stream().collect(Collectors.groupingBy(Step::type));
     for (Map.Entry<String, List<Step>> each : byType.entrySet()) {
       String name = each.getKey().replace('.', '/') + ".class";
       try (InputStream original = MethodProbes.class.getClassLoader().getResourceAsStream(name)) {
@@ -166,6 +181,10 @@ final class MethodProbes {
       super.visitCode();
       mark(Place.ENTRY);
       mark(Place.ARGUMENT);
+      if (steps.stream().anyMatch(step -> step.place() == Place.SYNC)) {
+        super.visitMethodInsn(
+            Opcodes.INVOKESTATIC, Type.getInternalName(SickDisk.class), "beforeSync", "()V", false);
+      }
     }
 
     @Override
@@ -183,7 +202,7 @@ final class MethodProbes {
           switch (place) {
             case ARGUMENT -> super.visitVarInsn(Opcodes.ALOAD, 0);
             case RESULT -> super.visitInsn(Opcodes.DUP);
-            case ENTRY, EXIT -> super.visitInsn(Opcodes.ACONST_NULL);
+            default -> super.visitInsn(Opcodes.ACONST_NULL);
           }
           super.visitLdcInsn(step.text());
           super.visitMethodInsn(

@@ -163,6 +163,11 @@ final class QuorateContender implements TreeCoordinator {
       }
 
       @Override
+      public boolean wasAlwaysSafe() {
+        return Objects.requireNonNull(held).isHeld();
+      }
+
+      @Override
       public void release() {
         Grant grant = held;
         if (grant != null) {

@@ -1,6 +1,8 @@
 package io.quorate.samples.benchmark;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,6 +13,7 @@ final class Round {
   private final String name;
   private final int number;
   private long nanos;
+  private final List<String> addresses;
   private final List<ProcessHandle> servers;
   private long cpuBefore;
 
@@ -18,10 +21,18 @@ final class Round {
    * @param name for znodes that no other round uses
    * @param number from 1; rounds up to 0 warm up, and their results do not count
    * @param nanos how long the round lasts, roughly
-   * @param servers the process ids of the servers
+   * @param addresses of the servers, for clients
+   * @param servers their process ids, in the same order
    */
   Round(
-      Side side, Coordinator coordinator, String name, int number, long nanos, List<Long> servers) {
+      Side side,
+      Coordinator coordinator,
+      String name,
+      int number,
+      long nanos,
+      List<String> addresses,
+      List<Long> servers) {
+    this.addresses = addresses;
     this.side = side;
     this.coordinator = coordinator;
     this.name = name;
@@ -58,6 +69,17 @@ final class Round {
 
   long nanos() {
     return nanos;
+  }
+
+  /** Returns the process id of the leader, or those of the followers in their order. */
+  List<Long> pids(boolean ofLeader) throws IOException {
+    List<Long> pids = new ArrayList<>();
+    for (int i = 0; i < addresses.size(); i++) {
+      if (side.isLeader(addresses.get(i)) == ofLeader) {
+        pids.add(servers.get(i).pid());
+      }
+    }
+    return pids;
   }
 
   void lengthen(int factor) {

@@ -25,6 +25,7 @@ enum Side {
   /** Servers of its own, which never get the many znodes. */
   QUORATE_EMPTY("Quorate with an empty tree"),
   ZOOKEEPER_ON_QUORATE("ZooKeeper's client on Quorate"),
+  HTTP("HTTP on Quorate"),
   QUORATE_TLS("Quorate with TLS"),
   ZOOKEEPER_TLS("ZooKeeper with TLS"),
   /** The least work for a replicated write: {@link LimitMain}. */
@@ -51,7 +52,7 @@ enum Side {
   Side servers() {
     return switch (this) {
       case CURATOR -> ZOOKEEPER;
-      case ZOOKEEPER_ON_QUORATE -> QUORATE;
+      case ZOOKEEPER_ON_QUORATE, HTTP -> QUORATE;
       default -> this;
     };
   }
@@ -62,6 +63,7 @@ enum Side {
       case ZOOKEEPER, ZOOKEEPER_ON_QUORATE, ZOOKEEPER_TLS -> new ZooKeeperContender(servers);
       case CURATOR -> new CuratorContender(servers);
       case REDISSON -> new RedissonCoordinator(servers);
+      case HTTP -> new HttpCoordinator(servers);
       case ETCD -> new EtcdCoordinator(servers);
       case QUORATE, QUORATE_EMPTY, QUORATE_TLS, LIMIT -> new QuorateContender(servers);
     };
@@ -107,7 +109,7 @@ enum Side {
     }
     // All sides get our Netty. ZooKeeper needs it even though it does not use it by default.
     return switch (this) {
-      case QUORATE, QUORATE_EMPTY, QUORATE_TLS, LIMIT -> !normal.contains("/org/apache/");
+      case QUORATE, QUORATE_EMPTY, QUORATE_TLS, HTTP, LIMIT -> !normal.contains("/org/apache/");
       case ETCD, REDISSON -> !normal.contains("/org/apache/") && !normal.contains("/quorate-");
       default -> !normal.contains("/quorate-") && !normal.contains("/protobuf-");
     };

@@ -93,7 +93,7 @@ final class Tables {
               new Detail("lock: median ms", "%.0f", MEDIAN.value()),
               new Detail("lock: longest ms", "%.0f", LONGEST.value()),
               new Detail("CPU s", "%.1f", each -> each.cpuNanos() / 1e9));
-      case PAUSE, HEAP -> List.of();
+      case PAUSE, HEAP, SHARE -> List.of();
     };
   }
 
@@ -111,7 +111,7 @@ final class Tables {
     if (group.unit == Workload.Unit.PAUSE) {
       result += String.format(Locale.ROOT, ", %.0f failed", row.median(side, Measured::failed));
     }
-    return side == group.subject() || side == Side.LIMIT
+    return side == group.subject() || side == Side.LIMIT || group.hasSickDisks()
         ? result
         : result + ratio(group.subject(), row.ratios(side));
   }

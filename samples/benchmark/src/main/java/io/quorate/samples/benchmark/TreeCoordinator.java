@@ -1,5 +1,6 @@
 package io.quorate.samples.benchmark;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
@@ -30,6 +31,13 @@ interface TreeCoordinator extends Coordinator {
 
   /** Returns a client with its own session. The same number is the same session. */
   Client client(int number) throws Exception;
+
+  @Override
+  default Writer writer(int number, String path) throws Exception {
+    Client client = client(number);
+    client.create(path, new byte[0]);
+    return value -> client.set(path, value.getBytes(StandardCharsets.UTF_8));
+  }
 
   /** Reports all ids of a service to client 1 whenever they change. */
   Handle watchService(String service, Consumer<Collection<String>> onChange) throws Exception;

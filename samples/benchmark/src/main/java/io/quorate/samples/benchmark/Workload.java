@@ -21,7 +21,9 @@ final class Workload {
     PAUSE("%.1f s"),
     /** The time of the whole round. */
     DURATION("%.2f s"),
-    HEAP("%.0f bytes");
+    HEAP("%.0f bytes"),
+    /** See {@link Measured#share}. */
+    SHARE("%.0f%%");
 
     private final String format;
 
@@ -38,12 +40,13 @@ final class Workload {
         case PAUSE -> measured.longestNanos() / 1e9;
         case DURATION -> measured.nanos() / 1e9;
         case HEAP -> (double) measured.heapBytes();
+        case SHARE -> 100.0 * measured.count() / (measured.count() + measured.failed());
       };
     }
 
     /** Returns how many times as good as the other result the first one is. */
     double ratio(Measured subject, Measured other) {
-      return this == RATE ? of(subject) / of(other) : of(other) / of(subject);
+      return this == RATE || this == SHARE ? of(subject) / of(other) : of(other) / of(subject);
     }
 
     String print(double value) {
@@ -67,6 +70,27 @@ final class Workload {
     /** The workloads of the {@link Timeline}. */
     ONE_WRITE("One write across a network", Unit.LATENCY, Side.ZOOKEEPER, Side.QUORATE),
     FAILOVER("The leader fails", Unit.PAUSE, Side.CURATOR, Side.QUORATE),
+    DISK_HANGS(
+        "The longest write while one disk hangs",
+        Unit.PAUSE,
+        Side.ZOOKEEPER,
+        Side.ZOOKEEPER_ON_QUORATE,
+        Side.HTTP,
+        Side.QUORATE),
+    DISK_SLOW(
+        "A follower's sync takes 1 s",
+        Unit.SHARE,
+        Side.ZOOKEEPER,
+        Side.ZOOKEEPER_ON_QUORATE,
+        Side.HTTP,
+        Side.QUORATE),
+    DISKS_STALL(
+        "All disks stall",
+        Unit.SHARE,
+        Side.ZOOKEEPER,
+        Side.ZOOKEEPER_ON_QUORATE,
+        Side.HTTP,
+        Side.QUORATE),
     RAW("Requests without a client library", Unit.RATE, Side.ZOOKEEPER, Side.QUORATE),
     TLS(
         "Writes with TLS",
@@ -119,6 +143,16 @@ final class Workload {
       return this == FLEET || this == ASK;
     }
 
+    /** Whether the workloads are {@link DiskWorkloads}. */
+    boolean hasSickDisks() {
+      return this == DISK_HANGS || this == DISK_SLOW || this == DISKS_STALL;
+    }
+
+    /** Whether each client knows all servers, instead of using a fixed one. */
+    boolean failsOver() {
+      return this == FAILOVER || this == DISK_HANGS || this == DISKS_STALL;
+    }
+
     /** Whether the workloads are {@link BusyWorkloads}. */
     boolean isBusy() {
       return this == BUSY || this == BUSY_WAIT;
@@ -136,6 +170,7 @@ final class Workload {
               NetworkWorkloads.all(),
               BusyWorkloads.all(),
               FailoverWorkloads.all(),
+              DiskWorkloads.all(),
               RawWorkloads.all(),
               CallWorkloads.all(),
               FleetWorkloads.all(),

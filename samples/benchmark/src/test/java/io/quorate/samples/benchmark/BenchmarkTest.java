@@ -119,6 +119,7 @@ class BenchmarkTest {
   void probes_nameMethodsThatExist(@TempDir Path directory) {
     assertThatNoException().isThrownBy(() -> MethodProbes.write(Side.QUORATE, directory, 1));
     assertThatNoException().isThrownBy(() -> MethodProbes.write(Side.ZOOKEEPER, directory, 1));
+    assertThatNoException().isThrownBy(() -> MethodProbes.writeSyncs(directory));
   }
 
   @Test
