@@ -8,6 +8,8 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual as same } from 'node:util';
 
+const CONFLICTS = ['revision-mismatch', 'already-exists', 'not-found', 'not-released'];
+
 /** A request has failed. After a temporary problem, you can start over. */
 export class Problem extends Error {
   constructor(code, detail) {
@@ -42,19 +44,20 @@ export class Quorate {
 
   async #request(endpoint, body, { timeout = 30_000, wait = 0 } = {}) {
     const headers = { 'Content-Type': 'application/json' };
-    // All copies of the request have the same key, so a write takes effect once.
-    if (body && /^\/v1\/(config\/set|znodes\/)/.test(endpoint)) headers['Idempotency-Key'] = randomUUID();
+    const isWrite = body && /^\/v1\/(config\/(set|publish|rollback)|znodes\/)/.test(endpoint);
+    let inDoubt = false; // whether an earlier copy of the request may have taken effect
     if (this.#tokenFile) headers.Authorization = `Bearer ${readFileSync(this.#tokenFile, 'utf8').trim()}`;
     const end = performance.now() + wait + timeout;
     let failure = 'no time was left';
     let detours = 0;
     for (let sent = performance.now(); sent < end; sent = performance.now()) {
       const index = this.#current;
-      const limit = Math.min(wait + Math.min(2000, timeout / 3), end - sent);
+      const limit = Math.min(wait + Math.min(isWrite ? 6000 : 2000, timeout / 3), end - sent);
       const [status, reply] = await this.#send(this.#servers[index], endpoint, body, headers, limit).catch((error) => [
-        503,
+        error.code === 'ECONNREFUSED' ? 503 : 504,
         error.message,
       ]);
+      inDoubt ||= status === 502 || status === 504;
       // A load balancer can miss the right server many times.
       if (status === 421 && ++detours < 50) {
         this.#current = (index + 1) % this.#servers.length;
@@ -62,6 +65,9 @@ export class Quorate {
       }
       if (![502, 503, 504].includes(status)) {
         const answer = JSON.parse(reply);
+        if (isWrite && inDoubt && CONFLICTS.includes(answer.code)) {
+          throw new Problem('outcome-unknown', `An earlier copy may have succeeded. ${answer.detail}`);
+        }
         if (status !== 200 && status !== 202) throw new Problem(answer.code, answer.detail);
         if ('safeForMillis' in answer) answer.safeUntil = sent + answer.safeForMillis;
         return answer;

@@ -14,6 +14,9 @@ import time
 import urllib.parse
 import uuid
 
+_WRITES = ("/v1/config/set", "/v1/config/publish", "/v1/config/rollback", "/v1/znodes/")
+_CONFLICTS = ("revision-mismatch", "already-exists", "not-found", "not-released")
+
 
 class Problem(Exception):
     """A request has failed. After a temporary problem, you can start over."""
@@ -47,23 +50,26 @@ class Quorate:
 
     def _request(self, endpoint, body, timeout, wait):
         headers = {"Content-Type": "application/json"}
-        if body and endpoint.startswith(("/v1/config/set", "/v1/znodes/")):
-            headers["Idempotency-Key"] = str(uuid.uuid4())  # all copies have this key, so the write happens once
+        is_write = body and endpoint.startswith(_WRITES)
+        in_doubt = False  # whether an earlier copy of the request may have taken effect
         if self._token_file:
             headers["Authorization"] = "Bearer " + pathlib.Path(self._token_file).read_text().strip()
         end, failure, detours = time.monotonic() + wait + timeout, "no time was left", 0
         while (sent := time.monotonic()) < end:
             server = self._servers[index := self._current]
-            limit = min(wait + min(2, timeout / 3), end - sent)
+            limit = min(wait + min(6 if is_write else 2, timeout / 3), end - sent)
             try:
                 status, text = self._send(server, endpoint, body, headers, limit)
             except (OSError, http.client.HTTPException) as error:
-                status, text = 503, str(error)
+                status, text = 503 if isinstance(error, ConnectionRefusedError) else 504, str(error)
+            in_doubt = in_doubt or status in (502, 504)
             if status == 421 and (detours := detours + 1) < 50:  # a load balancer can miss the server many times
                 self._current = (index + 1) % len(self._servers)
                 continue
             if status not in (502, 503, 504):
                 answer = json.loads(text)
+                if is_write and in_doubt and answer.get("code") in _CONFLICTS:
+                    raise Problem("outcome-unknown", f"An earlier copy may have succeeded. {answer['detail']}")
                 if status not in (200, 202):
                     raise Problem(answer["code"], answer["detail"])
                 if "safeForMillis" in answer:

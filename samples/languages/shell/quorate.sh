@@ -41,18 +41,19 @@ send_request() {
   [[ -z ${2:-} ]] || options+=(--data-binary @-)
   [[ -z ${QUORATE_TLS:-} ]] || options+=(--cacert "$QUORATE_TLS")
   headers='Content-Type: application/json'
-  # All copies of the request have the same key, so a write takes effect once.
-  [[ -z ${2:-} || ! $1 =~ ^/v1/(config/set|znodes/) ]] ||
-    headers+=$'\n'"Idempotency-Key: $(</proc/sys/kernel/random/uuid)"
+  # in_doubt says whether an earlier copy of a write may have taken effect.
+  local is_write=0 in_doubt=0 longest=2000
+  [[ -z ${2:-} || ! $1 =~ ^/v1/(config/(set|publish|rollback)|znodes/) ]] || is_write=1 longest=6000
   [[ -z ${QUORATE_TOKEN_FILE:-} ]] || headers+=$'\n'"Authorization: Bearer $(<"$QUORATE_TOKEN_FILE")"
   end=$(($(now) + wait + timeout))
   while SENT=$(now) && ((SENT < end)); do
-    limit=$((wait + (timeout < 6000 ? timeout / 3 + 1 : 2000)))
+    limit=$((wait + (timeout < 3 * longest ? timeout / 3 + 1 : longest)))
     ((limit < end - SENT)) || limit=$((end - SENT))
     # The token and the lease are secret, and arguments would appear in the process list.
     ANSWER=$(curl "${options[@]}" --max-time "$(seconds $limit)" --header @<(echo "$headers") \
-      "http${QUORATE_TLS:+s}://${servers[current]}$1" <<<"${2:-}") || ANSWER=${ANSWER%???}503
+      "http${QUORATE_TLS:+s}://${servers[current]}$1" <<<"${2:-}") || ANSWER=${ANSWER%???}$(($? == 7 ? 503 : 504))
     status=${ANSWER: -3} ANSWER=${ANSWER%???}
+    ((status != 502 && status != 504)) || in_doubt=$is_write
     if ((status == 421 && ++detours < 50)); then # a load balancer can miss the right server many times
       current=$(((current + 1) % ${#servers[@]}))
       continue
@@ -60,7 +61,13 @@ send_request() {
     case $status in
       200 | 202) return 0 ;;
       502 | 503 | 504) failure="${servers[current]}: $ANSWER" current=$(((current + 1) % ${#servers[@]})) ;;
-      *) CODE=$(field code) DETAIL=$(field detail); return 1 ;;
+      *)
+        CODE=$(field code) DETAIL=$(field detail)
+        if ((in_doubt)) && [[ $CODE =~ ^(revision-mismatch|already-exists|not-found|not-released)$ ]]; then
+          CODE=outcome-unknown DETAIL="An earlier copy may have succeeded. $DETAIL"
+        fi
+        return 1
+        ;;
     esac
     sleep 0.05
   done

@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import io.quorate.recipes.internal.Attempts;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.Consistency;
@@ -130,40 +131,36 @@ final class Configs {
           "Readers would skip %s. Use names that do not begin with a dot.", path);
     }
     byte[] data = in.requiredData();
-    Write write = new Write(clients, request, in, path);
     return Rollouts.choose(
         in.flag("ask"),
         in,
-        () -> setPlainly(request, in, path, data, write),
+        () -> setPlainly(request, in, path, data),
         () ->
-            write.unlessRepeated(
-                further ->
-                    rollouts.start(
-                        request,
-                        in,
-                        releases -> {
-                          Draft draft = releases.draft().message(in.text("message"));
-                          further.forEach(draft::with);
-                          return Parameters.validated(() -> ConfigReleases.add(draft, "", in));
-                        })));
+            rollouts.start(
+                request,
+                in,
+                releases -> {
+                  Draft draft = releases.draft().message(in.text("message"));
+                  Write.guardOf(in).forEach(draft::with);
+                  return Parameters.validated(() -> ConfigReleases.add(draft, "", in));
+                }));
   }
 
   private CompletableFuture<Write.Written> setPlainly(
-      ApiRequest request, Parameters in, String path, byte[] data, Write write) {
-    return write.repeat(
-        clients.of(request.user()),
-        (inTime, further) ->
-            clients.parse(
-                request.user(),
-                (limited, parser) ->
-                    setOnce(
-                        limited.withRequestTimeout(inTime.requestTimeout()),
-                        parser,
-                        path,
-                        data,
-                        in,
-                        write,
-                        further)));
+      ApiRequest request, Parameters in, String path, byte[] data) {
+    return new Attempts(clients.of(request.user()), path)
+        .repeat(
+            inTime ->
+                clients.parse(
+                    request.user(),
+                    (limited, parser) ->
+                        setOnce(
+                            limited.withRequestTimeout(inTime.requestTimeout()),
+                            parser,
+                            path,
+                            data,
+                            request,
+                            in)));
   }
 
   private static CompletableFuture<Write.Written> setOnce(
@@ -171,9 +168,8 @@ final class Configs {
       Executor parser,
       String path,
       byte[] data,
-      Parameters in,
-      Write write,
-      Write.Further further) {
+      ApiRequest request,
+      Parameters in) {
     return Znodes.find(client, path, Consistency.LINEARIZABLE)
         .thenCompose(
             found -> {
@@ -190,11 +186,11 @@ final class Configs {
             })
         .thenCompose(
             found -> {
-              ZnodeStat stat = found.map(Znode::stat).orElse(null);
-              write.checkRevision(stat);
+              request.requireCurrent();
+              Write.checkRevision(in, path, found.map(Znode::stat).orElse(null));
               List<Op> ops = Parents.replace(path, found.orElse(null), data);
               ops.add(0, Op.release(path, in.text("message"), "", -1, -1, in.flag("force")));
-              ops.addAll(further.ops(stat));
+              ops.addAll(Write.guardOf(in));
               return client.multiAsync(ops);
             })
         .thenApply(done -> Write.Written.of(path, ZnodeRevision.of(done.stat(1))));

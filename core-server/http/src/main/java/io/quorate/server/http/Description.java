@@ -25,10 +25,9 @@ final class Description {
    * @param id the {@code operationId}
    * @param schema of the body, or of the query as an object
    * @param patterns the compiled patterns of the schema, by their text
-   * @param takesKey whether it has the header {@code Idempotency-Key}
    */
   record Operation(
-      String id, String method, JsonNode schema, Map<String, Pattern> patterns, boolean takesKey) {
+      String id, String method, JsonNode schema, Map<String, Pattern> patterns) {
     /** A release can be large, so it waits only as an {@link HttpApi.Later}. */
     boolean canWait() {
       return schema.path("properties").has("waitMillis")
@@ -59,9 +58,7 @@ final class Description {
               operation.path("operationId").asText(),
               method.toUpperCase(Locale.ROOT),
               schema,
-              patternsIn(schema),
-              inline(operation.path("parameters")).findValuesAsText("name").stream()
-                  .anyMatch(Write.KEY_HEADER::equalsIgnoreCase)));
+              patternsIn(schema)));
     }
   }
 

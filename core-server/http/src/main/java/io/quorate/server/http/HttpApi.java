@@ -301,9 +301,10 @@ public final class HttpApi implements HttpProtocol {
           "This server requires an identity. Send a token or a password in the header"
               + " Authorization, or use a client certificate.");
     }
-    if (request.headers().containsKey(Write.KEY_HEADER) && !operation.takesKey()) {
+    if (request.headers().containsKey("idempotency-key")) {
       throw HttpProblem.Code.INVALID_REQUEST.because(
-          "%s takes no Idempotency-Key, because it is safe to repeat. Remove the header.", path);
+          "This API takes no Idempotency-Key. Remove the header. To repeat a write safely, send"
+              + " ifRevision or ifNewest with it.");
     }
     return routes
         .get()

@@ -32,10 +32,6 @@ public record ZnodeRevision(long czxid, int version) {
         : null;
   }
 
-  ZnodeRevision next() {
-    return new ZnodeRevision(czxid, version + 1);
-  }
-
   @Override
   public String toString() {
     return Long.toHexString(czxid) + "-" + Integer.toUnsignedString(version);

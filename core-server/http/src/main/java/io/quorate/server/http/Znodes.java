@@ -1,5 +1,7 @@
 package io.quorate.server.http;
 
+import io.quorate.recipes.internal.Attempts;
+import java.util.function.Function;
 import io.quorate.client.Consistency;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.MultiResult;
@@ -127,24 +129,20 @@ final class Znodes {
     Op create =
         Parameters.validated(
             () -> Op.create(path, in.data(), in.flag("parents") ? options.withParents() : options));
-    Write write = new Write(clients, request, in, path);
-    Write.Attempt attempt =
-        (client, further) ->
-            multi(client, List.of(create), further.ops(null))
+    List<Op> guard = Write.guardOf(in);
+    Function<QuorateClient, CompletableFuture<Write.Written>> write =
+        client ->
+            multi(request, client, List.of(create), guard)
                 .thenApply(done -> done.created(0))
                 .thenApply(it -> Write.Written.of(it.path(), ZnodeRevision.of(it.stat())));
     if (!in.has("lease")) {
-      return write.run(clients.of(request.user()), attempt);
+      return write.apply(clients.of(request.user()));
     }
     return leases.change(
         request,
         LeaseId.in(in),
-        write.hasKey(),
-        session ->
-            write.run(
-                session.client(),
-                (client, further) ->
-                    requirePlain(session).thenCompose(plain -> attempt.run(client, further))));
+        false,
+        session -> requirePlain(session).thenCompose(plain -> write.apply(session.client())));
   }
 
   /** A further znode would hide the loss of a grant from the renewals of its lease. */
@@ -180,34 +178,32 @@ final class Znodes {
   private CompletableFuture<Write.Written> replace(
       ApiRequest request, Parameters in, IntFunction<Op> change) {
     String path = in.path("path");
-    Write write = new Write(clients, request, in, path);
+    List<Op> guard = Write.guardOf(in);
     QuorateClient client = clients.of(request.user());
-    if (!write.hasKey() && !in.has("ifRevision")) {
+    if (!in.has("ifRevision")) {
       // This needs no read, and so no permission to read.
-      return write.run(
-          client,
-          (once, further) ->
-              multi(once, List.of(change.apply(WriteOp.ANY_VERSION)), further.ops(null))
-                  .thenApply(done -> written(path, done.results().get(0).stat())));
+      return multi(request, client, List.of(change.apply(WriteOp.ANY_VERSION)), guard)
+          .thenApply(done -> written(path, done.results().get(0).stat()));
     }
-    return write.repeat(
-        client,
-        (inTime, further) ->
-            inTime
-                .existsAsync(path, Consistency.LINEARIZABLE)
-                .thenCompose(
-                    found -> {
-                      ZnodeStat stat = found.orElse(null);
-                      write.checkRevision(stat);
-                      if (stat == null) {
-                        throw HttpProblem.Code.NOT_FOUND.because(
-                            "The znode %s does not exist.", path);
-                      }
-                      List<Op> ops =
-                          List.of(Op.checkCzxid(path, stat.czxid()), change.apply(stat.version()));
-                      return multi(inTime, ops, further.ops(stat))
-                          .thenApply(done -> written(path, done.results().get(1).stat()));
-                    }));
+    return new Attempts(client, path)
+        .repeat(
+            inTime ->
+                inTime
+                    .existsAsync(path, Consistency.LINEARIZABLE)
+                    .thenCompose(
+                        found -> {
+                          ZnodeStat stat = found.orElse(null);
+                          Write.checkRevision(in, path, stat);
+                          if (stat == null) {
+                            throw HttpProblem.Code.NOT_FOUND.because(
+                                "The znode %s does not exist.", path);
+                          }
+                          List<Op> ops =
+                              List.of(
+                                  Op.checkCzxid(path, stat.czxid()), change.apply(stat.version()));
+                          return multi(request, inTime, ops, guard)
+                              .thenApply(done -> written(path, done.results().get(1).stat()));
+                        }));
   }
 
   /**
@@ -218,8 +214,9 @@ final class Znodes {
   }
 
   private static CompletableFuture<MultiResult> multi(
-      QuorateClient client, List<Op> ops, List<Op> also) {
-    return client.multiAsync(Stream.concat(ops.stream(), also.stream()).toList());
+      ApiRequest request, QuorateClient client, List<Op> ops, List<Op> guard) {
+    request.requireCurrent();
+    return client.multiAsync(Stream.concat(ops.stream(), guard.stream()).toList());
   }
 
   CompletableFuture<Done> requeue(ApiRequest request, Parameters in) {

@@ -192,43 +192,39 @@ class DataTest extends HttpFixture {
   }
 
   @Test
-  void idempotencyKey_makesEveryWriteHappenOnce_atAnyServer() {
+  void conditionalWrite_happensOnce_atAnyServer_andLeavesNothingElse() {
     Caller http = start(3);
-    String lease = http.lease();
+    String a = http.post("znodes/create", "path", "/a").text("revision");
+    String b = http.post("znodes/create", "path", "/b").text("revision");
+    String c = http.post("config/set", "path", "/c", "value", "1").text("revision");
+    http.post("config/set", "path", "/d/x", "value", "1").ok();
+    int newest = http.get("config/releases?path=/d").ok().path("newest").asInt();
+    Object values = Map.of("x", Map.of("value", "2"));
     List<List<Object>> writes =
         List.of(
-            List.of("znodes/create", "path", "/a/b", "parents", true),
-            List.of("znodes/create", "path", "/a/item-", "sequential", true),
-            List.of("znodes/create", "path", "/a/", "sequential", true, "lease", lease),
-            List.of("znodes/set", "path", "/a/b", "value", "1"),
-            List.of("config/set", "path", "/c", "value", "1", "ifRevision", "0"),
-            List.of("config/set", "path", "/c", "value", "2"),
-            List.of("znodes/delete", "path", "/a/b"));
-    List<JsonNode> answers = new ArrayList<>();
-    for (int round = 0; round < 2; round++) {
-      for (int i = 0; i < writes.size(); i++) {
-        List<Object> write = writes.get(i);
-        String key = "key-" + i;
+            List.of("znodes/create", "path", "/e"),
+            List.of("znodes/set", "path", "/a", "value", "1", "ifRevision", a),
+            List.of("znodes/delete", "path", "/b", "ifRevision", b),
+            List.of("config/set", "path", "/c", "value", "2", "ifRevision", c),
+            List.of("config/publish", "path", "/d", "values", values, "ifNewest", newest, "ask", false));
+    for (List<Object> write : writes) {
+      Object[] fields = write.subList(1, write.size()).toArray();
+      List<String> codes = new ArrayList<>();
+      for (int round = 0; round < 2; round++) {
         Stream.of(1, 2, 3)
-            .map(
-                id ->
-                    at(id)
-                        .with("Idempotency-Key", key)
-                        .postAsync((String) write.get(0), write.subList(1, write.size()).toArray()))
+            .map(id -> at(id).postAsync((String) write.get(0), fields))
             .toList()
-            .forEach(reply -> answers.add(reply.join().ok()));
-        assertThat(answers.subList(answers.size() - 3, answers.size()))
-            .containsOnly(answers.get(3 * i));
+            .forEach(reply -> codes.add(reply.join().code()));
       }
+      assertThat(codes)
+          .as("%s", write)
+          .containsOnlyOnce("")
+          .isSubsetOf("", "already-exists", "revision-mismatch");
     }
 
-    assertThat(http.get("znodes/children?path=/a").ok().path("children")).hasSize(2);
-    assertThat(http.get("config?path=/c").text("version")).isEqualTo("1");
-    assertThat(
-            http.with("Idempotency-Key", "key-5")
-                .post("config/set", "path", "/c", "value", "3")
-                .code())
-        .isEqualTo("key-reused");
+    assertThat(http.get("znodes/children?path=/").ok().path("children"))
+        .extracting(JsonNode::asText)
+        .containsExactly("a", "c", "d", "e", "zookeeper");
   }
 
   @Test

@@ -41,28 +41,6 @@ class ErrorsTest extends HttpFixture {
     assertThat(http.get("services/instances?service=s").ok().path("instances")).hasSize(1);
   }
 
-  @Test
-  @Tag("slow")
-  void blockedFolderOfReceipts_isNamed_andIsNoMistakeOfTheCaller() throws IOException {
-    Caller http = start(1);
-    http.post("znodes/create", "path", "/.receipt-http", "lease", http.lease()).ok();
-    http.post("znodes/create", "path", "/a").ok();
-    RawConnection connection = closing(new RawConnection(http.port));
-
-    assertThat(Operation.all())
-        .filteredOn(operation -> operation.headers().containsKey(Operation.KEY))
-        .isNotEmpty()
-        .allSatisfy(
-            operation -> {
-              String path = operation.id().equals("createZnode") ? "/b" : "/a";
-              Call call =
-                  operation.with(Map.of("path", path, "value", "x")).header(Operation.KEY, "k");
-              RawConnection.Answer answer = connection.ask(call);
-              assertThat(answer.code()).isEqualTo("unavailable");
-              assertThat(answer.body()).contains("/.receipt-http");
-            });
-  }
-
   /** The schema allows most of these values, so the endpoints must check them. */
   @Test
   @Tag("slow")

@@ -136,13 +136,11 @@ class LeasesTest extends HttpFixture {
   }
 
   @Test
-  void idempotencyKey_isRefusedWhereItHasNoEffect() throws IOException {
+  void idempotencyKey_isNeverIgnored() throws IOException {
     String lease = start(1).lease();
     for (Operation operation : Operation.all()) {
-      if (!operation.headers().containsKey(Operation.KEY)) {
-        Answer answer = ask(1, call(operation.id(), lease, "a").header(Operation.KEY, "k"));
-        assertThat(answer.body()).contains("invalid-request", "takes no Idempotency-Key");
-      }
+      Answer answer = ask(1, call(operation.id(), lease, "a").header("Idempotency-Key", "k"));
+      assertThat(answer.body()).contains("invalid-request", "takes no Idempotency-Key");
     }
   }
 

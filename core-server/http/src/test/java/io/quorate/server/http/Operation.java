@@ -21,8 +21,6 @@ import java.util.TreeMap;
  */
 public record Operation(
     String id, String method, String path, JsonNode schema, Map<String, JsonNode> headers) {
-  public static final String KEY = "Idempotency-Key";
-
   public static List<Operation> all() {
     Description description = new Description();
     JsonNode document = Contract.document();

@@ -236,9 +236,10 @@ class RolloutsTest extends HttpFixture {
         .releases("/c")
         .setPolicy("", Stages.parse("zone=a").observe(Duration.ZERO).withApproval());
     assertThat(status("/policy/stages")).isEqualTo("zone=a,100%");
-    Caller keyed = http.with(Operation.KEY, "k");
+    String before = http.get("config?path=" + PATH).text("revision");
+    Object[] once = {"waitMillis", 0, "ifRevision", before};
 
-    Reply begun = set(keyed, "2", "waitMillis", 0).join();
+    Reply begun = set(http, "2", once).join();
     assertThat(begun.status()).isEqualTo(202);
     assertThat(reader.serve(() -> status("/rollouts/0/phase").equals("waiting")))
         .containsExactly("candidate 2");
@@ -249,9 +250,8 @@ class RolloutsTest extends HttpFixture {
     assertThat(reader.serve(http.postAsync("config/rollouts/wait", ticket)::isDone))
         .containsExactly("apply 2");
 
-    assertThat(set(keyed, "2", "waitMillis", 0).join().text("revision"))
-        .isNotEmpty()
-        .isEqualTo(http.post("config/rollouts/wait", ticket).text("revision"));
+    assertThat(http.post("config/rollouts/wait", ticket).text("revision")).isNotEmpty();
+    assertThat(set(http, "2", once).join().code()).isEqualTo("revision-mismatch");
     assertThat(stage("3").join().code()).isEqualTo("invalid-request");
     assertThat(set(http, "3", "ifRevision", "0").join().code()).isEqualTo("revision-mismatch");
     assertThat(
@@ -262,7 +262,7 @@ class RolloutsTest extends HttpFixture {
     assertThat(http.post("znodes/set", "path", PATH, "value", "3").code()).isEqualTo("conflict");
     set(http, "3", "force", true).join().ok();
     http.post("config/rollback", "path", "/c", "release", 1, "ask", false).ok();
-    assertThat(set(keyed, "2", "waitMillis", 0).join().code()).isEqualTo("conflict");
+    assertThat(set(http, "2", once).join().code()).isEqualTo("revision-mismatch");
     assertThat(stored()).isEqualTo("1");
   }
 

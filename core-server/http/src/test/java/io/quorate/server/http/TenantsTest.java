@@ -38,8 +38,8 @@ class TenantsTest extends HttpFixture {
   private static final List<Operation> ALL = Operation.all();
   private static final List<Operation> FOLLOWABLE =
       ALL.stream().filter(Operation::isFollowable).toList();
-  private static final List<Operation> KEYED =
-      ALL.stream().filter(each -> each.headers().containsKey(Operation.KEY)).toList();
+  private static final List<Operation> WRITES =
+      Stream.of("setConfig", "createZnode", "setZnode", "deleteZnode").map(Operation::of).toList();
 
   /** A line with another salt would revoke her login. */
   private final String lineOfAnn = Users.passwordLine("ann", "password", 1_000);
@@ -280,7 +280,7 @@ class TenantsTest extends HttpFixture {
   }
 
   @Test
-  void quota_limitsEveryOperationThatAddsSomething_andTheReceipts() throws Exception {
+  void quota_limitsEveryOperationThatAddsSomething_butNoRewrite() throws Exception {
     QuorateClient admin = startTenants();
     ask(BOB, "setConfig").text("revision");
     limit(
@@ -298,8 +298,7 @@ class TenantsTest extends HttpFixture {
         assertThat(answer.code()).as("%s: %s", operation, answer).isEqualTo("limit-reached");
       }
     }
-    Call keyed = call(BOB, "setZnode").header(Operation.KEY, "k");
-    assertThat(connect().ask(keyed).code()).isEqualTo("limit-reached");
+    ask(BOB, "setZnode", "value", "").text("revision");
     assertThat(admin.children("/bob").names()).isEqualTo(before);
     ask(ANN, "setConfig", "path", "/ann/a", "value", "longer data").text("revision");
   }
@@ -311,39 +310,13 @@ class TenantsTest extends HttpFixture {
   }
 
   @Test
-  void idempotencyKeys_belongToTheirUser_andTheirReceiptsToItsSubtree() throws Exception {
-    QuorateClient admin = startTenants();
-    ask(BOB, "setConfig").text("revision");
-    ask(ANN, "setConfig", "path", "/ann/a").text("revision");
-    usual.remove("lease");
-    for (Operation operation : KEYED) {
-      String name = operation.id().matches("(create|delete)Znode") ? "/b" : "/a";
-      Call ofBob = call(BOB, operation.id(), "path", "/bob" + name);
-      Answer first = connect().ask(ofBob.header(Operation.KEY, operation.id()));
-
-      Call replay = call(ANN, operation.id(), "path", "/bob" + name);
-      assertThat(connect().ask(replay.header(Operation.KEY, operation.id())).code())
-          .isEqualTo("forbidden");
-      Call ofAnn = call(ANN, operation.id(), "path", "/ann" + name);
-      assertThat(connect().ask(ofAnn.header(Operation.KEY, operation.id())).text("path"))
-          .isEqualTo("/ann" + name);
-      assertThat(first.text("path")).isEqualTo("/bob" + name);
-      assertThat(connect().ask(ofBob.header(Operation.KEY, operation.id()))).isEqualTo(first);
-    }
-    assertThat(admin.children("/").names()).containsExactlyInAnyOrder("ann", "bob", "zookeeper");
-    for (String name : admin.children("/bob").names()) {
-      assertThat(admin.getAcl("/bob/" + name).acl()).isEqualTo(ownedBy("bob"));
-    }
-  }
-
-  @Test
   void conditionsOfAWrite_tellNothingAboutTheZnodesOfOthers() throws Exception {
     startTenants();
     Answer grant = ask(BOB, "acquireLock", "path", "/bob/lock");
     String revision = ask(BOB, "setConfig").text("revision");
     ask(ANN, "setConfig", "path", "/ann/a").text("revision");
     usual.remove("lease");
-    for (Operation operation : KEYED) {
+    for (Operation operation : WRITES) {
       for (String token : List.of(grant.text("fencingToken"), "1")) {
         Object guard = Map.of("znode", grant.text("znode"), "fencingToken", token);
         String path = operation.id().equals("createZnode") ? "/ann/b" : "/ann/a";

@@ -39,7 +39,6 @@ public final class HttpProblem extends RuntimeException {
     LEASE_ENDED(410),
     TOO_LARGE(413),
     OTHER_SERVER(421),
-    KEY_REUSED(422),
     LIMIT_REACHED(429),
     INTERNAL_ERROR(500),
     UNAVAILABLE(503),

@@ -135,7 +135,6 @@ final class HttpTarget implements FuzzTarget {
             "Last-Event-ID", List.of("0"))
         .forEach((name, texts) -> known.put(name, new ArrayList<>(texts)));
     known.put("paths", List.of(root + "-read"));
-    known.put(Operation.KEY, List.of(root + "-1", root + "-2", root + "-3"));
     return known;
   }
 

@@ -843,8 +843,7 @@ class AccessMatrixTest {
       ofOwner.remove("lease");
     }
     List<Call> calls = row.calls(ofOwner);
-    // A change can run only once. The last form has the most parts, such as a receipt.
-    for (Call call : row.effect().equals("-") ? calls : List.of(calls.get(calls.size() - 1))) {
+    for (Call call : calls) {
       Answer answer = ask(Actor.OWNER, call);
       assertThat(outcomeOf(answer)).as("%s: %s", call, answer).isEqualTo("ok");
       for (String name : List.of("fencingToken", "reader")) {

@@ -80,9 +80,6 @@ final class HttpAccessMatrix {
       fields.putAll(Map.of("paths", List.of("/billing/leaked"), "task", 1, "stage", 2));
       Call plain = operation.with(fields);
       List<Call> calls = new ArrayList<>(List.of(plain));
-      if (operation.headers().containsKey(Operation.KEY)) {
-        calls.add(plain.header(Operation.KEY, operation.id()));
-      }
       if (operation.isFollowable()) {
         calls.add(plain.streamed());
         fields.put("after", "0");
