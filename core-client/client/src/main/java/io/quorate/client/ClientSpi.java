@@ -4,8 +4,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.ConnectionSecurity;
+import io.quorate.data.ZnodeStat;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,6 +45,18 @@ public interface ClientSpi {
   static QuorateClient withReadLimit(QuorateClient client, long bytesMax) {
     DefaultQuorateClient view = (DefaultQuorateClient) client;
     return view.with(view.requestTimeout(), new ReadLimit(bytesMax));
+  }
+
+  /**
+   * Reads an ephemeral znode of the present session, without waiting for earlier requests. The
+   * result can therefore lack their changes. It fails at once if there is no connection.
+   *
+   * @param client the client that owns the znode
+   * @param path the path of the znode
+   * @return its stat; empty if it is missing or does not belong to the session
+   */
+  static CompletableFuture<Optional<ZnodeStat>> peek(QuorateClient client, String path) {
+    return ((DefaultQuorateClient) client).peek(path);
   }
 
   /**

@@ -384,6 +384,12 @@ final class DefaultQuorateClient extends QuorateClient {
         counting -> core.submit(call(op.title(), path, List.of(), counting), request, deadline));
   }
 
+  /** See {@link ClientSpi#peek}. */
+  CompletableFuture<Optional<ZnodeStat>> peek(String path) {
+    Call<Optional<ZnodeStat>> call = call("peek", path, List.of(), Converters::existence);
+    return core.submit(call, new SessionRequest.Peek(paths.inside(Paths.valid(path))), deadline());
+  }
+
   private WatchTarget oneShot(String path, WatchListener listener) {
     return new WatchTarget(
         listeners, paths, path, listener, CompletableFuture.completedFuture(null), () -> {});

@@ -92,6 +92,8 @@ public final class NativeCodec {
           Wire.Ping.newBuilder().setPingId(ping.pingId()).setConfirmedUpTo(ping.confirmedUpTo()));
     } else if (message instanceof ClientMessage.Sync sync) {
       frame.setSync(Wire.Sync.newBuilder().setXid(sync.xid()));
+    } else if (message instanceof ClientMessage.Peek peek) {
+      frame.setPeek(Wire.Peek.newBuilder().setXid(peek.xid()).setPath(peek.path()));
     } else if (message instanceof ClientMessage.AddWatch add) {
       frame.setAddWatch(
           Wire.AddWatch.newBuilder()
@@ -147,6 +149,7 @@ public final class NativeCodec {
           new ClientMessage.Ping(
               frame.getPing().getPingId(),
               WireValues.atLeast(0, frame.getPing().getConfirmedUpTo(), "confirmed_up_to"));
+      case PEEK -> new ClientMessage.Peek(frame.getPeek().getXid(), frame.getPeek().getPath());
       case SYNC -> new ClientMessage.Sync(frame.getSync().getXid());
       case ADD_WATCH ->
           new ClientMessage.AddWatch(

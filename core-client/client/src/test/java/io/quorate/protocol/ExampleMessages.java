@@ -87,6 +87,7 @@ public final class ExampleMessages {
     messages.add(new ClientMessage.Sync(4));
     messages.add(new ClientMessage.AddWatch(4, 1, "/w", WatchKind.PERSISTENT_RECURSIVE));
     messages.add(new ClientMessage.RemoveWatch(4, 1));
+    messages.add(new ClientMessage.Peek(4, "/a"));
     messages.add(
         new ClientMessage.ResumeWatches(
             4,

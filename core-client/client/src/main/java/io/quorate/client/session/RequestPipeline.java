@@ -6,6 +6,7 @@ import io.quorate.client.session.SessionOutput.WatchNotice;
 import io.quorate.data.Credential;
 import io.quorate.data.OpResult;
 import io.quorate.data.WatchKind;
+import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -37,6 +38,9 @@ final class RequestPipeline {
 
   /** The accepted credentials without duplicates, in the order in which they are presented. */
   private final List<Credential> credentials;
+
+  /** The peeks in flight, by their xids. They are outside the order of the other requests. */
+  private final TreeMap<Long, Pending> peeks = new TreeMap<>();
 
   /**
    * @param servers knows why there is no response from a server
@@ -81,6 +85,32 @@ final class RequestPipeline {
       }
     }
     queue.add(request, submit.handle(), submit.deadlineNanos());
+  }
+
+  /** Sends a peek ahead of all waiting requests. Fails it if there is no connection. */
+  void peek(SessionRequest.Peek request, Object handle, boolean isConnected) {
+    Pending pending = queue.create(request);
+    pending.handle = handle;
+    if (isConnected) {
+      peeks.put(pending.xid, pending);
+      out.accept(new SessionOutput.Send(new ClientMessage.Peek(pending.xid, request.path())));
+    } else {
+      fail(pending, Reason.UNAVAILABLE, servers.describe());
+    }
+  }
+
+  /** Settles a peek; returns false if the response belongs to another request. */
+  boolean peeked(ServerMessage.Response response) {
+    Pending pending = peeks.remove(response.xid());
+    if (pending != null) {
+      finish(pending, new SessionOutput.Answered(response.result(), response.zxid()));
+    }
+    return pending != null;
+  }
+
+  private void failPeeks() {
+    peeks.values().forEach(each -> fail(each, Reason.UNAVAILABLE, "the connection has ended"));
+    peeks.clear();
   }
 
   private void removeWatch(SessionRequest.RemoveWatch remove) {
@@ -240,6 +270,7 @@ final class RequestPipeline {
   }
 
   void connectionLost() {
+    failPeeks();
     queue.connectionLost();
     watches.connectionLost();
   }
@@ -273,6 +304,7 @@ final class RequestPipeline {
 
   /** Completes all requests, because the client is closed. */
   void close(String reason) {
+    failPeeks();
     watches.table.sessionEnded().forEach(out);
     for (Pending pending : queue.takeAll()) {
       fail(pending, pending.mayTakeEffect() ? Reason.OUTCOME_UNKNOWN : Reason.CLOSED, reason);

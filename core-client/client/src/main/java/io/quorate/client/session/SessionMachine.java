@@ -171,6 +171,8 @@ public final class SessionMachine {
         out.add(
             new SessionOutput.Complete(
                 submit.handle(), new SessionOutput.Unanswered(Reason.CLOSED, CLIENT_CLOSED)));
+      } else if (submit.request() instanceof SessionRequest.Peek peek) {
+        requests.peek(peek, submit.handle(), link.isUp());
       } else {
         requests.submit(submit, now);
       }
@@ -454,6 +456,9 @@ public final class SessionMachine {
   }
 
   private void answered(ServerMessage.Response response, long now) {
+    if (requests.peeked(response)) {
+      return;
+    }
     Pending pending = queue.oldestInFlight();
     if (pending == null || pending.xid != response.xid()) {
       serverFault("it answered out of order", now);

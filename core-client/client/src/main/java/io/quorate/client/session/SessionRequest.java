@@ -54,6 +54,9 @@ public sealed interface SessionRequest {
     }
   }
 
+  /** See {@link ClientMessage.Peek}. It is sent at once or not at all, and never repeated. */
+  record Peek(String path) implements SessionRequest {}
+
   /** Waits until the server has applied every write that was acknowledged before. */
   record Sync() implements SessionRequest {}
 

@@ -95,6 +95,12 @@ public sealed interface ClientMessage {
   record Read(long xid, ReadOp op, long watchId, boolean linearizable) implements ClientMessage {}
 
   /**
+   * Asks for the stat of an ephemeral znode of this session. The response overtakes those of
+   * earlier requests, so it waits for no write. Any other znode counts as missing.
+   */
+  record Peek(long xid, String path) implements ClientMessage {}
+
+  /**
    * Waits until this server has applied every write that was acknowledged to any client before this
    * message was sent. The server needs a majority for this.
    */

@@ -19,7 +19,6 @@ import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
-import io.quorate.server.web.User;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -239,25 +238,24 @@ final class Grants {
               if (!LeasedQueue.isComplete(znode, open.ephemerals())) {
                 throw lost(queue, token);
               }
-              return confirm(request.user(), queue, znode)
+              return clients
+                  .readState(request.user(), state -> confirm(state, queue, znode))
                   .thenApply(stat -> Grant.of(znode, stat.version() > 0, open.timeoutMillis()));
             });
   }
 
   /** Returns the stat of a request, and fails unless it is granted. */
-  private CompletableFuture<ZnodeStat> confirm(User user, LeasedQueue queue, Ephemeral znode) {
-    // The pages wait for their turn like other large reads, but their sum has no limit.
+  private CompletableFuture<ZnodeStat> confirm(
+      QuorateClient state, LeasedQueue queue, Ephemeral znode) {
     CompletableFuture<Boolean> waiting =
-        granted.contains(znode.czxid())
-            ? completedFuture(false)
-            : clients.read(user, limited -> queue.waits(clients.of(user), znode));
+        granted.contains(znode.czxid()) ? completedFuture(false) : queue.waits(state, znode);
     return waiting
         .thenCompose(
             waits -> {
               if (waits) {
                 throw lost(queue, znode.czxid());
               }
-              return clients.of(user).existsAsync(znode.path());
+              return state.existsAsync(znode.path());
             })
         .thenApply(
             found -> {

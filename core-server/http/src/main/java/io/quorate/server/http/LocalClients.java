@@ -7,6 +7,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.SessionDriver;
+import io.quorate.client.connection.SessionIo;
 import io.quorate.client.connection.SessionRunner;
 import io.quorate.client.session.SessionConfig;
 import io.quorate.recipes.internal.Futures;
@@ -44,6 +45,9 @@ final class LocalClients {
 
   private final Cache<User, Entry> clients;
 
+  /** The clients of {@link #readState}. They have no session that would need to be closed. */
+  private final Cache<User, Entry> stateReaders;
+
   private final Worker parser;
 
   private record Entry(QuorateClient client, ReadLimiter reads) {}
@@ -59,6 +63,12 @@ final class LocalClients {
             .<User, Entry>removalListener(
                 (user, entry, cause) -> Objects.requireNonNull(entry).client().close())
             .build();
+    stateReaders =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .expireAfterAccess(IDLE_MAX)
+            .maximumSize(server.config().client().connectionsMax())
+            .build();
     var unused = Threads.every(scheduler.loop(), TIMEOUT, clients::cleanUp);
   }
 
@@ -71,6 +81,23 @@ final class LocalClients {
   <T> CompletableFuture<T> read(User user, Function<QuorateClient, CompletableFuture<T>> read) {
     Entry entry = use(user);
     return entry.reads().run(entry.client(), read);
+  }
+
+  /**
+   * Runs reads with a {@link StateReader}, which has all permissions. They wait only for other such
+   * reads of the user.
+   */
+  <T> CompletableFuture<T> readState(
+      User user, Function<QuorateClient, CompletableFuture<T>> read) {
+    Entry entry =
+        stateReaders.get(
+            user,
+            any ->
+                entryOf(
+                    user,
+                    runBy(user, (io, sink) -> new StateReader(server, scheduler.of(user), sink))));
+    // The pages of a long queue come one after the other, so their sum needs no limit.
+    return entry.reads().run(entry.client(), limited -> read.apply(entry.client()));
   }
 
   /** Like {@link #read}, with a thread for syntax checks, which would stall the event loop. */
@@ -114,9 +141,12 @@ final class LocalClients {
   private Entry connect(User user) {
     QuorateClient client =
         builder(user).clientName(user.via() + " of server " + server.id()).build();
+    return entryOf(user, client.spi().onIoThread());
+  }
+
+  private Entry entryOf(User user, QuorateClient client) {
     return new Entry(
-        client.spi().onIoThread(),
-        new ReadLimiter(scheduler.of(user), server.config().client().pendingBytesMax()));
+        client, new ReadLimiter(scheduler.of(user), server.config().client().pendingBytesMax()));
   }
 
   /** Returns a builder for a client with a session of its own. Thread-safe. */
@@ -126,6 +156,11 @@ final class LocalClients {
 
   /** Returns a client whose requests run in the session of a lease. */
   QuorateClient inSession(User user, LeaseSession session) {
+    return runBy(user, session::runner);
+  }
+
+  private QuorateClient runBy(
+      User user, BiFunction<SessionIo, SessionDriver.Sink, SessionRunner> runner) {
     LocalIo io =
         new LocalIo(server, scheduler, user, lastConnectionId::decrementAndGet) {
           @Override
@@ -134,7 +169,7 @@ final class LocalClients {
               LongSupplier clock,
               LongSupplier random,
               SessionDriver.Sink sink) {
-            return session.runner(this, sink);
+            return runner.apply(this, sink);
           }
         };
     return builder(io).build().spi().onIoThread();

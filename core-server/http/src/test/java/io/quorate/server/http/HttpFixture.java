@@ -13,6 +13,7 @@ import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.status.NodeObserver;
+import io.quorate.server.storage.Disk;
 import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -81,13 +81,17 @@ abstract class HttpFixture {
                   (where, cause) -> faults.add(where + ": " + cause),
                   newMeters(),
                   new NodeObserver() {},
-                  UnaryOperator.identity(),
+                  this::wrap,
                   clock,
                   true));
       servers.add(server);
     }
     Await.until("all servers to serve", () -> servers.stream().allMatch(QuorateServer::serves));
     return at(1);
+  }
+
+  Disk wrap(Disk disk) {
+    return disk;
   }
 
   MeterRegistry newMeters() {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * applied here.
  */
 public final class Confirmations {
+  /** The session of a ping that only waits for the entries that are committed already. */
+  static final long NOBODY = -1;
+
   /**
    * A request that waits.
    *
@@ -80,6 +83,7 @@ public final class Confirmations {
     }
     Set<Long> touched = new LinkedHashSet<>();
     pings.forEach(ping -> touched.add(ping.touchedSession()));
+    touched.remove(NOBODY);
     underWay.put(lastToken, pings);
     return new Batch(lastToken, ConfirmKind.PING, List.copyOf(touched));
   }

@@ -7,6 +7,7 @@ import io.quorate.data.ReadOp;
 import io.quorate.data.WatchKind;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.members.MembersZnode;
@@ -101,6 +102,14 @@ final class ReadPath {
       }
     }
     return answer(connection, pending.message(), pending.identities());
+  }
+
+  /** Answers a peek. It shows only znodes of the session, so it needs no permission. */
+  ServerMessage.Response peek(ClientState connection, ClientMessage.Peek peek) {
+    OpResult found = applied.machine().read(new ReadOp.Exists(peek.path()));
+    ZnodeStat stat = found instanceof OpResult.Existence existence ? existence.stat() : null;
+    boolean isOwn = stat != null && stat.ephemeralOwner() == connection.sessionId();
+    return response(peek.xid(), new OpResult.Existence(isOwn ? stat : null));
   }
 
   void endTurn() {

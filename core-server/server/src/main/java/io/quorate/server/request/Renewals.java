@@ -66,8 +66,9 @@ public final class Renewals {
           }
         };
     if (applied.machine().session(sessionId) == null) {
-      // Another server may have opened it a moment ago.
-      confirmations.sync(() -> !result.isDone(), touch);
+      // Another server may have opened it a moment ago. A sync would wait for pending writes.
+      confirmations.add(
+          new Confirmations.Waiter(() -> !result.isDone(), Confirmations.NOBODY, touch));
     } else {
       touch.run();
     }

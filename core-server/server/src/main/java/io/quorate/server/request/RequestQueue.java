@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * client that sends many or large requests therefore delays only itself.
  *
  * <p>Large answers also have a limit for each turn of the node, because the turn has to copy and
- * encrypt them. A client that does not read its answers is skipped until it does. Pings go first,
- * because a session must not expire while its ping waits.
+ * encrypt them. A client that does not read its answers is skipped until it does. Pings and peeks
+ * go first, because a session or a lock must not end while they wait.
  *
  * <p>Expensive writes wait while the server has too much work in flight. Their clients get equal
  * shares of that work, in the same way as of the bytes.
@@ -175,7 +175,8 @@ final class RequestQueue {
     if (client == null) {
       return;
     }
-    if (request.message() instanceof ClientMessage.Ping) {
+    if (request.message() instanceof ClientMessage.Ping
+        || request.message() instanceof ClientMessage.Peek) {
       pings.add(request);
       return;
     }

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A deletion goes unnoticed before the first read, after an event, and while a new connection
  * restores the watch. Pings extend the session even then. So the safe time of a lock stands still
  * until a read has found its znode, or it could outlast the placeholder of a {@link Break}.
+ *
+ * <p>That read waits behind the earlier writes of the session, and a server without memory refuses
+ * its watch. Meanwhile, {@linkplain ClientSpi#peek peeks} find the znode and move the limit on.
  */
 final class OwnZnode implements Subscription {
   private static final Duration RETRY = Duration.ofMillis(200);
@@ -62,6 +65,7 @@ final class OwnZnode implements Subscription {
   private volatile @Nullable Runnable whenUnconfirmed;
 
   private volatile Subscription limitTimer = () -> {};
+  private volatile Subscription peekTimer = () -> {};
   private volatile @Nullable Subscription connection;
   private int readsInFlight;
 
@@ -156,18 +160,7 @@ final class OwnZnode implements Subscription {
     if (whenUnconfirmed != null && connection == null) {
       connection = client.onStateChange(this::onStateChange);
     }
-    return check(
-        () ->
-            client
-                .existsAsync(znode.path(), new Watcher())
-                .whenComplete((stat, failure) -> pollIfRefused(failure)));
-  }
-
-  /** A server without memory for the watch still answers plain reads, which keep the grant safe. */
-  private void pollIfRefused(@Nullable Throwable failure) {
-    if (failure != null && readsInFlight == 1 && shouldRetry(Futures.unwrap(failure))) {
-      var unused = check(() -> client.existsAsync(znode.path()));
-    }
+    return check(() -> client.existsAsync(znode.path(), new Watcher()));
   }
 
   private void onStateChange(ConnectionState state) {
@@ -182,18 +175,43 @@ final class OwnZnode implements Subscription {
     stopSafeTime();
     Retry retry = Retries.withBackoff(client.spi(), RETRY, RETRY, this::shouldRetry);
     return Retries.run(retry, this::schedule, read)
-        .thenAcceptAsync(
-            stat -> {
-              if (stat.isEmpty() || stat.get().czxid() != znode.czxid()) {
-                whenGone.run();
-                return;
-              }
-              resumeSafeTime(before);
-              if (stat.get().version() > ownWrites.get()) {
-                recalled.complete(null);
-              }
-            },
-            client.spi().executor());
+        .thenAcceptAsync(stat -> onRead(stat, before, 1), client.spi().executor());
+  }
+
+  private void peek() {
+    if (closed || client.sessionId() != znode.sessionId()) {
+      return;
+    }
+    Deadline before = client.safeUntil();
+    Futures.then(
+        ClientSpi.peek(client, znode.path()),
+        client.spi().executor(),
+        stat -> onRead(stat, before, 0),
+        failure -> peekLater());
+  }
+
+  private void peekLater() {
+    peekTimer.close();
+    Deadline until = limit;
+    if (until != null && !closed) {
+      Duration pause = until.remaining().dividedBy(4);
+      peekTimer = client.spi().schedule(pause.compareTo(RETRY) < 0 ? RETRY : pause, this::peek);
+    }
+  }
+
+  /**
+   * @param before the safe time of the session before the read
+   * @param endedReads 0 for a peek, after which a deletion can still go unnoticed
+   */
+  private void onRead(Optional<ZnodeStat> stat, Deadline before, int endedReads) {
+    if (stat.isEmpty() || stat.get().czxid() != znode.czxid()) {
+      whenGone.run();
+      return;
+    }
+    resumeSafeTime(before, endedReads);
+    if (stat.get().version() > ownWrites.get()) {
+      recalled.complete(null);
+    }
   }
 
   private void stopSafeTime() {
@@ -206,10 +224,10 @@ final class OwnZnode implements Subscription {
   /**
    * @param confirmed the safe time of the session before the read that has found the znode
    */
-  private void resumeSafeTime(Deadline confirmed) {
+  private void resumeSafeTime(Deadline confirmed, int endedReads) {
     if (whenUnconfirmed != null) {
       checkLimit(); // a grant that has ended must not come back
-      readsInFlight--;
+      readsInFlight -= endedReads;
       Deadline present = safeUntil();
       Deadline later = present.isBefore(confirmed) ? confirmed : present;
       setLimit(readsInFlight == 0 ? null : later);
@@ -222,6 +240,7 @@ final class OwnZnode implements Subscription {
     if (until != null && !closed) {
       limitTimer = client.spi().schedule(until.remaining(), this::checkLimit);
     }
+    peekLater();
     if (closed) {
       close(); // another thread may have missed the new timer and the listener
     }
@@ -268,6 +287,7 @@ final class OwnZnode implements Subscription {
   public void close() {
     closed = true;
     timer.close();
+    peekTimer.close();
     limitTimer.close();
     Subscription listener = connection;
     if (listener != null) {
