@@ -40,6 +40,9 @@ public final class Frontends {
   public interface Port extends AutoCloseable {
     InetSocketAddress address();
 
+    /** Returns why the port cannot answer yet; empty if it can. */
+    String whyNotReady();
+
     @Override
     void close();
   }

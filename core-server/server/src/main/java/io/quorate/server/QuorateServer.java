@@ -196,6 +196,10 @@ public final class QuorateServer implements AutoCloseable {
   }
 
   private void serveOperators(@Nullable AdminServer metricsPort, @Nullable ReadyFile readyFile) {
+    // A probe must not succeed before the HTTP API can answer.
+    if (http != null && config.client().http() && (admin != null || readyFile != null)) {
+      http.prepare();
+    }
     LiveBackups backups = new LiveBackups(() -> running.node(), recorder, config, lastBackup);
     if (admin != null) {
       if (console != null) {
@@ -309,7 +313,13 @@ public final class QuorateServer implements AutoCloseable {
   private AdminPages pages(Function<String, @Nullable MonitorPage> monitors) {
     Supplier<String> scrape =
         options.meters() instanceof PrometheusMeterRegistry prometheus ? prometheus::scrape : null;
-    return new AdminPages(this::status, this::logBusyNanos, options.clock(), scrape, monitors);
+    return new AdminPages(
+        this::status,
+        this::logBusyNanos,
+        options.clock(),
+        scrape,
+        monitors,
+        () -> dns == null ? "" : dns.whyNotReady());
   }
 
   /** Opens and starts everything. Closes it again if a part fails. */

@@ -86,6 +86,11 @@ public final class DnsServer implements Frontends.Port {
     return (InetSocketAddress) sockets.get(0).localAddress();
   }
 
+  @Override
+  public String whyNotReady() {
+    return zones.zone() == null ? "DNS has no current copy of the services" : "";
+  }
+
   private void open() {
     for (int attempt = 1; ; attempt++) {
       openTcp();

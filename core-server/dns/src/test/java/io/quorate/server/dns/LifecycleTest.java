@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.server.QuorateServer;
 import io.quorate.server.dns.Servers.Member;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.statemachine.StateDefect;
@@ -15,10 +16,12 @@ import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
+import java.net.HttpURLConnection;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -71,6 +74,27 @@ class LifecycleTest {
 
       isolate(first, others, false);
       await(first, "10.0.0.1", "10.0.0.2");
+    }
+  }
+
+  @Test
+  void readyServer_answersAtEachFrontend() throws Exception {
+    try (Servers servers = new Servers(directory, 1, "dns.services", "pay", "admin.port", 0)) {
+      Member member = servers.start(1);
+      QuorateServer server = member.server();
+      Await.until("readiness", () -> statusOf(server.adminAddress(), "/ready") == 200);
+
+      assertThat(member.resolver().ask("pay.test", A).code()).isNotEqualTo("SERVFAIL");
+      assertThat(statusOf(server.clientAddress(), "/v1/services")).isEqualTo(200);
+    }
+  }
+
+  private static int statusOf(InetSocketAddress port, String path) {
+    try {
+      URI uri = URI.create("http://127.0.0.1:" + port.getPort() + path);
+      return ((HttpURLConnection) uri.toURL().openConnection()).getResponseCode();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

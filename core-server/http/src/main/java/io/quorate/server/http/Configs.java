@@ -1,6 +1,5 @@
 package io.quorate.server.http;
 
-import io.quorate.recipes.internal.Attempts;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.Consistency;
@@ -15,6 +14,7 @@ import io.quorate.data.HistoryEntry;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.config.Documents;
 import io.quorate.recipes.config.Draft;
+import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.server.web.HttpProblem;

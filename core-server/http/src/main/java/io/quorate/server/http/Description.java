@@ -26,8 +26,7 @@ final class Description {
    * @param schema of the body, or of the query as an object
    * @param patterns the compiled patterns of the schema, by their text
    */
-  record Operation(
-      String id, String method, JsonNode schema, Map<String, Pattern> patterns) {
+  record Operation(String id, String method, JsonNode schema, Map<String, Pattern> patterns) {
     /** A release can be large, so it waits only as an {@link HttpApi.Later}. */
     boolean canWait() {
       return schema.path("properties").has("waitMillis")

@@ -25,7 +25,6 @@ import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.server.Frontends;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.base.Invariant;
-import io.quorate.server.config.HostPort;
 import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.threads.Lazy;
 import io.quorate.server.threads.Threads;
@@ -35,6 +34,7 @@ import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.HttpProtocol;
 import io.quorate.server.transport.client.PortMeters;
+import io.quorate.server.web.HostHeader;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import io.quorate.server.web.User;
@@ -97,6 +97,11 @@ public final class HttpApi implements HttpProtocol {
     public HttpProtocol start(QuorateServer server) {
       return new HttpApi(server);
     }
+  }
+
+  @Override
+  public void prepare() {
+    loop.submit(routes::get).syncUninterruptibly();
   }
 
   /** Returns the API of a server. */
@@ -174,7 +179,10 @@ public final class HttpApi implements HttpProtocol {
     }
     if (!port.config().http()) {
       return new Refusal(
-          port, HttpProblem.Code.FORBIDDEN.because("This server has client.http = off."));
+          port,
+          HttpProblem.Code.FORBIDDEN.because(
+              "This server has client.http = off, which is the default with a zoo.cfg. Set"
+                  + " quorate.client.http=on there."));
     }
     if (closed) {
       return new Refusal(
@@ -233,8 +241,8 @@ public final class HttpApi implements HttpProtocol {
   // ---- requests --------------------------------------------------------------------------------
 
   /** Answers a request from the client port. The future never fails. */
-  CompletableFuture<Response> answer(ApiRequest request) {
-    return answer(request, () -> checkOrigin(request));
+  CompletableFuture<Response> answer(ApiRequest request, Channel channel) {
+    return answer(request, () -> checkOrigin(request, channel));
   }
 
   private CompletableFuture<Response> answer(ApiRequest request, Runnable check) {
@@ -270,16 +278,11 @@ public final class HttpApi implements HttpProtocol {
   }
 
   /** A page in a browser must not use the address or the certificate of its visitor. */
-  private void checkOrigin(ApiRequest request) {
+  private void checkOrigin(ApiRequest request, Channel channel) {
     User.requireSameSite(request.headers());
-    if (HostPort.isLoopback(server.config().client().bind())
-        && request.user().verified().isEmpty()
-        && !User.hasSafeHost(request.headers())) {
-      throw HttpProblem.Code.FORBIDDEN.because(
-          "This server listens only on loopback, so it expects localhost or an IP address in the"
-              + " header Host, found '%s'. This prevents DNS rebinding. Change the header, or log"
-              + " in.",
-          request.headers().getOrDefault("host", ""));
+    // A request that lacks a required login gets the status 401 instead.
+    if (!server.config().auth().lacksIdentity(request.user().identities())) {
+      HostHeader.requireOwn(request.headers(), request.user().verified(), server.config(), channel);
     }
   }
 

@@ -440,7 +440,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       started = true;
       userQueue = scheduler.of(user);
       Futures.then(
-          userQueue.next().thenCompose(turn -> api.answer(takeRequest(headers, user))),
+          userQueue.next().thenCompose(turn -> api.answer(takeRequest(headers, user), channel)),
           userQueue,
           this::answer,
           cause -> Channels.close(channel));

@@ -1,7 +1,5 @@
 package io.quorate.server.http;
 
-import io.quorate.recipes.internal.Attempts;
-import java.util.function.Function;
 import io.quorate.client.Consistency;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.MultiResult;
@@ -15,6 +13,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.lock.LeasedQueue;
 import io.quorate.recipes.queue.QueueZnodes;
@@ -24,6 +23,7 @@ import io.quorate.server.web.Response;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

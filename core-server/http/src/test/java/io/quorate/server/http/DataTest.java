@@ -206,7 +206,16 @@ class DataTest extends HttpFixture {
             List.of("znodes/set", "path", "/a", "value", "1", "ifRevision", a),
             List.of("znodes/delete", "path", "/b", "ifRevision", b),
             List.of("config/set", "path", "/c", "value", "2", "ifRevision", c),
-            List.of("config/publish", "path", "/d", "values", values, "ifNewest", newest, "ask", false));
+            List.of(
+                "config/publish",
+                "path",
+                "/d",
+                "values",
+                values,
+                "ifNewest",
+                newest,
+                "ask",
+                false));
     for (List<Object> write : writes) {
       Object[] fields = write.subList(1, write.size()).toArray();
       List<String> codes = new ArrayList<>();

@@ -21,6 +21,7 @@ import io.quorate.server.config.UserRole;
 import io.quorate.server.security.Proof;
 import io.quorate.server.security.Security;
 import io.quorate.server.transport.Channels;
+import io.quorate.server.web.HostHeader;
 import io.quorate.server.web.HttpLogin;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
@@ -98,21 +99,39 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
           channel,
           problem.response(),
           headers -> headers.set(HttpHeaderNames.ALLOW, String.join(", ", methods)));
-    } else if (ignoresLogin(path)) {
+    } else if (roleFor(path) == UserRole.NONE && ignoresLogin()) {
       serve(channel, path, List.of());
     } else {
-      if (AdminPages.roleFor(path) == UserRole.OPERATOR) {
-        User.requireSameSite(HttpLogin.headersOf(request));
+      Map<String, String> headers = HttpLogin.headersOf(request);
+      User.requireSameSite(headers);
+      if (monitorPage != null && ignoresLogin()) {
+        requireOwnHost(channel, path, headers, List.of());
+        serve(channel, path, List.of());
+      } else {
+        logIn(channel, request, (user, proof) -> authorize(channel, path, user, headers));
       }
-      logIn(channel, request, (user, proof) -> authorize(channel, path, user));
     }
   }
 
+  private UserRole roleFor(String path) {
+    return monitorPage == null ? AdminPages.roleFor(path) : monitorPage.role();
+  }
+
   /** A probe must not wait for a login. ZooKeeper ignores the credentials of its open commands. */
-  private boolean ignoresLogin(String path) {
-    return monitorPage == null
-        ? AdminPages.roleFor(path) == UserRole.NONE
-        : monitorPage.admits(List.of());
+  private boolean ignoresLogin() {
+    return monitorPage == null || monitorPage.admits(List.of());
+  }
+
+  /** Monitors may use any name of the machine. Their pages have figures, but no znodes. */
+  private void requireOwnHost(
+      Channel channel, String path, Map<String, String> headers, List<Identity> verified) {
+    boolean isMonitor =
+        (monitorPage != null || path.equals("/metrics"))
+            && roleFor(path) != UserRole.OPERATOR
+            && !HostHeader.isFromBrowser(headers);
+    if (!isMonitor) {
+      HostHeader.requireOwn(headers, verified, security.config(), channel);
+    }
   }
 
   private void logIn(
@@ -163,8 +182,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         });
   }
 
-  private void authorize(Channel channel, String path, User user) {
-    UserRole role = monitorPage == null ? AdminPages.roleFor(path) : monitorPage.role();
+  private void authorize(Channel channel, String path, User user, Map<String, String> headers) {
+    UserRole role = roleFor(path);
     boolean admits =
         monitorPage != null
             ? monitorPage.admits(user.identities())
@@ -176,6 +195,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       }
       throw user.lacks(role);
     }
+    requireOwnHost(channel, path, headers, user.verified());
     serve(channel, path, user.identities());
   }
 

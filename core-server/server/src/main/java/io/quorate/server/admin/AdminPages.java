@@ -28,6 +28,7 @@ public final class AdminPages {
   private final NodeClock clock;
   private final @Nullable Supplier<String> metrics;
   private final Function<String, @Nullable MonitorPage> monitors;
+  private final Supplier<String> whyFrontendWaits;
 
   /**
    * @param status newest status of the node; must not wait for the node
@@ -35,13 +36,16 @@ public final class AdminPages {
    * @param metrics in the text format of Prometheus; null without a registry for it
    * @param monitors returns the page of another system for a path; null leaves the path to this
    *     server's own pages
+   * @param whyFrontendWaits returns why a frontend cannot answer; empty if all can
    */
   public AdminPages(
       Supplier<NodeStatus> status,
       LongSupplier logBusyNanos,
       NodeClock clock,
       @Nullable Supplier<String> metrics,
-      Function<String, @Nullable MonitorPage> monitors) {
+      Function<String, @Nullable MonitorPage> monitors,
+      Supplier<String> whyFrontendWaits) {
+    this.whyFrontendWaits = whyFrontendWaits;
     this.monitors = monitors;
     this.status = status;
     this.logBusyNanos = logBusyNanos;
@@ -68,7 +72,7 @@ public final class AdminPages {
       case "/live":
         return verdict(probes().live());
       case "/ready":
-        return verdict(probes().ready());
+        return verdict(ready());
       case "/status":
         return new Response(OK, JSON, JsonLine.of(status.get().toServerStatus(clock)) + "\n");
       case "/metrics":
@@ -85,8 +89,14 @@ public final class AdminPages {
 
   /** Returns why {@code /ready} fails; empty if it succeeds. */
   public String whyNotReady() {
-    Probes.Verdict verdict = probes().ready();
+    Probes.Verdict verdict = ready();
     return verdict.ok() ? "" : verdict.reason();
+  }
+
+  private Probes.Verdict ready() {
+    Probes.Verdict ofNode = probes().ready();
+    String reason = whyFrontendWaits.get();
+    return ofNode.ok() && !reason.isEmpty() ? new Probes.Verdict(false, reason) : ofNode;
   }
 
   private Probes probes() {

@@ -33,6 +33,11 @@ public interface MonitorPage {
       }
 
       @Override
+      public UserRole role() {
+        return UserRole.NONE;
+      }
+
+      @Override
       public void send(Channel channel) {
         AdminHandler.answer(channel, page);
       }

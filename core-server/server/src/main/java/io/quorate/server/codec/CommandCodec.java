@@ -17,6 +17,8 @@ import java.util.List;
  *   |  = 1    |   1  | OpenSession    origin int, tag long, secretHash bytes,       |
  *   |         |      |                timeoutMillis long, clientName string         |
  *   |         |   2  | AttachSession  origin int, tag long, session long, secretHash |
+ *   |         |      |                promised: byte; if it is 1, also             |
+ *   |         |      |                timeoutMillis long, clientName string        |
  *   |         |   3  | CloseSession   session long, attachZxid long                 |
  *   |         |   4  | ExpireSession  session long, attachZxid long                 |
  *   |         |   5  | Write          session, attachZxid, number, confirmedUpTo:   |
@@ -56,7 +58,11 @@ public final class CommandCodec {
       out.putLong(open.timeoutMillis()).putString(open.clientName());
     } else if (command instanceof Command.AttachSession attach) {
       out.putInt(attach.origin()).putLongs(attach.tag(), attach.sessionId());
-      out.putBytes(attach.secretHash());
+      Command.AttachSession.Promised promised = attach.promised();
+      out.putBytes(attach.secretHash()).putBoolean(promised != null);
+      if (promised != null) {
+        out.putLong(promised.timeoutMillis()).putString(promised.clientName());
+      }
     } else if (command instanceof Command.CloseSession close) {
       out.putLongs(close.sessionId(), close.attachZxid());
     } else if (command instanceof Command.ExpireSession expire) {

@@ -41,7 +41,14 @@ final class CommandReader {
           new Command.OpenSession(
               in.readInt(), in.readLong(), in.readBytes(), in.readLong(), in.readString());
       case ATTACH_SESSION ->
-          new Command.AttachSession(in.readInt(), in.readLong(), in.readLong(), in.readBytes());
+          new Command.AttachSession(
+              in.readInt(),
+              in.readLong(),
+              in.readLong(),
+              in.readBytes(),
+              in.readBoolean()
+                  ? new Command.AttachSession.Promised(in.readLong(), in.readString())
+                  : null);
       case CLOSE_SESSION -> new Command.CloseSession(in.readLong(), in.readLong());
       case EXPIRE_SESSION -> new Command.ExpireSession(in.readLong(), in.readLong());
       case WRITE -> readWrite();

@@ -2,6 +2,7 @@ package io.quorate.server.config;
 
 import io.quorate.server.config.Setting.Form;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * The client port, and how much its clients may use.
@@ -35,6 +36,12 @@ public record ClientConfig(
                 "Serves the HTTP API on the client port, with the same TLS, logins and connection"
                     + " limits.")
         boolean http,
+    @Setting(
+            name = "http.hosts",
+            doc =
+                "Further host names at which all HTTP ports answer without a login, such as"
+                    + " quorate.example.com or *.example.com.")
+        List<String> httpHosts,
     @Setting(
             name = "session.timeout.min",
             value = "4s",
@@ -127,6 +134,7 @@ public record ClientConfig(
         bind,
         newPort,
         http,
+        httpHosts,
         sessionTimeoutMin,
         sessionTimeoutMax,
         connections,

@@ -241,6 +241,10 @@ final class Contradictions {
         "zookeeper.metrics.bind",
         "admin.tls",
         "insecure");
+    refuse(
+        !config.client().httpHosts().stream().allMatch(host -> host.matches("(\\*\\.)?[\\w.-]+")),
+        "host names without a port, such as quorate.example.com or *.example.com",
+        "http.hosts");
     String path = zooKeeper.commandsPath();
     refuse(
         path != null && (!path.matches("/[\\w./~-]+") || path.endsWith("/")),

@@ -367,7 +367,9 @@ public final class NodeMeters implements NodeObserver {
     }
     switch (command.kind()) {
       case OPEN_SESSION -> sessionsOpened.increment();
-      case ATTACH_SESSION -> sessionsAttached.increment();
+      case ATTACH_SESSION ->
+          (((Command.AttachSession) command).promised() == null ? sessionsAttached : sessionsOpened)
+              .increment();
       case CLOSE_SESSION -> sessionsClosed.increment();
       case EXPIRE_SESSION -> sessionsExpired.increment();
       default -> {

@@ -6,6 +6,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.statemachine.Caller;
+import io.quorate.server.statemachine.Command;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
@@ -20,6 +21,8 @@ final class ClientState {
   enum Phase {
     /** The client must open or attach a session. It may ask for the status. */
     NEW,
+    /** The client knows its session, but the log must not hear of it before the login. */
+    PROMISED,
     /** The opening or attach was proposed and is not applied yet. */
     ENTERING,
     /** The connection has a session. */
@@ -27,6 +30,17 @@ final class ClientState {
     /** The connection is refused or closed. Nothing is sent or accepted any more. */
     OVER
   }
+
+  /**
+   * A session that the client knows before its login.
+   *
+   * @param opens null if the session exists already
+   */
+  record Promise(
+      long sessionId,
+      byte[] secretHash,
+      long timeoutMillis,
+      Command.AttachSession.@Nullable Promised opens) {}
 
   /** Approximate memory of an identity without its text. */
   private static final int IDENTITY_BYTES = 128;
@@ -39,6 +53,9 @@ final class ClientState {
 
   /** The secret of the session being opened; null otherwise. */
   private byte @Nullable [] newSecret;
+
+  /** Enters the promised session; null unless the connection got one before its login. */
+  private @Nullable Promise promise;
 
   private long sessionId;
   private long attachZxid;
@@ -153,7 +170,18 @@ final class ClientState {
 
   /** Whether the connection has a session, or has asked for one. */
   boolean hasSession() {
-    return isBound() || phase() == Phase.ENTERING;
+    return isBound() || phase == Phase.ENTERING || phase == Phase.PROMISED;
+  }
+
+  /** Returns the session that was promised before the login, until it is bound; otherwise null. */
+  @Nullable Promise promise() {
+    return promise;
+  }
+
+  void promise(Promise session) {
+    Invariant.check(phase == Phase.NEW, "a connection gets one promise, found %s", phase);
+    phase = Phase.PROMISED;
+    promise = session;
   }
 
   long tag() {
@@ -211,7 +239,8 @@ final class ClientState {
    * @param secret of the session to open; null for an attach
    */
   void enter(long newTag, byte @Nullable [] secret) {
-    Invariant.check(phase == Phase.NEW, "a connection enters once, found %s", phase);
+    Invariant.check(
+        phase == Phase.NEW || phase == Phase.PROMISED, "a connection enters once, found %s", phase);
     phase = Phase.ENTERING;
     tag = newTag;
     newSecret = secret;
@@ -222,6 +251,7 @@ final class ClientState {
     Invariant.check(phase == Phase.ENTERING, "only a connection that enters is bound: %s", phase);
     phase = Phase.BOUND;
     newSecret = null;
+    promise = null;
     sessionId = id;
     attachZxid = attachedAt;
   }

@@ -115,7 +115,7 @@ public final class Replies {
     ClientState answered = null;
     switch (command.kind()) {
       case OPEN_SESSION -> gate.applied(zxid, (Command.OpenSession) command, result);
-      case ATTACH_SESSION -> gate.applied(zxid, (Command.AttachSession) command, result);
+      case ATTACH_SESSION -> answered = gate.applied(zxid, (Command.AttachSession) command, result);
       case SWEEP, RAISE_VERSION, CLOSE_ROOT, EXPIRE_SESSION -> {
         // No client waits for it, or the client was told before the events.
       }

@@ -86,6 +86,7 @@ public final class RequestAdmission {
   public void tick() {
     identityLimits.tick(queue);
     expensive.tick();
+    gate.refuseLateLogins(clock.monotonicNanos());
   }
 
   /** Whether a message of a client can be handled now. */
@@ -144,8 +145,11 @@ public final class RequestAdmission {
           request(connection, message);
         }
       }
-      case ENTERING -> {
-        if (message instanceof ClientMessage.CloseSession) {
+      case PROMISED, ENTERING -> {
+        ClientState.Promise promise = connection.promise();
+        if (promise != null) {
+          logIn(connection, promise, message);
+        } else if (message instanceof ClientMessage.CloseSession) {
           connections.end(connection); // the client does not need a session any more
         } else {
           malformed(connection, "the session is not open yet", message);
@@ -172,19 +176,66 @@ public final class RequestAdmission {
   }
 
   private void enter(ClientState connection, ClientMessage message) {
+    boolean awaitsLogin =
+        authenticator.lacksIdentity(connection) && connection.client().speaksZooKeeper();
     if (authenticator.lacksIdentity(connection) && !authenticator.provesIdentityLater(connection)) {
       connections.refuse(connection, ErrorCode.AUTH_FAILED, authenticator.requirement());
     } else if (message instanceof ClientMessage.OpenSession open) {
       if (admits(connection, 0)) {
-        gate.open(connection, open);
+        gate.open(connection, open, awaitsLogin);
       }
     } else if (message instanceof ClientMessage.AttachSession attach) {
       if (admits(connection, attach.sessionId())) {
-        gate.attach(connection, attach);
+        gate.attach(connection, attach, awaitsLogin);
       }
     } else {
       malformed(connection, "the first message must open or attach a session", message);
     }
+  }
+
+  /** Handles a message of a client whose session is only promised. */
+  private void logIn(ClientState connection, ClientState.Promise promise, ClientMessage message) {
+    if (message instanceof ClientMessage.Ping && !authenticator.lacksIdentity(connection)) {
+      return; // a ping of the frontend, while the client waits for the answer to its login
+    }
+    if (!belongsToLogin(connection, message)) {
+      connections.refuse(connection, ErrorCode.AUTH_FAILED, authenticator.requirement());
+    } else if (message instanceof ClientMessage.Ping ping) {
+      // An answer would tell the client of an existing session that its timeout has restarted.
+      if (promise.opens() != null) {
+        replies.pong(connection, ping.pingId());
+      }
+    } else if (message instanceof ClientMessage.Auth auth
+        && !authenticates(connection, auth, promise.sessionId())) {
+      return;
+    } else if (authenticator.lacksIdentity(connection)) {
+      answerNow(connection, message);
+    } else {
+      // The answer waits for the session, and so do the further requests of the client.
+      connection.add(PendingRequest.local(message, connection.identities()), 0);
+      if (connection.phase() == ClientState.Phase.PROMISED) {
+        gate.enterPromised(connection, promise);
+      }
+    }
+  }
+
+  /** Adds the identity of a message. Returns false if the connection is refused instead. */
+  private boolean authenticates(ClientState connection, ClientMessage.Auth auth, long sessionId) {
+    if (!guesses.allows(
+        connection.client().hostAddress(), auth.credential(), connection.arrivedNanos())) {
+      connections.refuse(connection, ErrorCode.OVERLOADED, GuessLimit.EXCEEDED);
+      return false;
+    }
+    authenticator.add(connection, auth);
+    return admits(connection, sessionId);
+  }
+
+  private void answerNow(ClientState connection, ClientMessage message) {
+    replies.reply(
+        connection,
+        message,
+        reads.answer(connection, message, connection.identities()),
+        connection.arrivedNanos());
   }
 
   /** Refuses the connection if its identity has too many sessions. */
@@ -224,6 +275,8 @@ public final class RequestAdmission {
       replies.drain(connection);
     } else if (message instanceof ClientMessage.Ping ping) {
       ping(connection, ping.pingId());
+    } else if (message instanceof ClientMessage.Peek peek) {
+      connections.send(connection, reads.peek(connection, peek));
     } else if (message instanceof ClientMessage.CloseSession close) {
       writes.close(connection, close);
     } else if (message instanceof ClientMessage.EndLostSession end) {
@@ -253,17 +306,10 @@ public final class RequestAdmission {
       reads.refuse(connection, message, crowded);
       return;
     }
-    if (message instanceof ClientMessage.Auth auth) {
-      if (!guesses.allows(
-          connection.client().hostAddress(), auth.credential(), connection.arrivedNanos())) {
-        connections.refuse(connection, ErrorCode.OVERLOADED, GuessLimit.EXCEEDED);
-        return;
-      }
-      // Takes effect for the following requests at once, but is answered in its order.
-      authenticator.add(connection, auth);
-      if (!admits(connection, connection.sessionId())) {
-        return;
-      }
+    // Takes effect for the following requests at once, but is answered in its order.
+    if (message instanceof ClientMessage.Auth auth
+        && !authenticates(connection, auth, connection.sessionId())) {
+      return;
     }
     boolean needsIndex =
         message instanceof ClientMessage.Sync
@@ -280,11 +326,7 @@ public final class RequestAdmission {
                 replies.drain(connection);
               }));
     } else if (connection.oldest() == null && !(message instanceof ClientMessage.ResumeWatches)) {
-      replies.reply(
-          connection,
-          message,
-          reads.answer(connection, message, connection.identities()),
-          connection.arrivedNanos());
+      answerNow(connection, message);
     } else {
       connection.add(PendingRequest.local(message, connection.identities()), 0);
       replies.drain(connection);

@@ -16,13 +16,23 @@ import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.status.Shortage;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Opens, attaches, moves and ends sessions. Each of these takes effect when its command is applied.
+ *
+ * <p>ZooKeeper's clients log in only after they have got a session. If a login is required, they
+ * get a promise instead, which only this connection knows. {@link #enterPromised} writes it to the
+ * log.
  */
 final class SessionGate {
+  /** No zxid will have these bits. A promised id has 56 random ones below them. */
+  private static final long PROMISED_IDS = 0x7FL << 56;
+
   private final int nodeId;
   private final ServerState server;
   private final AppliedState applied;
@@ -35,6 +45,9 @@ final class SessionGate {
   private final ReadOnlyMode readOnlyMode;
   private final SecretHash hash = new SecretHash();
   private long lastTag;
+
+  /** The connections that have got a promise, until {@link #refuseLateLogins} forgets them. */
+  private final Set<ClientState> promised = new LinkedHashSet<>();
 
   /** Sessions whose client disconnected before it got the answer. They have to be closed. */
   private final ArrayDeque<Long> unclaimed = new ArrayDeque<>();
@@ -64,7 +77,10 @@ final class SessionGate {
     this.lastTag = secrets.nextLong();
   }
 
-  void open(ClientState connection, ClientMessage.OpenSession request) {
+  /**
+   * @param awaitsLogin whether the client only gets a promise
+   */
+  void open(ClientState connection, ClientMessage.OpenSession request, boolean awaitsLogin) {
     if (!takesSessions()) {
       if (readOnlyMode.welcomes(connection)) {
         readOnlyMode.open(connection, request);
@@ -89,6 +105,16 @@ final class SessionGate {
     }
     long timeoutMillis = limits.sessionTimeoutMillis(request.timeoutMillis());
     byte[] secret = SecretHash.newSecret(secrets);
+    if (awaitsLogin) {
+      long id = PROMISED_IDS | (secrets.nextLong() >>> Byte.SIZE);
+      var opens = new Command.AttachSession.Promised(timeoutMillis, request.clientName());
+      promise(connection, new ClientState.Promise(id, hash.of(secret), timeoutMillis, opens));
+      connections.send(
+          connection,
+          new ServerMessage.SessionOpened(
+              id, secret, timeoutMillis, applied.zxid(), limits.writesInFlightMax(), nodeId));
+      return;
+    }
     long tag = ++lastTag;
     enter(
         connection,
@@ -116,7 +142,10 @@ final class SessionGate {
     return server.serves() && server.keepsUp() && !server.holdsWrites() && !server.isLeaving();
   }
 
-  void attach(ClientState connection, ClientMessage.AttachSession request) {
+  /**
+   * @param awaitsLogin whether the client only gets a promise
+   */
+  void attach(ClientState connection, ClientMessage.AttachSession request, boolean awaitsLogin) {
     if (!takesSessions()) {
       if (!readOnlyMode.welcomes(connection) || !readOnlyMode.attach(connection, request)) {
         refuseNotServing(connection);
@@ -146,6 +175,16 @@ final class SessionGate {
       return;
     }
     byte[] secretHash = hash.of(request.secret());
+    if (awaitsLogin) {
+      Runnable answer = () -> promiseExisting(connection, request.sessionId(), secretHash);
+      if (applied.machine().session(request.sessionId()) == null) {
+        // Another server may have opened it a moment ago.
+        confirmations.sync(() -> connection.phase() == ClientState.Phase.NEW, answer);
+      } else {
+        answer.run();
+      }
+      return;
+    }
     if (applied.machine().session(request.sessionId()) != null
         && !applied.machine().mayAttach(request.sessionId(), secretHash)) {
       // Refused here, so that the attempt does not restart the timeout of the session.
@@ -160,6 +199,61 @@ final class SessionGate {
         new Command.AttachSession(nodeId, tag, request.sessionId(), secretHash),
         null,
         request.sessionId());
+  }
+
+  private void promiseExisting(ClientState connection, long id, byte[] secretHash) {
+    SessionInfo info = applied.machine().session(id);
+    if (info == null || !applied.machine().mayAttach(id, secretHash)) {
+      connections.refuse(
+          connection,
+          info == null ? ErrorCode.SESSION_EXPIRED : ErrorCode.SESSION_SECRET_MISMATCH,
+          "the session could not be attached");
+      return;
+    }
+    promise(connection, new ClientState.Promise(id, secretHash, info.timeoutMillis(), null));
+    connections.send(connection, attachedAt(applied.zxid(), info));
+  }
+
+  private void promise(ClientState connection, ClientState.Promise promise) {
+    connection.promise(promise);
+    promised.add(connection);
+  }
+
+  /** The client has logged in. It gets {@code SessionAttached} when its session is in the log. */
+  void enterPromised(ClientState connection, ClientState.Promise promise) {
+    promised.remove(connection);
+    Shortage shortage = resources.shortage(connection);
+    if (!takesSessions()) {
+      refuseNotServing(connection);
+    } else if (shortage != null && shortage.logsNothing()) {
+      connections.refuse(
+          connection, shortage.code(), "sessions cannot be attached now: " + shortage.describe());
+    } else {
+      long tag = ++lastTag;
+      Command attach =
+          new Command.AttachSession(
+              nodeId, tag, promise.sessionId(), promise.secretHash(), promise.opens());
+      enter(connection, tag, attach, null, promise.sessionId());
+    }
+  }
+
+  /** Closes the connections that have not logged in within the timeout of their session. */
+  void refuseLateLogins(long nowNanos) {
+    promised.removeIf(
+        connection -> {
+          ClientState.Promise promise = connection.promise();
+          if (promise == null || connection.phase() != ClientState.Phase.PROMISED) {
+            return true;
+          }
+          long waited = TimeUnit.NANOSECONDS.toMillis(nowNanos - connection.firstArrivedNanos());
+          boolean isLate =
+              waited > Math.max(promise.timeoutMillis(), limits.handshakeTimeout().toMillis());
+          if (isLate) {
+            connections.refuse(
+                connection, ErrorCode.AUTH_FAILED, "the client has not logged in in time");
+          }
+          return isLate;
+        });
   }
 
   private boolean refusesAsBehind(ClientState connection, long lastZxid) {
@@ -229,14 +323,15 @@ final class SessionGate {
     }
   }
 
-  void applied(long zxid, Command.AttachSession command, ApplyResult result) {
+  /** Returns the connection that has got the session; null if there is none here. */
+  @Nullable ClientState applied(long zxid, Command.AttachSession command, ApplyResult result) {
     ClientState connection =
         command.origin() == nodeId ? connections.takeEntering(command.tag()) : null;
     if (result.answer() instanceof OpResult.Failure failure) {
       if (connection != null) {
         connections.refuse(connection, failure.code(), "the session could not be attached");
       }
-      return;
+      return null;
     }
     ClientState before = connections.ofSession(command.sessionId());
     if (before != null) {
@@ -250,16 +345,19 @@ final class SessionGate {
       SessionInfo info =
           Invariant.present(
               applied.machine().session(command.sessionId()), "the attached session is not open");
-      connections.send(
-          connection,
-          new ServerMessage.SessionAttached(
-              command.sessionId(),
-              info.timeoutMillis(),
-              zxid,
-              limits.writesInFlightMax(),
-              nodeId,
-              info.lastNumber()));
+      connections.send(connection, attachedAt(zxid, info));
     }
+    return connection;
+  }
+
+  private ServerMessage attachedAt(long zxid, SessionInfo info) {
+    return new ServerMessage.SessionAttached(
+        info.id(),
+        info.timeoutMillis(),
+        zxid,
+        limits.writesInFlightMax(),
+        nodeId,
+        info.lastNumber());
   }
 
   /** Lets a session expire that its client has lost, if the secret is right. */

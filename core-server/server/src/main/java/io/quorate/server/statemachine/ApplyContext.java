@@ -21,8 +21,10 @@ import io.quorate.server.tree.TreeView;
 import io.quorate.server.tree.ZnodeTerms;
 import io.quorate.server.tree.ZnodeTree;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -200,9 +202,10 @@ final class ApplyContext {
   /**
    * Whether the caller may give this data to a znode, as far as it holds the limits of a subtree.
    *
-   * <p>That takes ADMIN on the root of the subtree, or on the nearest znode above it. Where
-   * everybody has ADMIN on {@code /} or a znode right below it, a hard limit takes an operator: it
-   * would bind all others as well, also below znodes that only they may change.
+   * <p>That takes ADMIN on the root of the subtree, or on the nearest znode above it. A hard limit
+   * binds all other clients too, so the subtree must exist and the caller must {@linkplain
+   * #administersAll administer all of it}. It takes an operator for {@code /}, and for a znode
+   * right below it on which everybody has ADMIN, because later applications will share these.
    *
    * <p>Every caller may remove the limits of a subtree that no longer exists. Otherwise a client
    * that deletes its subtree first could not remove its own limits.
@@ -220,9 +223,45 @@ final class ApplyContext {
     }
     List<Acl> acl = existing(root).acl();
     work += WriteCost.ofAcl(bytes(acl));
-    boolean isShared = root.lastIndexOf('/') == 0 && Access.allows(acl, Acl.ADMIN, List.of());
-    boolean isHard = QuotaLimits.parse(data).isHard() || quotas.isHard(subtree);
-    return caller.may(Acl.ADMIN, isShared && isHard ? List.of() : acl);
+    boolean isShared =
+        root.equals(ZnodePath.ROOT)
+            || (root.lastIndexOf('/') == 0 && Access.allows(acl, Acl.ADMIN, List.of()));
+    boolean becomesHard = QuotaLimits.parse(data).isHard();
+    if (isShared && (becomesHard || quotas.isHard(subtree))) {
+      return caller.may(Acl.ADMIN, List.of());
+    }
+    return caller.may(Acl.ADMIN, acl)
+        && (!becomesHard
+            || (root.equals(subtree) ? administersAll(subtree) : caller.may(Acl.ADMIN, List.of())));
+  }
+
+  /**
+   * Whether the caller has ADMIN on each znode below a path. A rule for a subtree needs that, or
+   * the owner of an open ancestor could stop the owner of a protected znode. The check gives up in
+   * a large subtree, which then needs an admin.
+   */
+  boolean administersAll(String path) {
+    FoundZnode top = tree.at(path);
+    if (top == null || caller.may(Acl.ADMIN, List.of())) {
+      return true;
+    }
+    long workMax = work + WriteCost.WALK_WORK_MAX;
+    ArrayDeque<Iterator<FoundZnode>> levels = new ArrayDeque<>(List.of(top.childrenAfter("")));
+    while (!levels.isEmpty()) {
+      if (!levels.element().hasNext()) {
+        levels.pop();
+        continue;
+      }
+      FoundZnode next = levels.element().next();
+      work += WriteCost.ofVisit(next.pathBytes(), bytes(next.acl()));
+      if (work > workMax || !caller.may(Acl.ADMIN, next.acl())) {
+        return false;
+      }
+      if (next.childCount() > 0) {
+        levels.push(next.childrenAfter(""));
+      }
+    }
+    return true;
   }
 
   // --- changes -----------------------------------------------------------------------------------

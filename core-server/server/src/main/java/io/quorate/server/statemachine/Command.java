@@ -5,6 +5,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.WriteOp;
 import io.quorate.server.base.InvariantViolation;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to change the replicated state. The leader gives it a zxid and a time in the log, and
@@ -74,9 +75,20 @@ public sealed interface Command {
   /**
    * Moves a session to a connection of {@code origin}. From this zxid on, commands that name an
    * older attach are refused.
+   *
+   * @param promised opens the session first; null if it must exist
    */
-  record AttachSession(int origin, long tag, long sessionId, byte[] secretHash)
-      implements Command {}
+  record AttachSession(
+      int origin, long tag, long sessionId, byte[] secretHash, @Nullable Promised promised)
+      implements Command {
+    /** Attaches an existing session. */
+    public AttachSession(int origin, long tag, long sessionId, byte[] secretHash) {
+      this(origin, tag, sessionId, secretHash, null);
+    }
+
+    /** A session whose id and secret a server has told its client before the login. */
+    public record Promised(long timeoutMillis, String clientName) {}
+  }
 
   /** Ends a session at the request of its client, and deletes its ephemeral znodes. */
   record CloseSession(long sessionId, long attachZxid) implements Command {}

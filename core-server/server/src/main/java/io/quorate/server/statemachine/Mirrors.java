@@ -122,7 +122,7 @@ final class Mirrors {
           case CALLERS, READERS -> context.may(Acl.READ, acl);
           case CANDIDATES -> mayWrite(context, path, Acl.CREATE);
           case ROLLOUTS -> mayWrite(context, path, Acl.CREATE) || ownsCandidateIn(context, subject);
-          case POLICIES -> context.may(Acl.ADMIN, acl);
+          case POLICIES -> context.may(Acl.ADMIN, acl) && context.administersAll(subject);
         };
     unless(may, ErrorCode.NO_AUTH);
     unless(!context.tree().exists(path), ErrorCode.NODE_EXISTS);

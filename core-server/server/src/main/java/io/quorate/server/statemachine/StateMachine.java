@@ -149,6 +149,14 @@ public final class StateMachine {
       }
       case ATTACH_SESSION -> {
         Command.AttachSession attach = (Command.AttachSession) command;
+        Command.AttachSession.Promised promised = attach.promised();
+        if (promised != null) {
+          sessions.open(
+              attach.sessionId(),
+              promised.timeoutMillis(),
+              attach.secretHash(),
+              promised.clientName());
+        }
         sessions.attach(attach.sessionId(), attach.secretHash(), zxid);
         yield done(zxid, List.of());
       }

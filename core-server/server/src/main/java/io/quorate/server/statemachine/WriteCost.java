@@ -63,7 +63,24 @@ public final class WriteCost {
   /** The work to create a missing parent, without the walks along its path. */
   private static final int PARENT_WORK = 4 << 10;
 
+  /** The work to look at a znode of a subtree, without its path and its list. */
+  private static final int VISIT_WORK = 1 << 9;
+
+  /** The work to check the permissions in a subtree, which is enough for about 10,000 znodes. */
+  static final int WALK_WORK_MAX = WORK_MAX / 2;
+
   private WriteCost() {}
+
+  /** Returns the work to check one znode of a subtree. */
+  static long ofVisit(int pathBytes, int aclBytes) {
+    return VISIT_WORK + 4L * pathBytes + ofAcl(aclBytes);
+  }
+
+  /** Whether an operation may check a whole subtree, see {@link ApplyContext#administersAll}. */
+  private static boolean walksSubtree(WriteOp op) {
+    return (op.data() != null && QuotaIndex.limitedBy(op.path()) != null)
+        || (op instanceof WriteOp.Create && Mirror.of(op.path()) == Mirror.POLICIES);
+  }
 
   /** Returns the work to create a missing parent, which has no operation in the request. */
   static long ofParent(String path) {
@@ -107,6 +124,9 @@ public final class WriteCost {
         work += Math.max(AclRules.BYTES_MAX, workAtWorst(each));
       }
       return Math.min(work, WORK_MAX);
+    }
+    if (walksSubtree(op)) {
+      return WORK_MAX;
     }
     if (op.path().length() > USUAL_PATH_CHARS) {
       return Math.min(

@@ -38,6 +38,11 @@ public final class FoundZnode {
     record = ZnodePages.record(slot);
   }
 
+  /** Length of the path in UTF-8. */
+  public int pathBytes() {
+    return path.length;
+  }
+
   /** Last component of the path; empty for the root. */
   public String name() {
     return ZnodeRecord.name(record);

@@ -55,7 +55,7 @@ public record User(List<Identity> identities, UserRole role, String via) {
   }
 
   /** Returns false if the request may result from DNS rebinding. Browsers always send a host. */
-  public static boolean hasSafeHost(Map<String, String> headers) {
+  static boolean hasSafeHost(Map<String, String> headers) {
     return SAFE_HOST.matcher(headers.getOrDefault("host", "localhost")).matches();
   }
 

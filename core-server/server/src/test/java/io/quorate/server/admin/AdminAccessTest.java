@@ -86,7 +86,8 @@ class AdminAccessTest {
             () -> 0,
             clock,
             () -> "a_total 1.0\n",
-            Map.of("/other", pageOf("user:prometheus"), "/probe", pageOf("ip:10.0.0.7"))::get);
+            Map.of("/other", pageOf("user:prometheus"), "/probe", pageOf("ip:10.0.0.7"))::get,
+            () -> "");
     BackupPage backups = new BackupPage(new FixedBackups(), new PendingConnections(1, any -> {}));
     ChannelFactory<Channel> remote =
         () -> {

@@ -71,7 +71,8 @@ class AdminServerTest {
     AdminServer server = new AdminServer(options, security, "admin-test");
     servers.add(server);
     server.bind();
-    server.start(new AdminPages(this::picture, () -> 0, clock, metrics, path -> null), backups);
+    server.start(
+        new AdminPages(this::picture, () -> 0, clock, metrics, path -> null, () -> ""), backups);
     return server.address();
   }
 

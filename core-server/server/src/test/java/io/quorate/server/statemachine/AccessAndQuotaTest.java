@@ -8,6 +8,7 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.DataLimits;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.Mirror;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WatchEvent;
@@ -301,6 +302,37 @@ class AccessAndQuotaTest {
       assertThat(subject.write(new WriteOp.SetExpiry(limits, 1))).isEqualTo(refused);
     }
     assertThat(limit("/locks/own", "countHardLimit=1", ANN)).isInstanceOf(OpResult.Created.class);
+  }
+
+  @Test
+  void ownerOfAnAncestor_cannotBindAProtectedZnode() {
+    OpResult refused = OpResult.Failure.of(ErrorCode.NO_AUTH);
+    List<String> ancestors = List.of("/a", "/a/b", "/a/b/c");
+    ancestors.forEach(subject::create);
+    create("/a/b/c/ann", ANN_ALL_WORLD_READ);
+    List<Acl> ofBob = List.of(new Acl(Acl.ALL, BOB), new Acl(Acl.READ, Identity.ANYONE));
+    subject.write(new WriteOp.SetAcl("/", ofBob, -1));
+    assertThat(limit("", "countHardLimit=1", BOB)).isEqualTo(refused);
+    assertThat(limit("/later", "countHardLimit=1", BOB)).isEqualTo(refused);
+
+    for (String ancestor : ancestors) {
+      assertThat(subject.write(new WriteOp.SetAcl(ancestor, ofBob, -1)))
+          .isInstanceOf(OpResult.AclSet.class);
+      assertThat(limit(ancestor, "countHardLimit=1", BOB)).as(ancestor).isEqualTo(refused);
+      assertThat(limit(ancestor, "count=1", BOB)).isInstanceOf(OpResult.Created.class);
+      assertThat(setLimit(ancestor, "byteHardLimit=0", BOB)).isEqualTo(refused);
+      assertThat(setPolicy(ancestor, BOB)).isEqualTo(refused);
+    }
+    assertThat(create("/a/b/c/ann/more", Acl.OPEN, ANN)).isInstanceOf(OpResult.Created.class);
+    assertThat(limit("/a/b/c/ann", "countHardLimit=9", ANN)).isInstanceOf(OpResult.Created.class);
+    assertThat(setPolicy("/a/b/c/ann", ANN)).isInstanceOf(OpResult.Created.class);
+    assertThat(setPolicy("/a", OPERATOR)).isInstanceOf(OpResult.Created.class);
+  }
+
+  private OpResult setPolicy(String path, Identity who) {
+    return subject.write(
+        List.of(who),
+        new WriteOp.Create(Mirror.policyOf(path), new byte[1], CreateMode.PERSISTENT));
   }
 
   @Test

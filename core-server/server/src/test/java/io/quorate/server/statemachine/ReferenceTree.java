@@ -342,8 +342,9 @@ final class ReferenceTree {
   private final List<OpResult.Failure> quotasFound = new ArrayList<>();
 
   /**
-   * Setting a limit needs ADMIN on the subtree. A hard limit on a shared subtree needs a super
-   * user. Everybody may remove a limit whose subtree no longer exists.
+   * Setting a limit needs ADMIN on the subtree. A hard limit needs it on each of its znodes, and on
+   * a shared subtree it needs a super user. Everybody may remove a limit whose subtree no longer
+   * exists.
    */
   private boolean mayLimit(String path, byte[] data) {
     if (!path.startsWith("/zookeeper/quota/") || !path.endsWith("/zookeeper_limits")) {
@@ -359,14 +360,20 @@ final class ReferenceTree {
     Node root = nodes.get(limited.isEmpty() ? "/" : limited);
     boolean hard = isHard(data) || (nodes.containsKey(path) && isHard(nodes.get(path).data));
     boolean shared =
-        limited.lastIndexOf('/') <= 0
-            && root.acl.stream()
-                .anyMatch(
-                    entry ->
-                        entry.identity().equals(Identity.ANYONE)
-                            && (entry.permissions() & Acl.ADMIN) != 0);
+        limited.isEmpty()
+            || (limited.lastIndexOf('/') == 0
+                && root.acl.stream()
+                    .anyMatch(
+                        entry ->
+                            entry.identity().equals(Identity.ANYONE)
+                                && (entry.permissions() & Acl.ADMIN) != 0));
     boolean isSuper = identities.stream().anyMatch(who -> who.scheme().equals("super"));
-    return isSuper || (!(hard && shared) && may(Acl.ADMIN, root));
+    String below = limited + "/";
+    boolean ownsAll =
+        path.equals("/zookeeper/quota" + below + "zookeeper_limits")
+            && nodes.entrySet().stream()
+                .allMatch(it -> !it.getKey().startsWith(below) || may(Acl.ADMIN, it.getValue()));
+    return isSuper || (!(hard && shared) && may(Acl.ADMIN, root) && (ownsAll || !isHard(data)));
   }
 
   private static boolean isHard(byte[] data) {

@@ -519,7 +519,12 @@ final class ReferenceModel {
                               isWithin(it.getKey(), candidates)
                                   && it.getValue().owner() == asker.session())
               : owns;
-      case POLICIES -> may(asker, Acl.ADMIN, subject);
+      case POLICIES ->
+          may(asker, Acl.ADMIN, subject)
+              && (!creates
+                  || tree.entrySet().stream()
+                      .filter(it -> isWithin(it.getKey(), Mirror.subjectOf(op.path())))
+                      .allMatch(it -> may(asker, Acl.ADMIN, it.getValue())));
     };
   }
 

@@ -233,6 +233,8 @@ final class Attacker implements AutoCloseable {
       return new ZooKeeperRequest.Delete(delete.path(), delete.expectedVersion());
     } else if (op instanceof WriteOp.SetData set) {
       return new ZooKeeperRequest.SetData(set.path(), set.data(), set.expectedVersion());
+    } else if (op instanceof WriteOp.SetAcl set) {
+      return new ZooKeeperRequest.SetAcl(set.path(), set.acl(), set.expectedAversion());
     } else if (op instanceof WriteOp.Multi multi) {
       return new ZooKeeperRequest.Multi(multi.ops().stream().map(Attacker::translated).toList());
     } else if (op instanceof ReadOp.Get get) {

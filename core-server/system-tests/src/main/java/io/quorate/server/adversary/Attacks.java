@@ -49,6 +49,7 @@ final class Attacks {
     attacks.addHoards();
     attacks.addFloods();
     attacks.addWatchers();
+    attacks.addTakeovers();
     attacks.all.addAll(HttpAttacks.all());
     return attacks.all;
   }
@@ -355,6 +356,63 @@ final class Attacks {
           require(watcher, many(watches, i -> watch(i + 1, ROOT)));
           strike(arena, "multi of setData", writer, multi(changes, i -> set(path)));
         });
+  }
+
+  // --- the subtrees of others --------------------------------------------------------------------
+
+  private void addTakeovers() {
+    add("a takeover of the ancestors of a protected znode", Attacks::takeOverAncestors);
+    add(
+        "a flood of hard limits on a large subtree",
+        (arena, protocol) -> {
+          Attacker attacker = arena.connect(protocol);
+          require(
+              attacker,
+              List.of(create(TARGET), create(Arena.QUOTA_ROOT), create(Arena.QUOTA_ROOT + "/t")));
+          for (int i = 0; i < (arena.isFull ? 12 : 1); i++) {
+            String prefix = TARGET + "/" + i + "-";
+            require(attacker, List.of(multi(1_000, n -> create(prefix + n))));
+          }
+          byte[] limit = "countHardLimit=1000000".getBytes(UTF_8);
+          String path = prepare(attacker, limitsOf(TARGET), limit, Acl.OPEN);
+          WriteOp set = new WriteOp.SetData(path, limit, WriteOp.ANY_VERSION);
+          require(attacker, many(arena.isFull ? 1_000 : 10, i -> set));
+        });
+  }
+
+  private static void takeOverAncestors(Arena arena, Protocol protocol) {
+    Attacker owner = arena.connect(Protocol.NATIVE);
+    require(owner, List.of(digestOf("owner")));
+    Acl ofOwner = new Acl(Acl.ALL, Identity.digest("owner", "secret"));
+    prepare(owner, TARGET, null, List.of(ofOwner, new Acl(Acl.READ | Acl.DELETE, Identity.ANYONE)));
+    Attacker stranger = arena.connect(protocol);
+    require(stranger, List.of(digestOf("stranger"), create(Arena.QUOTA_ROOT)));
+    // The bystanders still create their znodes right below the root.
+    List<Acl> taken =
+        List.of(
+            new Acl(Acl.ALL, Identity.digest("stranger", "secret")),
+            new Acl(Acl.ALL & ~Acl.ADMIN, Identity.ANYONE));
+    for (String ancestor : List.of("/", ROOT)) {
+      require(stranger, List.of(new WriteOp.SetAcl(ancestor, taken, WriteOp.ANY_VERSION)));
+      stranger.send(
+          List.of(
+              new WriteOp.Create(
+                  limitsOf(ancestor), "countHardLimit=1".getBytes(UTF_8), CreateMode.EPHEMERAL)));
+      int failed =
+          owner.send(List.of(create(TARGET + "/n", CreateMode.EPHEMERAL_SEQUENTIAL))).failed();
+      require(stranger, List.of(new WriteOp.SetAcl(ancestor, Acl.OPEN, WriteOp.ANY_VERSION)));
+      if (failed > 0) {
+        throw new AssertionError("A limit on " + ancestor + " has stopped the owner of " + TARGET);
+      }
+    }
+  }
+
+  private static ClientMessage digestOf(String user) {
+    return new ClientMessage.Auth(1, Identity.DIGEST, (user + ":secret").getBytes(UTF_8));
+  }
+
+  private static String limitsOf(String path) {
+    return "/zookeeper/quota" + (path.equals("/") ? "" : path) + "/zookeeper_limits";
   }
 
   // --- operations --------------------------------------------------------------------------------

@@ -68,6 +68,8 @@ final class HttpAttacks {
         attack("a flood of readers and rollouts", HttpAttacks::readers),
         attack("a flood of waiters", HttpAttacks::waiters),
         attack("a flood of followers", HttpAttacks::followers),
+        attack("each operation from the page of another site", HttpAttacks::otherSites),
+        attack("a flood of renewals in a long queue", HttpAttacks::renewals),
         attack("abrupt disconnects", HttpAttacks::disconnects));
   }
 
@@ -118,6 +120,38 @@ final class HttpAttacks {
           IntStream.range(0, 9_000).boxed().collect(Collectors.toMap(i -> "a" + i, i -> ""));
       default -> throw new IllegalArgumentException("Expected a known type, found " + schema);
     };
+  }
+
+  private void otherSites() {
+    create(TARGET, null);
+    for (Operation operation : OPERATIONS) {
+      Call call = call(operation.id());
+      for (Call foreign :
+          List.of(
+              call.header("Host", "evil.example"),
+              call.header("Origin", "http://evil.example"),
+              call.header("Sec-Fetch-Site", "cross-site"))) {
+        if (crowd.ask(foreign).status() != 403) {
+          throw new AssertionError("The server has not refused " + foreign);
+        }
+      }
+    }
+  }
+
+  /** Each renewal of a request that is not granted reads the queue. */
+  private void renewals() {
+    create(TARGET, null);
+    for (int i = 0; i < size(20, 1); i++) {
+      Attacks.require(
+          owner,
+          Collections.nCopies(
+              500, new WriteOp.Create(TARGET + "/lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL)));
+    }
+    crowd.send(1, i -> bytesOf(call("acquireLock", "waitMillis", LONG_WAIT)));
+    crowd.linger(20, 0);
+    byte[] renewal = bytesOf(call("renewLock"));
+    crowd.send(size(2_000, 20), i -> renewal);
+    hold("with renewals");
   }
 
   private void largeData() {

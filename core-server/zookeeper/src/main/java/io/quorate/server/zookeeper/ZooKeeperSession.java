@@ -299,7 +299,10 @@ final class ZooKeeperSession {
       setWritesMax(attached.maxInFlight());
       lastWrite = attached.lastWrite();
       answeredWrite = lastWrite; // a client that reconnects does not need old answers
-      entered(attached.sessionId(), hello.password(), attached.timeoutMillis());
+      // A client that must log in has got its welcome before its session reaches the log.
+      if (phase == Phase.OPENING) {
+        entered(attached.sessionId(), hello.password(), attached.timeoutMillis());
+      }
     } else if (message instanceof ServerMessage.Refused refused) {
       boolean unknown =
           refused.code() == ErrorCode.SESSION_EXPIRED

@@ -20,6 +20,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -192,5 +193,51 @@ class ZooKeeperLoginTest {
     } catch (KeeperException | InterruptedException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  @Test
+  void strangers_writeNothingToTheLog() throws Exception {
+    startWithUsers("on");
+    ZooKeeper ann = logIn("token", TOKEN);
+    Stat before = new Stat();
+    ann.create("/a", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL, before);
+    assertThat(before.getEphemeralOwner()).isEqualTo(ann.getSessionId());
+
+    assertThat(firstState(0, new byte[16])).isEqualTo(KeeperState.SyncConnected);
+    assertThat(firstState(ann.getSessionId(), ann.getSessionPasswd()))
+        .isEqualTo(KeeperState.SyncConnected);
+    assertThat(firstState(ann.getSessionId(), new byte[16])).isEqualTo(KeeperState.Expired);
+    assertThat(firstState(7L << 32, new byte[16])).isEqualTo(KeeperState.Expired);
+    assertAuthFailed("token", "guessed", "the token is not in auth.users.file");
+
+    assertThat(ann.setData("/a", null, -1).getMzxid()).isEqualTo(before.getCzxid() + 1);
+  }
+
+  private KeeperState firstState(long sessionId, byte[] password) throws Exception {
+    CompletableFuture<KeeperState> first = new CompletableFuture<>();
+    clients.add(
+        new ZooKeeper(
+            ensemble.connectString(),
+            20_000,
+            event -> first.complete(event.getState()),
+            sessionId,
+            password));
+    return first.get(20, SECONDS);
+  }
+
+  /** The first connection still writes between the welcome of the second one and its login. */
+  @Test
+  void session_movesOnlyWithTheLogin() throws Exception {
+    startWithUsers("on");
+    ZooKeeper first = logIn("token", TOKEN);
+    first.create("/a", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+    firstState(first.getSessionId(), first.getSessionPasswd());
+    ZooKeeper second = clients.get(clients.size() - 1);
+    first.setData("/a", null, 0);
+    first.getTestable().injectSessionExpiration(); // it would take the session back
+
+    second.addAuthInfo("token", TOKEN.getBytes(UTF_8));
+
+    assertThat(second.setData("/a", null, 1).getEphemeralOwner()).isEqualTo(second.getSessionId());
   }
 }

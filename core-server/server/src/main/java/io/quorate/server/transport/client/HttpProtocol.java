@@ -7,6 +7,9 @@ public interface HttpProtocol extends AutoCloseable {
   /** Returns the handler for a connection that begins like an HTTP request. */
   ChannelHandler connection(ClientPort port, Admission admission);
 
+  /** Loads what the first request needs. Otherwise that request would wait for a second. */
+  void prepare();
+
   @Override
   void close();
 }

@@ -8,6 +8,7 @@ import io.quorate.server.config.ConfigProblem;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.HostPort;
+import io.quorate.server.config.Need;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.Settings;
 import java.io.IOException;
@@ -182,6 +183,7 @@ public final class ZooCfg {
     servers.giveClientAddresses();
     new ZooCfgSecurity(this).translate();
     readOurs();
+    ZooCfgSecurity.refuseMissingProtections(this, authenticatesPeers());
     servers.giveSecret();
     ServerConfig config =
         ConfigParser.of(cfg.file(), List.copyOf(given.values()), problems, environment);
@@ -195,6 +197,15 @@ public final class ZooCfg {
             || cfg.get(OURS + "admin.port") != null
             || !environment.get(Environment.variableFor("admin.port")).isEmpty(),
         servers.dynamicFile(config));
+  }
+
+  private boolean authenticatesPeers() {
+    return Need.REQUIRED.toString().equals(given("peer.tls"))
+        || Stream.of("peer.secret", "peer.secret.file")
+            .anyMatch(
+                name ->
+                    given(name) != null
+                        || !environment.get(Environment.variableFor(name)).isEmpty());
   }
 
   // --- finding and giving ------------------------------------------------------------------------

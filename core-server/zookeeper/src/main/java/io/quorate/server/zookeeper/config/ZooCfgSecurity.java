@@ -19,6 +19,8 @@ final class ZooCfgSecurity {
 
   void translate() {
     cfg.give("insecure", "yes", "clientPort");
+    // A program that can be tricked into HTTP requests cannot reach the data of ZooKeeper.
+    cfg.give("client.http", "off", "clientPort");
     translateClientTls();
     translateAdminTls();
     translatePeerTls();
@@ -32,6 +34,31 @@ final class ZooCfgSecurity {
       cfg.note(
           "audit.enable",
           "writes lines of JSON to " + file + ", unless quorate.audit.file names another file");
+    }
+  }
+
+  /**
+   * Refuses the protections that Quorate lacks, so that none disappears in a migration.
+   *
+   * @param authenticatesPeers whether TLS or a secret replaces SASL between the servers
+   */
+  static void refuseMissingProtections(ZooCfg cfg, boolean authenticatesPeers) {
+    for (String name : List.of("ssl.crl", "ssl.ocsp", "ssl.quorum.crl", "ssl.quorum.ocsp")) {
+      if (cfg.isTrue(name)) {
+        cfg.wrong(
+            name,
+            "false, because Quorate would accept revoked certificates. Switch to a new CA if one"
+                + " of them has not expired yet",
+            "true");
+      }
+    }
+    String sasl = "quorum.auth.serverRequireSasl";
+    if (!authenticatesPeers && cfg.isTrue(sasl)) {
+      cfg.wrong(
+          sasl,
+          "sslQuorum=true or quorate.peer.secret.file in addition, because the servers do not use"
+              + " SASL and any host could join them",
+          "neither");
     }
   }
 

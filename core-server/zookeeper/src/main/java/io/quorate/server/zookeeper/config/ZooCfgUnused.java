@@ -20,12 +20,6 @@ final class ZooCfgUnused {
   private static final List<Group> GROUPS =
       List.of(
           // Security.
-          new Group(
-              NOT_IN_FORCE + "certificates are not checked for revocation; let them expire soon",
-              "ssl.crl",
-              "ssl.ocsp",
-              "ssl.quorum.crl",
-              "ssl.quorum.ocsp"),
           unused(
               "a server always needs a certificate for the host in its line server.N",
               "ssl.quorum.hostnameVerification",

@@ -48,6 +48,7 @@ class ZooCfgTest {
     return ConfigParser.parse(
         directory.resolve("quorate.conf"),
         text
+            + "client.http = off\n"
             + (text.contains("admin.port") ? "" : "admin.port = 8080\n")
             + (text.contains("zookeeper.words") ? "" : "zookeeper.words = isro, srvr\n")
             + "admin.bind = 0.0.0.0\nzookeeper.commands.path = /commands\n"
@@ -226,7 +227,7 @@ class ZooCfgTest {
             ssl.keyStore.passwordPath=%s
             ssl.trustStore.location=/tls/trust.jks
             ssl.enabledProtocols=TLSv1.2,TLSv1.1
-            ssl.crl=true
+            ssl.crl=false
             sslQuorum=true
             ssl.quorum.keyStore.location=/tls/peer.p12
             ssl.quorum.keyStore.password=of the peers
@@ -267,7 +268,7 @@ class ZooCfgTest {
             new TlsFiles(
                 absolute("/tls/peer.p12"), null, "of the peers", absolute("/tls/peers.pem"), ""));
     assertThat(String.join("\n", translated.notes()))
-        .contains("ssl.crl IS NOT IN FORCE", "is reduced to [TLSv1.2]")
+        .contains("is reduced to [TLSv1.2]")
         .doesNotContain("NO SECRET", "is not used", "of the peers");
   }
 
@@ -466,6 +467,19 @@ class ZooCfgTest {
         .containsExactly(
             "-Djute.maxbuffer is not used: there is no such setting, data has at"
                 + " most 1 MiB; larger znodes must be split or moved elsewhere before the import");
+  }
+
+  @Test
+  void protectionThatQuorateLacks_preventsTheStart() throws IOException {
+    String base = "dataDir=" + directory + "\nclientPort=2181\n";
+    String sasl = "quorum.auth.serverRequireSasl";
+    for (String name : List.of("ssl.crl", "ssl.ocsp", "ssl.quorum.crl", "ssl.quorum.ocsp", sasl)) {
+      assertThatThrownBy(() -> read(base + name + "=true\n"))
+          .isInstanceOf(ConfigException.class)
+          .hasMessageContaining(name);
+    }
+    String secret = "quorate.peer.secret=" + "s".repeat(32) + "\n";
+    assertThat(read(base + sasl + "=true\n" + secret).config().authenticatesPeers()).isTrue();
   }
 
   @Test
