@@ -2,6 +2,8 @@ package io.quorate.server.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.replication.Confirmation;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -29,11 +31,11 @@ class ConfirmationsTest {
     confirmations.askAgain();
     final long second = ask();
 
-    confirmations.confirmed(first, 10);
+    confirmations.confirmed(first, new Confirmation(10, List.of(), 0));
     confirmations.applied(30);
     assertThat(settled).isZero();
 
-    confirmations.confirmed(second, 40);
+    confirmations.confirmed(second, new Confirmation(40, List.of(), 0));
     confirmations.applied(39);
     assertThat(settled).isZero();
     confirmations.applied(40);
