@@ -56,9 +56,3 @@
 {{- define "quorate.dnsPort" -}}
 {{- with get .Values.settings "dns.port" | int }}{{ . }}{{ end }}
 {{- end }}
-
-{{- define "quorate.sessionSecondsMax" -}}
-{{- $text := include "quorate.config" . | regexFind "session.timeout.max = .*" | default "1m" | replace "_" "" }}
-{{- $millis := get (dict "ms" 1 "s" 1000 "m" 60000 "h" 3600000) (regexFind "[a-z]+$" $text) }}
-{{- div (add (mul (regexFind "[0-9]+" $text) $millis) 999) 1000 }}
-{{- end }}

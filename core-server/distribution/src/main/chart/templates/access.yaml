@@ -4,12 +4,16 @@ apiVersion: v1
 kind: ServiceAccount
 {{ include "quorate.metadata" (dict "root" . "name" $name) }}
 ---
-# The servers read the number of replicas, and nothing else.
+# The servers read the number of replicas. An empty one also asks whether a stopped pod has a volume.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 {{ include "quorate.metadata" (dict "root" . "name" $name) }}
 rules:
   - { apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [{{ $name }}], verbs: [get] }
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    resourceNames: [{{ range $i := until 9 }}{{ if $i }}, {{ end }}data-{{ $name }}-{{ $i }}{{ end }}]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -21,12 +21,6 @@ spec:
       restartPolicy: Never
       automountServiceAccountToken: false
       {{- include "quorate.podFields" $ | nindent 6 }}
-      initContainers:
-        # Clients of the old ensemble trust their locks until their sessions time out.
-        - name: wait
-          {{- include "quorate.containerFields" $ | nindent 10 }}
-          resources: {{ include "quorate.resources" $ }}
-          args: [sleep, {{ include "quorate.sessionSecondsMax" $ | quote }}]
       containers:
         - name: restore
           {{- include "quorate.containerFields" $ | nindent 10 }}

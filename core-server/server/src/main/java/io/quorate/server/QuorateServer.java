@@ -503,7 +503,7 @@ public final class QuorateServer implements AutoCloseable {
         .withStayingWhenRemoved(config.staysWhenRemoved())
         .withNeedOfImport(config.ensemble().needsImport())
         .withLimits(new ReplicaConfig.Limits(cacheBytes))
-        .withFoundingDelay(config.foundingDelay().toNanos())
+        .withFoundingDelays(config.foundingDelay().toNanos(), config.restoreDelay().toNanos())
         .withTimings(
             config.ensemble().heartbeatInterval().toNanos(), electionNanos, 2 * electionNanos);
   }

@@ -65,13 +65,20 @@ class StorageFaultsTest extends ServerFixture {
   /** Id of the server that starts with another secret than the others; 0 for none. */
   private int stranger;
 
+  /** Id of the server that takes snapshots early; 0 for none. */
+  private int snapshotter;
+
   @Override
   QuorateServer startServer(ServerConfig config, ServerOptions options) {
     ServerConfig own =
         config.serverId() == stranger
             ? config.with("peer.secret", "the secret of somebody else")
             : config;
-    return super.startServer(own, options);
+    return super.startServer(
+        config.serverId() == snapshotter
+            ? own.with("snapshot.every.commands", WRITES * 2 / 3)
+            : own,
+        options);
   }
 
   // --- what the log of the process says ----------------------------------------------------------
@@ -246,6 +253,31 @@ class StorageFaultsTest extends ServerFixture {
     assertThat(Arrays.copyOf(Files.readAllBytes(segment), entriesEnd(bytes)))
         .as("the file is as it was")
         .isEqualTo(Arrays.copyOf(bytes, entriesEnd(bytes)));
+  }
+
+  @Test
+  void entryThatOnlyTheSnapshotOfALaggingServerHas_isRepairedWithoutALeader()
+      throws IOException, InterruptedException {
+    int keeper = killedFollower();
+    byte[] bytes = Files.readAllBytes(onlySegment(keeper));
+    int middle = (entriesOffset(bytes) + entriesEnd(bytes)) / 2;
+    List<Path> segments = List.of(onlySegment(1), onlySegment(2), onlySegment(3));
+    snapshotter = keeper;
+    ensemble.restart(keeper);
+    ensemble.await("a snapshot", () -> status(keeper).replica().snapshotZxid() != 0);
+    ensemble.kill(keeper);
+    clientBeside(keeper).create("/newest", null);
+    ensemble.clients().close();
+    ensemble.ids().stream().filter(ensemble::isRunning).toList().forEach(ensemble::kill);
+    for (Path segment : segments) {
+      flipBit(segment, middle);
+    }
+
+    ensemble.ids().forEach(ensemble::restart);
+
+    ensemble.awaitServing();
+    ensemble.awaitEqualStates();
+    assertThat(client().getAsync("/newest")).succeedsWithin(EmbeddedEnsemble.WAIT_TIMEOUT);
   }
 
   @Tag("smoke")

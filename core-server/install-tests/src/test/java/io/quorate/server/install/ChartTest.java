@@ -188,20 +188,6 @@ class ChartTest {
         .allMatch(rule -> rule.has("from"));
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "{}, 60",
-    "'{\"maxSessionTimeout\":600001}', 601",
-    "'{\"settings\":{\"session.timeout.max\":\"5m\"}}', 300"
-  })
-  void restore_waitsForTheLongestSession(String values, String seconds) throws IOException {
-    JsonNode job =
-        render("q chart --set restore.from=latest -f " + shell.write("timeout.json", values))
-            .get("Job/q-quorate-restore");
-
-    assertThat(job.at("/spec/template/spec/initContainers/0/args/1").asText()).isEqualTo(seconds);
-  }
-
   @Test
   void alertRules_selectOnlyThisRelease() throws IOException {
     JsonNode rules = render("q chart -n shop " + ALL).get("PrometheusRule/q-quorate").path("spec");

@@ -17,7 +17,7 @@ import java.util.List;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Reads the number of replicas of a StatefulSet, with the service account of this pod. */
+/** Reads the replicas and the claims of a StatefulSet, with the service account of this pod. */
 public final class KubernetesApi implements StatefulSetReconciler.Replicas {
   private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
@@ -25,6 +25,10 @@ public final class KubernetesApi implements StatefulSetReconciler.Replicas {
   private static final int TIMEOUT_MILLIS = 1_500;
 
   private final URI scale;
+
+  /** The address of a claim, without the ordinal at its end. */
+  private final String claims;
+
   private final SSLSocketFactory sockets;
   private final JsonMapper json = new JsonMapper();
 
@@ -40,21 +44,39 @@ public final class KubernetesApi implements StatefulSetReconciler.Replicas {
                   "KUBERNETES_SERVICE_HOST and the service account of a pod in " + ACCOUNT,
                   "none")));
     }
+    HostPort api =
+        new HostPort(host, HostPort.parsePort(environment.get("KUBERNETES_SERVICE_PORT")));
+    String namespace = Files.readString(ACCOUNT.resolve("namespace")).strip();
     scale =
         URI.create(
             "https://%s/apis/apps/v1/namespaces/%s/statefulsets/%s/scale"
-                .formatted(
-                    new HostPort(
-                        host, HostPort.parsePort(environment.get("KUBERNETES_SERVICE_PORT"))),
-                    Files.readString(ACCOUNT.resolve("namespace")).strip(),
-                    statefulSet));
+                .formatted(api, namespace, statefulSet));
+    claims =
+        "https://%s/api/v1/namespaces/%s/persistentvolumeclaims/data-%s-"
+            .formatted(api, namespace, statefulSet);
     sockets =
         Certificates.read(TlsFiles.at(ACCOUNT.resolve("ca.crt"))).context().getSocketFactory();
   }
 
   @Override
   public StatefulSetReconciler.Scale get() throws IOException {
-    HttpsURLConnection request = (HttpsURLConnection) scale.toURL().openConnection();
+    JsonNode answer = read(scale);
+    if (answer.isMissingNode()) {
+      throw new IOException("expected the status 200 from %s, found 404".formatted(scale));
+    }
+    return new StatefulSetReconciler.Scale(
+        answer.at("/spec/replicas").asInt(0), // Kubernetes omits a zero
+        answer.at("/status/replicas").asInt(0));
+  }
+
+  @Override
+  public boolean hasVolume(int ordinal) throws IOException {
+    return !read(URI.create(claims + ordinal)).at("/spec/volumeName").asText("").isEmpty();
+  }
+
+  /** Returns a missing node if the resource does not exist. */
+  private JsonNode read(URI resource) throws IOException {
+    HttpsURLConnection request = (HttpsURLConnection) resource.toURL().openConnection();
     request.setSSLSocketFactory(sockets);
     request.setConnectTimeout(TIMEOUT_MILLIS);
     request.setReadTimeout(TIMEOUT_MILLIS);
@@ -65,13 +87,14 @@ public final class KubernetesApi implements StatefulSetReconciler.Replicas {
     int status = request.getResponseCode();
     if (status != HttpsURLConnection.HTTP_OK) {
       request.disconnect();
-      throw new IOException("expected the status 200 from %s, found %d".formatted(scale, status));
+      if (status == HttpsURLConnection.HTTP_NOT_FOUND) {
+        return json.missingNode();
+      }
+      throw new IOException(
+          "expected the status 200 from %s, found %d".formatted(resource, status));
     }
     try (InputStream body = request.getInputStream()) {
-      JsonNode answer = json.readTree(body);
-      return new StatefulSetReconciler.Scale(
-          answer.at("/spec/replicas").asInt(0), // Kubernetes omits a zero
-          answer.at("/status/replicas").asInt(0));
+      return json.readTree(body);
     }
   }
 }

@@ -40,6 +40,9 @@ public final class StatefulSetReconciler {
   /** The grace period of the chart's pods is a minute longer. */
   private static final Duration REMOVAL_WAIT_MAX = Duration.ofMinutes(4);
 
+  /** The role of the chart allows to read the claims of so many pods. */
+  private static final int CLAIMS = 9;
+
   private static final Logger LOG = LoggerFactory.getLogger(StatefulSetReconciler.class);
 
   private final StatefulSet pods;
@@ -47,6 +50,7 @@ public final class StatefulSetReconciler {
   private final LogLimit warnings = new LogLimit(1, TimeUnit.MINUTES.toNanos(1));
 
   private volatile int wantedAtStart;
+  private volatile int volumesAtStart;
 
   /**
    * The numbers of pods.
@@ -62,6 +66,9 @@ public final class StatefulSetReconciler {
   /** Asks Kubernetes. */
   public interface Replicas {
     public Scale get() throws IOException;
+
+    /** Returns whether a volume is bound to the claim of this pod, even if the pod is gone. */
+    public boolean hasVolume(int ordinal) throws IOException;
   }
 
   public StatefulSetReconciler(StatefulSet pods, Replicas replicas) {
@@ -73,6 +80,9 @@ public final class StatefulSetReconciler {
    * Returns the configuration with all pods as its servers. Without an answer from Kubernetes, a
    * server with data uses the members that it knows. An empty server waits, because it could found
    * a second ensemble with a list that is too short.
+   *
+   * <p>An empty server also lists the stopped pods that still have a volume. It therefore founds an
+   * ensemble only after each of them has reported that it is empty too.
    */
   public ServerConfig configure(ServerConfig config) throws InterruptedException {
     DirectoryOwner owner = Owners.of(config.dataDir());
@@ -80,7 +90,17 @@ public final class StatefulSetReconciler {
       try {
         Scale scale = replicas.get();
         wantedAtStart = scale.wanted();
-        return withPods(config, scale.all());
+        volumesAtStart = owner == null ? podsUpToLastVolume(scale) : 0;
+        if (volumesAtStart > 0) {
+          LOG.warn(
+              "This server is empty, and the volume of the stopped pod {}-{} may have data. No new"
+                  + " ensemble is founded without that pod. If no ensemble runs, scale to {}"
+                  + " replicas, or delete the claims of the stopped pods to give up their data",
+              pods.name(),
+              volumesAtStart - 1,
+              volumesAtStart);
+        }
+        return withPods(config, Math.max(scale.all(), volumesAtStart));
       } catch (IOException e) {
         warn(
             "The number of replicas is unknown"
@@ -92,6 +112,16 @@ public final class StatefulSetReconciler {
         TimeUnit.NANOSECONDS.sleep(INTERVAL.toNanos());
       }
     }
+  }
+
+  /** Counts the pods up to the last unwanted one that has a volume; 0 if there is none. */
+  private int podsUpToLastVolume(Scale scale) throws IOException {
+    for (int count = CLAIMS; count > scale.wanted(); count--) {
+      if (replicas.hasVolume(count - 1)) {
+        return count;
+      }
+    }
+    return 0;
   }
 
   private int podsIn(DirectoryOwner owner) {
@@ -143,18 +173,24 @@ public final class StatefulSetReconciler {
   /**
    * Ends a server that waits to found an ensemble with pods that will not come. Kubernetes starts
    * it again, with the new list.
+   *
+   * @param clusterId of this server; 0 if it belongs to no ensemble yet
    */
-  public void restartIfOutdated(ServerStatus status, ServerConfig config, Runnable stop) {
-    if (status.clusterId() != 0) {
+  public void restartIfOutdated(long clusterId, ServerConfig config, Runnable stop) {
+    if (clusterId != 0) {
       return;
     }
     try {
       Scale scale = replicas.get();
-      int count = scale.all();
+      int volumes = podsUpToLastVolume(scale);
+      int count = Math.max(scale.all(), volumes);
       // Pods that merely disappear are no reason. They may have had the data of an ensemble.
-      if (scale.wanted() != wantedAtStart
+      if ((scale.wanted() != wantedAtStart || volumes != volumesAtStart)
           && !withPods(config, count).ensemble().servers().equals(config.ensemble().servers())) {
-        LOG.info("Restarting, because the StatefulSet {} now has {} pods", pods.name(), count);
+        LOG.info(
+            "Restarting, because the StatefulSet {} now has {} pods or volumes",
+            pods.name(),
+            count);
         stop.run();
       }
     } catch (IOException e) {

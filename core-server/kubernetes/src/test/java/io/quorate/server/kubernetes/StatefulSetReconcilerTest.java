@@ -7,6 +7,7 @@ import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,30 @@ class StatefulSetReconcilerTest {
 
   @TempDir private Path data;
 
+  /** The answers of Kubernetes. */
+  private static final class Cluster implements StatefulSetReconciler.Replicas {
+    private final StatefulSetReconciler.Scale scale;
+    private Set<Integer> volumes = Set.of();
+    private int failures;
+
+    Cluster(int wanted, int existing) {
+      scale = new StatefulSetReconciler.Scale(wanted, existing);
+    }
+
+    @Override
+    public StatefulSetReconciler.Scale get() throws IOException {
+      if (failures-- > 0) {
+        throw new IOException("Connection refused");
+      }
+      return scale;
+    }
+
+    @Override
+    public boolean hasVolume(int ordinal) {
+      return volumes.contains(ordinal);
+    }
+  }
+
   private ServerConfig configure(int id, StatefulSetReconciler.Replicas replicas)
       throws InterruptedException {
     return new StatefulSetReconciler(PODS, replicas)
@@ -27,16 +52,10 @@ class StatefulSetReconcilerTest {
 
   @Test
   void emptyServer_waitsForTheNumberOfReplicas() throws InterruptedException {
-    AtomicInteger requests = new AtomicInteger();
-    ServerConfig config =
-        configure(
-            1,
-            () -> {
-              if (requests.getAndIncrement() == 0) {
-                throw new IOException("Connection refused");
-              }
-              return new StatefulSetReconciler.Scale(2, 1);
-            });
+    Cluster cluster = new Cluster(2, 1);
+    cluster.failures = 1;
+
+    ServerConfig config = configure(1, cluster);
 
     assertThat(PeerAddress.print(config.ensemble().servers()))
         .isEqualTo("1@q-0-0.q.svc:2888, 2@q-0-1.q.svc:2888");
@@ -46,14 +65,34 @@ class StatefulSetReconcilerTest {
   /** With the list of one server, a pod that has lost its volume founded a second ensemble. */
   @Test
   void emptyServer_listsThePodsThatAreEnding() throws InterruptedException {
-    assertThat(configure(1, () -> new StatefulSetReconciler.Scale(1, 3)).ensemble().servers())
-        .hasSize(3);
+    assertThat(configure(1, new Cluster(1, 3)).ensemble().servers()).hasSize(3);
+  }
+
+  /** Alone in its list, the pod acknowledged writes that vanished when the others returned. */
+  @Test
+  void emptyServer_listsStoppedPods_untilTheirClaimsAreDeleted() throws InterruptedException {
+    Cluster cluster = new Cluster(1, 1);
+    cluster.volumes = Set.of(0, 2);
+    StatefulSetReconciler reconciler = new StatefulSetReconciler(PODS, cluster);
+    ServerConfig alone = ServerConfig.of("server.id", 1, "data.dir", data);
+    AtomicInteger restarts = new AtomicInteger();
+
+    ServerConfig config = reconciler.configure(alone);
+    reconciler.restartIfOutdated(0, config, restarts::incrementAndGet);
+
+    assertThat(config.ensemble().servers()).hasSize(3);
+    assertThat(restarts).hasValue(0);
+
+    cluster.volumes = Set.of(0);
+    reconciler.restartIfOutdated(0, config, restarts::incrementAndGet);
+
+    assertThat(restarts).hasValue(1);
+    assertThat(reconciler.configure(alone).ensemble().servers()).hasSize(1);
   }
 
   @Test
   void surplusPod_listsItself() throws InterruptedException {
-    assertThat(configure(4, () -> new StatefulSetReconciler.Scale(3, 3)).ensemble().servers())
-        .hasSize(4);
+    assertThat(configure(4, new Cluster(3, 3)).ensemble().servers()).hasSize(4);
   }
 
   @Test

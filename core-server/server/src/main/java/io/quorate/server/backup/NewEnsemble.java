@@ -103,11 +103,14 @@ public final class NewEnsemble {
   /**
    * Writes a data directory durably, with a new cluster id and without members.
    *
+   * @param endedSessions whether {@link #begin} has ended the sessions. The founder then waits
+   *     until their clients have given up their locks
    * @throws StorageException if the directory is in use, has data or cannot be written
    */
-  public static void write(StateMachine state, Path directory, Progress progress) {
-    long clusterId =
-        ClusterId.create(System.currentTimeMillis(), new SecureRandom().nextLong(), true);
+  public static void write(
+      StateMachine state, boolean endedSessions, Path directory, Progress progress) {
+    long drawn = ClusterId.create(System.currentTimeMillis(), new SecureRandom().nextLong(), true);
+    long clusterId = endedSessions ? ClusterId.withEndedSessions(drawn) : drawn;
     long hash = XxHash64.mix(state.digest(), clusterId);
     SnapshotMeta meta =
         new SnapshotMeta(

@@ -90,6 +90,11 @@ public final class PeerMessageCodec {
       out.putByte(25).putLongs(m.afterZxid(), m.afterHash(), m.upToZxid());
     } else if (message instanceof Message.EntriesFound m) {
       putEntries(out.putByte(26), m.entries());
+    } else if (message instanceof Message.SnapshotWanted m) {
+      out.putByte(29).putLongs(m.damagedZxid(), m.offset());
+    } else if (message instanceof Message.SnapshotFound m) {
+      out.putByte(30).putLongs(m.file().zxid(), m.file().length()).putInt(m.file().checksum());
+      out.putLongs(m.chainHash(), m.offset()).putBytes(m.bytes());
     } else {
       putElection(out, message);
     }
@@ -266,6 +271,13 @@ public final class PeerMessageCodec {
       case 26 -> new Message.EntriesFound(readEntries(in));
       case 27 -> new Message.LeaderAck(in.readLong(), in.readLong(), in.readInt(), readVoters(in));
       case 28 -> new Message.PeerAck(in.readLong(), in.readLong(), in.readLong());
+      case 29 -> new Message.SnapshotWanted(in.readLong(), in.readLong());
+      case 30 ->
+          new Message.SnapshotFound(
+              new SnapshotFile(in.readLong(), in.readLong(), in.readInt()),
+              in.readLong(),
+              in.readLong(),
+              in.readBytes());
       case 40 -> new Message.VotePending(in.readLong());
       default -> throw in.malformed("unknown type of peer message: " + type);
     };

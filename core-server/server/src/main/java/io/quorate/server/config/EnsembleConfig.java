@@ -63,7 +63,8 @@ public record EnsembleConfig(
             max = "10m",
             doc =
                 "How long an empty server waits for an existing ensemble before it creates one."
-                    + " Default: 2s, or 300ms on loopback without peer.secret.")
+                    + " Default: 2s, or 300ms on loopback without peer.secret."
+                    + " 0s also skips the wait after a restore.")
         @Nullable Duration foundingDelay,
     @Setting(
             name = "ensemble.wait.when.removed",

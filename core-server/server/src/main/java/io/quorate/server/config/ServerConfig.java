@@ -169,6 +169,11 @@ public record ServerConfig(
     return given != null ? given : Duration.ofMillis(isPlain ? 300 : 2_000);
   }
 
+  /** Returns how long a restored ensemble waits until the old clients have given up their locks. */
+  public Duration restoreDelay() {
+    return foundingDelay().isZero() ? Duration.ZERO : client.sessionTimeoutMax();
+  }
+
   /**
    * Returns whether a client may ask for the status or a four-letter word that needs this role.
    * Every client may with {@code insecure = yes}, and so may a local one if no roles are set.

@@ -12,7 +12,6 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
 import io.quorate.server.replication.EnsembleMember;
-import io.quorate.server.replication.Input;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.serving.AppliedState;
 import io.quorate.server.serving.ServerState;
@@ -95,10 +94,10 @@ public final class MembersZnode {
     }
   }
 
-  /** Returns the members that an operator has asked for; null if nobody has. */
-  public Input.@Nullable Reconfigure wanted() {
+  /** Returns the members that an operator has asked for, as of that request; null if nobody has. */
+  public @Nullable Membership wanted() {
     ServerList list = stored();
-    return list == null ? null : new Input.Reconfigure(membershipOf(list.peers()));
+    return list == null ? null : membershipOf(list.peers()).at(list.version());
   }
 
   /** Converts servers of the configuration. They have no incarnations. */
@@ -113,12 +112,17 @@ public final class MembersZnode {
             .toList());
   }
 
-  /** Returns whether a server still votes although the wanted members do not let it. */
-  public boolean hasLeavingVoters() {
-    Input.Reconfigure change = wanted();
-    return change != null
-        && server.membership().members().stream()
-            .anyMatch(member -> member.voter() && !change.wanted().isVoter(member.id()));
+  /**
+   * Returns whether only the voters of a stored list can vote, until another list is stored.
+   *
+   * <p>The committed membership must be newer than the list. Otherwise the leader may still be
+   * promoting a learner that the list has removed.
+   */
+  public boolean hasOnlyVotersOf(ServerList list) {
+    Membership wanted = membershipOf(list.peers());
+    Membership committed = server.membership();
+    return committed.zxid() > list.version()
+        && committed.members().stream().allMatch(one -> !one.voter() || wanted.isVoter(one.id()));
   }
 
   // --- reads -------------------------------------------------------------------------------------

@@ -11,9 +11,11 @@ import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.divergence.Divergence;
 import io.quorate.server.members.MembersZnode;
 import io.quorate.server.replication.Input;
+import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Message;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.replication.Replica;
+import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.replication.StateDigest;
 import io.quorate.server.request.Confirmations;
@@ -144,6 +146,10 @@ public final class Node {
   public void tick() {
     duties.advance();
     driver.step(new Input.Tick());
+    if (server.role().role() == ReplicaStatus.Role.UNFOUNDED
+        && ports.peers().hasAnsweredAllCalls()) {
+      driver.step(new Input.Listened());
+    }
     if (disk.beginMeasurement(now())) {
       driver.measureDisk();
     }
@@ -400,9 +406,9 @@ public final class Node {
    */
   private void reconfigure() {
     if (duties.isLeading() && server.serves() && mayPropose()) {
-      Input.Reconfigure wanted = membersZnode.wanted();
+      Membership wanted = membersZnode.wanted();
       if (wanted != null) {
-        driver.step(wanted);
+        driver.step(new Input.Reconfigure(wanted, applied.zxid()));
       }
     }
   }

@@ -194,8 +194,9 @@ public final class StorageWorker {
       storage.stageAppend(append.entries());
       return null;
     }
-    if (effect instanceof Effect.StageSwitch) {
-      return new Input.HistorySwitched(storage.stageSwitch());
+    if (effect instanceof Effect.StageSwitch change) {
+      return new Input.HistorySwitched(
+          change.keepsLog() ? storage.stageAdopt() : storage.stageSwitch());
     }
     throw new IllegalArgumentException("unknown storage effect " + effect);
   }

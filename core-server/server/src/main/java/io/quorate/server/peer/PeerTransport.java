@@ -18,6 +18,9 @@ public interface PeerTransport {
    */
   void connect(List<EnsembleMember> peers);
 
+  /** Whether the peer port accepts calls, and each caller has been admitted or refused. */
+  boolean hasAnsweredAllCalls();
+
   /** Queues one message body for {@code peer}. The array must not change afterwards. */
   void send(int peer, byte[] body);
 

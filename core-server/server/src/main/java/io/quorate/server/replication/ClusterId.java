@@ -4,15 +4,16 @@ package io.quorate.server.replication;
  * Creates and compares the ids of ensembles. An id is never 0.
  *
  * <pre>
- *   63  62                      22  21      1  0
- *   | 0 | milliseconds since 2020 | random   | restored |
+ *   63  62                      22  21      2  1                0
+ *   | 0 | milliseconds since 2020 | random   | ended sessions | restored |
  * </pre>
  */
 public final class ClusterId {
   private static final int TIME_SHIFT = 22;
   private static final long MILLIS_MAX = Long.MAX_VALUE >>> TIME_SHIFT;
-  private static final long RANDOM_BITS = (1L << TIME_SHIFT) - 2;
+  private static final long RANDOM_BITS = (1L << TIME_SHIFT) - 4;
   private static final long RESTORED = 1;
+  private static final long ENDED_SESSIONS = 2;
 
   private ClusterId() {}
 
@@ -25,6 +26,20 @@ public final class ClusterId {
   public static long create(long wallMillis, long random, boolean restored) {
     long millis = Math.max(1, Math.min(MILLIS_MAX, wallMillis - EpochClock.ORIGIN_MILLIS));
     return millis << TIME_SHIFT | (random & RANDOM_BITS) | (restored ? RESTORED : 0);
+  }
+
+  /** Marks a restored ensemble that has ended the sessions of its predecessor. */
+  public static long withEndedSessions(long id) {
+    return id | ENDED_SESSIONS;
+  }
+
+  static boolean hasEndedSessions(long id) {
+    return (id & ENDED_SESSIONS) != 0;
+  }
+
+  /** Returns the time of the creation, since 1970. */
+  static long createdMillis(long id) {
+    return (id >>> TIME_SHIFT) + EpochClock.ORIGIN_MILLIS;
   }
 
   static boolean isOlder(long id, long other) {

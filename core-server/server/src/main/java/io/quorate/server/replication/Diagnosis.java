@@ -100,6 +100,14 @@ final class Diagnosis {
     if (!missing.isEmpty()) {
       return "waits for voters " + missing + " to found the ensemble";
     }
+    if (Unfounded.awaitsOldLocks(node)) {
+      return "waits until the restore is as old as session.timeout.max, so that the clients of the"
+          + " old ensemble have given up their locks";
+    }
+    if (!Unfounded.hasListened(node)) {
+      return "listens for calls of an existing ensemble before it founds one. Pauses of the process"
+          + " and unfinished handshakes at the peer port prolong this";
+    }
     String wrongClock = Unfounded.wrongClock(node.wallMillis);
     return wrongClock == null ? "founds the ensemble" : wrongClock;
   }

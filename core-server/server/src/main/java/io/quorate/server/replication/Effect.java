@@ -85,8 +85,10 @@ public sealed interface Effect {
   /**
    * Sync the staged history and make it the history by one superblock write; completes with {@link
    * Input.HistorySwitched}.
+   *
+   * @param keepsLog whether the present log stays, and only the staged snapshot is added to it
    */
-  record StageSwitch() implements Storage {}
+  record StageSwitch(boolean keepsLog) implements Storage {}
 
   /**
    * Drop snapshots beyond retention and log segments that no retained verified snapshot needs;

@@ -12,6 +12,12 @@ public sealed interface Input {
   /** Time passed; every 10 ms or so. */
   record Tick() implements Input {}
 
+  /**
+   * The peer port accepts calls, and no caller waits in its handshake. A server without a history
+   * needs this with each tick in which it is true.
+   */
+  record Listened() implements Input {}
+
   /** The link with a peer is up: both directions, authenticated. Messages sent before are lost. */
   record PeerUp(int peer) implements Input {}
 
@@ -54,9 +60,10 @@ public sealed interface Input {
    * The members that an operator wants. The leader takes the next step towards them if it can, so
    * the driver repeats this input. Other roles ignore it.
    *
-   * @param wanted from the newest applied state; the incarnations do not matter
+   * @param wanted with the zxid of the request; the incarnations do not matter
+   * @param appliedZxid of the state in which {@code wanted} is the newest request
    */
-  record Reconfigure(Membership wanted) implements Input {}
+  record Reconfigure(Membership wanted, long appliedZxid) implements Input {}
 
   record HardStateSaved() implements Input {}
 

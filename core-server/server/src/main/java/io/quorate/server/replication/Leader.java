@@ -325,8 +325,9 @@ final class Leader implements Role {
   }
 
   /** See {@link Input.Reconfigure}. */
-  void reconfigure(Membership wanted) {
-    Membership next = mayChangeMembership() ? reconfiguration.nextStep(wanted) : null;
+  void reconfigure(Input.Reconfigure request) {
+    boolean ready = mayChangeMembership() && request.appliedZxid() >= node.membership().zxid();
+    Membership next = ready ? reconfiguration.nextStep(request.wanted()) : null;
     if (next != null) {
       append(next);
     }

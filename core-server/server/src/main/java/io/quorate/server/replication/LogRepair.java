@@ -15,7 +15,8 @@ import java.util.SortedMap;
  * <p>Storage still knows the zxid and the hash of a damaged entry, so no peer can send a wrong one.
  * The server asks for one run of damaged entries at a time. It asks the leader first, then one peer
  * after the other. A server with damaged entries votes by its last entry like all others. It does
- * not stand for election, because a leader must be able to send every entry.
+ * not stand for election, because a leader must be able to send every entry. If no peer has the
+ * entries, {@link SnapshotRepair} looks for a snapshot that covers them.
  */
 final class LogRepair {
 
@@ -86,7 +87,7 @@ final class LogRepair {
   /** The answer of a peer. Entries of another history have other hashes and are ignored. */
   void onFound(int from, Message.EntriesFound found) {
     LogView log = node.log;
-    if (from != asked || !repairing.isEmpty() || log.isWhole()) {
+    if (from != asked || !repairing.isEmpty() || log.isWhole() || node.staging.isSwitching()) {
       return;
     }
     List<LogEntry> missing = new ArrayList<>();
@@ -101,6 +102,8 @@ final class LogRepair {
       refusals++;
       if (refusals < node.peers.up().size()) {
         nextAskNanos = node.now();
+      } else if (refusals > node.peers.up().size()) { // the others had time to elect a leader
+        node.snapshotRepair.ask(from);
       }
       node.role().onNotRepaired(from);
       return;

@@ -69,6 +69,23 @@ public sealed interface Message {
     }
   }
 
+  /** Asks for a piece of the newest snapshot. A peer whose snapshot lacks the entry is silent. */
+  record SnapshotWanted(long damagedZxid, long offset) implements Message {
+    public SnapshotWanted {
+      if (offset < 0) {
+        throw new IllegalArgumentException("expected an offset of 0 or more, found " + offset);
+      }
+    }
+  }
+
+  /**
+   * The piece that was wanted.
+   *
+   * @param chainHash of the last entry in the snapshot
+   */
+  record SnapshotFound(SnapshotFile file, long chainHash, long offset, byte[] bytes)
+      implements Message {}
+
   // --- founding ----------------------------------------------------------------------------------
 
   /** The founder asks a voter with an empty history to belong to {@code clusterId}. */

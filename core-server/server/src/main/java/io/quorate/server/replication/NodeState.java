@@ -19,6 +19,8 @@ final class NodeState {
   final PendingStorage storage = new PendingStorage();
   final Staging staging = new Staging(this);
   final LogRepair repair = new LogRepair(this);
+  final SnapshotRepair snapshotRepair = new SnapshotRepair(this);
+  final ListeningTime listening = new ListeningTime();
   final SnapshotPins pins = new SnapshotPins();
   private final RoleClock clock;
   final Delivery delivery = new Delivery(this);

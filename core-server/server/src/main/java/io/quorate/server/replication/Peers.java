@@ -48,6 +48,11 @@ final class Peers {
     return links.containsKey(peer);
   }
 
+  /** Whether each peer with a link has introduced itself. */
+  boolean haveAllGreeted() {
+    return links.values().stream().allMatch(link -> link.hello != null);
+  }
+
   /** Ids of all peers with a link, ascending. */
   List<Integer> up() {
     return List.copyOf(links.keySet());

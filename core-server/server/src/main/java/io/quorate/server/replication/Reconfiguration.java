@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A step changes at most one voter, so each majority before it overlaps each majority after it
  * (Ongaro, Consensus: Bridging Theory and Practice, section 4.1). A voter changes only if a
  * majority of the resulting voters has caught up, so that no step stops the writes.
+ *
+ * <p>A step may follow an outdated request, because a newer one is not applied yet. So the leader
+ * appends at least one membership after each request, and applies it before the next step. A server
+ * that sees this membership committed knows that no later step follows an older request.
  */
 final class Reconfiguration {
   /** Removed servers are forgotten a day after the last removal or election. */
@@ -29,6 +33,9 @@ final class Reconfiguration {
 
   /** The commit zxid at the last sample. A follower that has this entry has caught up. */
   private long recentZxid;
+
+  /** The zxid of the request. A disk that lacks this entry may hang. */
+  private long requestZxid;
 
   private long nextSampleNanos;
   private long forgetRemovedAtNanos;
@@ -42,6 +49,7 @@ final class Reconfiguration {
 
   /** Returns the membership after the next step; null if none is needed or possible now. */
   @Nullable Membership nextStep(Membership wanted) {
+    requestZxid = wanted.zxid();
     if (node.now() - nextSampleNanos >= 0) {
       recentZxid = node.log.committedZxid();
       nextSampleNanos = node.now() + lagNanosMax();
@@ -56,7 +64,7 @@ final class Reconfiguration {
     return Stream.concat(promotions(current, wanted), demotions(current, wanted))
         .filter(this::hasWorkingMajority)
         .findFirst()
-        .orElse(null);
+        .orElse(current.zxid() < requestZxid ? current : null);
   }
 
   private long lagNanosMax() {
@@ -115,12 +123,12 @@ final class Reconfiguration {
 
   private boolean hasCaughtUp(EnsembleMember member) {
     if (isLeader(member)) {
-      return true;
+      return node.log.durableZxid() >= requestZxid;
     }
     FollowerProgress follower = followers.get(member.id());
     return follower.mode == PeerStatus.Sync.STREAM
         && !follower.lostData
-        && follower.matchedZxid >= recentZxid
+        && follower.matchedZxid >= Math.max(recentZxid, requestZxid)
         && node.now() - follower.heardNanos < lagNanosMax();
   }
 

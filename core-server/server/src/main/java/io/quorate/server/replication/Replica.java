@@ -53,7 +53,7 @@ public final class Replica {
         started != input instanceof Input.Start, "Start is the first input, and no other is");
     node.advanceTo(nowNanos, wallMillis);
     boolean atRest = node.atRest();
-    handle(input);
+    handle(input, nowNanos);
     if (!atRest && node.atRest()) {
       node.role().onReady();
     }
@@ -69,6 +69,7 @@ public final class Replica {
       return;
     }
     node.repair.pump();
+    node.snapshotRepair.pump();
     node.delivery.pump();
     node.log.trimCache();
     learnFromLog();
@@ -92,7 +93,7 @@ public final class Replica {
         || before.serving() != after.serving();
   }
 
-  private void handle(Input input) {
+  private void handle(Input input, long nowNanos) {
     if (input instanceof Input.Receive receive) {
       receive(receive.from(), receive.message());
     } else if (input instanceof Input.Propose propose) {
@@ -101,6 +102,10 @@ public final class Replica {
       node.role().onConfirm(confirm.token(), confirm.kind(), confirm.sessionIds());
     } else if (input instanceof Input.Tick) {
       onTick();
+    } else if (input instanceof Input.Listened) {
+      if (node.peers.haveAllGreeted()) {
+        node.listening.note(nowNanos);
+      }
     } else if (input instanceof Input.PeerUp up) {
       onPeerUp(up.peer());
     } else if (input instanceof Input.PeerDown down) {
@@ -111,7 +116,7 @@ public final class Replica {
       node.delivery.pause(backlog.full());
     } else if (input instanceof Input.Reconfigure request) {
       if (node.role() instanceof Leader leader) {
-        leader.reconfigure(request.wanted());
+        leader.reconfigure(request);
       }
     } else if (input instanceof Input.Start start) {
       start(start.recovered());
@@ -308,6 +313,7 @@ public final class Replica {
     if (node.peers.isUp(peer)) {
       node.peers.down(peer);
       node.repair.onPeerDown(peer);
+      node.snapshotRepair.onPeerDown(peer);
       node.role().onPeerDown(peer, reason);
     }
   }
@@ -443,6 +449,10 @@ public final class Replica {
       node.repair.onWanted(from, wanted);
     } else if (message instanceof Message.EntriesFound found) {
       node.repair.onFound(from, found);
+    } else if (message instanceof Message.SnapshotWanted wanted) {
+      node.snapshotRepair.onWanted(from, wanted);
+    } else if (message instanceof Message.SnapshotFound found) {
+      node.snapshotRepair.onFound(from, found);
     } else {
       node.role().onMessage(from, message);
     }

@@ -18,6 +18,7 @@ import io.quorate.server.base.Invariant;
  * @param needsImport whether this server refuses to found an ensemble without an imported state
  * @param foundingDelayNanos how long a server without a history listens for an existing ensemble
  *     before it helps to found one
+ * @param restoreDelayNanos how long after a restore clients may still rely on their old locks
  */
 public record ReplicaConfig(
     int nodeId,
@@ -28,6 +29,7 @@ public record ReplicaConfig(
     boolean staysWhenRemoved,
     boolean needsImport,
     long foundingDelayNanos,
+    long restoreDelayNanos,
     Limits limits) {
   private static final long MILLI = 1_000_000L;
 
@@ -99,6 +101,7 @@ public record ReplicaConfig(
         false,
         false,
         0,
+        0,
         new Limits(32L << 20));
   }
 
@@ -114,6 +117,7 @@ public record ReplicaConfig(
         staysWhenRemoved,
         needsImport,
         foundingDelayNanos,
+        restoreDelayNanos,
         limits);
   }
 
@@ -128,6 +132,7 @@ public record ReplicaConfig(
         stays,
         needsImport,
         foundingDelayNanos,
+        restoreDelayNanos,
         limits);
   }
 
@@ -142,11 +147,12 @@ public record ReplicaConfig(
         staysWhenRemoved,
         needed,
         foundingDelayNanos,
+        restoreDelayNanos,
         limits);
   }
 
-  /** The same with another founding delay. */
-  public ReplicaConfig withFoundingDelay(long nanos) {
+  /** The same with other delays before a founding. */
+  public ReplicaConfig withFoundingDelays(long nanos, long afterRestoreNanos) {
     return new ReplicaConfig(
         nodeId,
         configured,
@@ -156,6 +162,7 @@ public record ReplicaConfig(
         staysWhenRemoved,
         needsImport,
         nanos,
+        afterRestoreNanos,
         limits);
   }
 
@@ -170,6 +177,7 @@ public record ReplicaConfig(
         staysWhenRemoved,
         needsImport,
         foundingDelayNanos,
+        restoreDelayNanos,
         newLimits);
   }
 }

@@ -59,6 +59,15 @@ final class Staging {
     return lastHash;
   }
 
+  boolean isSwitching() {
+    return state == State.SWITCHING;
+  }
+
+  /** So much of the file has arrived. */
+  long offset() {
+    return offset;
+  }
+
   /** So much of the file is on the disk. */
   long storedOffset() {
     return storedOffset;
@@ -95,18 +104,22 @@ final class Staging {
   /** Takes a piece; false if it does not follow the last one, or belongs to another file. */
   boolean take(Message.SnapshotChunk chunk) {
     SnapshotFile of = new SnapshotFile(lastZxid, chunk.totalLength(), chunk.checksum());
+    return take(of, chunk.offset(), chunk.bytes());
+  }
+
+  boolean take(SnapshotFile of, long pieceOffset, byte[] bytes) {
     boolean fits =
         state == State.RECEIVING
             && (file == null || file.equals(of))
-            && chunk.offset() == offset
-            && chunk.bytes().length > 0
-            && chunk.bytes().length <= chunk.totalLength() - offset;
+            && pieceOffset == offset
+            && bytes.length > 0
+            && bytes.length <= of.length() - offset;
     if (!fits) {
       return false;
     }
     file = of;
-    offset += chunk.bytes().length;
-    node.emit(new Effect.StageChunk(stage, chunk.offset(), chunk.bytes()));
+    offset += bytes.length;
+    node.emit(new Effect.StageChunk(stage, pieceOffset, bytes));
     return true;
   }
 
@@ -152,9 +165,18 @@ final class Staging {
 
   /** Makes it the history. */
   void becomeHistory() {
+    switchHistory(false);
+  }
+
+  /** Adds its snapshot to the present history, whose log stays. */
+  void joinHistory() {
+    switchHistory(true);
+  }
+
+  private void switchHistory(boolean keepsLog) {
     Invariant.check(state == State.SEALED, "switch to a staged history that is %s", state);
     state = State.SWITCHING;
-    node.emit(new Effect.StageSwitch());
+    node.emit(new Effect.StageSwitch(keepsLog));
   }
 
   /** The leader chose another plan. */

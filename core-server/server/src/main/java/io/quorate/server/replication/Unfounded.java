@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * before that.
  *
  * <p>The configuration may be outdated. Each voter therefore listens for a while before the
- * founding, so that members that it does not know can call it. {@link Rivals} handles those that
- * call too late. The first epoch comes from the {@link EpochClock}.
+ * founding, so that members that it does not know can call it. Only its {@link ListeningTime}
+ * counts. {@link Rivals} handles members that call too late. The first epoch comes from the {@link
+ * EpochClock}.
  *
  * <p>The founder is the voter with the lowest id. It draws and saves a cluster id and offers it to
  * the others. Each of them saves it with an incarnation of its own, and answers with that. Then the
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * id, so that copies of one import recognize each other.
  */
 final class Unfounded implements Role {
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+
   private final NodeState node;
 
   /** Whether this server founds the ensemble. */
@@ -119,7 +122,24 @@ final class Unfounded implements Role {
   }
 
   private boolean mayFound() {
-    return node.now() >= node.config.foundingDelayNanos() && node.witness == EnsembleMember.NOBODY;
+    return hasListened(node) && node.witness == EnsembleMember.NOBODY && !awaitsOldLocks(node);
+  }
+
+  /**
+   * Whether this server has a restored state, and clients may still rely on locks that the restore
+   * has ended. The wait also ends after its time has passed here, in case the clock went back.
+   */
+  static boolean awaitsOldLocks(NodeState node) {
+    long clusterId = node.hardState.current().clusterId();
+    long ageMillis = node.wallMillis - ClusterId.createdMillis(clusterId);
+    long waitedNanos = Math.max(node.now(), ageMillis * NANOS_PER_MILLI);
+    return !node.log.isEmpty()
+        && ClusterId.hasEndedSessions(clusterId)
+        && waitedNanos < node.config.restoreDelayNanos();
+  }
+
+  static boolean hasListened(NodeState node) {
+    return node.listening.nanos() >= node.config.foundingDelayNanos();
   }
 
   /** Explains why no ensemble can begin at this time; null if one can. */

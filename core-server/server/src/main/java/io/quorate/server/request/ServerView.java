@@ -115,9 +115,9 @@ public final class ServerView {
     return server.membership();
   }
 
-  /** Whether a removed or demoted server still votes. Only if {@link #state} is available. */
-  public boolean hasLeavingVoters() {
-    return membersZnode.hasLeavingVoters();
+  /** Whether the servers that a stored list removes or demotes have lost their votes for good. */
+  public boolean hasOnlyVotersOf(ServerList list) {
+    return membersZnode.hasOnlyVotersOf(list);
   }
 
   /** The watches of the clients of this server. */

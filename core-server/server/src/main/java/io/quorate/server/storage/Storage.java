@@ -88,6 +88,12 @@ public interface Storage extends AutoCloseable {
   Recovered stageSwitch();
 
   /**
+   * Adds the received snapshot durably to the current history, and opens that history again. The
+   * current log must contain the last entry of the snapshot.
+   */
+  Recovered stageAdopt();
+
+  /**
    * Deletes old snapshots, and log segments that no remaining snapshot needs.
    *
    * @param pinned zxids of more snapshots to keep, with the log after them; may contain unknown

@@ -67,6 +67,10 @@ public final class PendingConnections {
     return address != null;
   }
 
+  public synchronized boolean isEmpty() {
+    return addresses.isEmpty();
+  }
+
   /** Closes all counted connections. */
   public synchronized void closeAll() {
     List.copyOf(addresses.keySet()).forEach(Channels::close);

@@ -74,6 +74,8 @@ class PeerMessageCodecTest {
             List.of(),
             new StagedSnapshot(new SnapshotFile(9, 500, -7), 499, false, 9, 11)),
         new Message.EntriesWanted(1, 2, 3),
+        new Message.SnapshotWanted(1, 2),
+        new Message.SnapshotFound(new SnapshotFile(9, 500, -7), 3, 4, new byte[] {9, 8, 7}),
         new Message.EntriesFound(List.of()),
         new Message.EntriesFound(
             List.of(LogEntry.following(1, 2, 3, EntryKind.COMMANDS, new byte[] {4}))),

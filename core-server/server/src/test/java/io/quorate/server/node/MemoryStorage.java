@@ -223,6 +223,13 @@ final class MemoryStorage implements Storage {
     return recover();
   }
 
+  @Override
+  public Recovered stageAdopt() {
+    history.snapshots.putAll(staged().snapshots);
+    staged = null;
+    return recover();
+  }
+
   private History staged() {
     if (staged == null) {
       throw new IllegalStateException("nothing is staged");

@@ -13,6 +13,11 @@ final class NoPeers implements PeerTransport {
   public void connect(List<EnsembleMember> peers) {}
 
   @Override
+  public boolean hasAnsweredAllCalls() {
+    return true;
+  }
+
+  @Override
   public void flush() {}
 
   @Override

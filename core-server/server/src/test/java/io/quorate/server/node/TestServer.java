@@ -253,6 +253,11 @@ final class TestServer {
     public void connect(List<EnsembleMember> peers) {}
 
     @Override
+    public boolean hasAnsweredAllCalls() {
+      return true;
+    }
+
+    @Override
     public void flush() {}
 
     @Override

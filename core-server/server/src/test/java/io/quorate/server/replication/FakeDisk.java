@@ -239,10 +239,14 @@ final class FakeDisk {
     } else if (effect instanceof Effect.StageAppend append) {
       stagedEntries.addAll(append.entries());
       return null;
-    } else if (effect instanceof Effect.StageSwitch) {
+    } else if (effect instanceof Effect.StageSwitch change) {
       SnapshotMeta meta = stagedMeta;
       if (meta == null) {
         throw new AssertionError("switch without a sealed snapshot");
+      }
+      if (change.keepsLog()) {
+        storeSnapshot(meta);
+        return new Input.HistorySwitched(recover());
       }
       snapshots.clear();
       storeSnapshot(meta);

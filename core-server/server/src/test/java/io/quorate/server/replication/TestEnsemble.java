@@ -119,7 +119,7 @@ final class TestEnsemble {
 
   /** Asks a leader for one step towards these members. */
   void reconfigure(int id, List<EnsembleMember> wanted) {
-    step(id, new Input.Reconfigure(new Membership(0, wanted)));
+    step(id, new Input.Reconfigure(new Membership(0, wanted), node(id).appliedZxid()));
   }
 
   /** Adds a machine that is down. Its configuration lists the founders and itself. */

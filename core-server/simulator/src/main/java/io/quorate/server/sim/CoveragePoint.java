@@ -210,6 +210,12 @@ enum CoveragePoint {
   MULTI_REFUSED,
   /** Wiped servers started with an outdated list while the other members were calling them. */
   STALE_LIST_CORRECTED,
+  /** Wiped servers with an outdated list were starved at their start. */
+  STARVED_AT_START,
+  /** A server without a leader replaced damaged entries with the snapshot of a peer. */
+  REPAIRED_BY_SNAPSHOT,
+  /** An operator removed a learner while it was catching up. */
+  LEARNER_CANCELLED,
   /** Wiped servers founded a second ensemble, which later met the first one. */
   SECOND_ENSEMBLE_STOPPED,
   /** Two restores of one backup and an empty disk were used in a random order. */

@@ -139,6 +139,14 @@ final class ObservedStorage implements Storage {
   }
 
   @Override
+  public Recovered stageAdopt() {
+    machine.crashes().changesHistory(CoveragePoint.DEATH_AT_INSTALLATION);
+    Recovered found = storage.stageAdopt();
+    recovered(found);
+    return found;
+  }
+
+  @Override
   public long retain(List<Long> pinned) {
     List<Long> intactBefore = machine.disk().intactSnapshots();
     long baseZxid = storage.retain(pinned);

@@ -15,6 +15,7 @@ import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
 import io.quorate.server.members.MembersZnode;
 import io.quorate.server.replication.EnsembleMember;
+import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
@@ -22,8 +23,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the members as {@code quorate member} does, and provides the machines. It also knows how
@@ -42,6 +46,9 @@ final class Operator extends Checker {
 
   /** Lists that may still be committed, or towards which the leader may be taking a step. */
   private final List<ServerList> open = new ArrayList<>();
+
+  /** Sessions that wait to remove a learner, by its id. */
+  private final Map<Integer, Request> cancellations = new TreeMap<>();
 
   private final BitSet everVoters = new BitSet();
   private final BitSet everRemoved = new BitSet();
@@ -83,6 +90,11 @@ final class Operator extends Checker {
   private static ServerLine line(int id, boolean voter) {
     return new ServerLine(
         new PeerAddress(id, new HostPort("127.0.0." + id, PORT), !voter), 0, null);
+  }
+
+  /** The newest committed list, with the zxid of its request. */
+  ServerList list() {
+    return wanted;
   }
 
   Membership wanted() {
@@ -148,10 +160,27 @@ final class Operator extends Checker {
     int voters = votersIn(next);
     if (voters > 0 && !next.equals(wanted) && simulation.mayHaveVoters(voters)) {
       open.add(next);
-      new Request(server, next);
+      new Request(server).write(next);
       if (draw.chance(1, 4)) { // a second operator, whose change must fail
-        new Request(server, next);
+        new Request(server).write(next);
       }
+    }
+  }
+
+  /** Removes a learner just when it catches up, so that the request races with the promotion. */
+  @Override
+  void logged(Machine machine, List<LogEntry> entries) {
+    int id = machine.id();
+    if (!cancellations.containsKey(id)
+        || entries.get(entries.size() - 1).zxid() < simulation.oracle().lastZxid()) {
+      return;
+    }
+    Request request = cancellations.remove(id);
+    ServerList next = wanted.without(id);
+    if (simulation.mayCall() && votersIn(next) > 0 && simulation.mayHaveVoters(votersIn(next))) {
+      mark(CoveragePoint.LEARNER_CANCELLED);
+      open.add(next);
+      request.write(next);
     }
   }
 
@@ -219,6 +248,9 @@ final class Operator extends Checker {
       }
       if (before.member(id) == null && after.member(id) != null) {
         mark(CoveragePoint.ADDED);
+        if (wanted().isVoter(id) && simulation.mayCall() && random.chance(1, 2)) {
+          cancellations.put(id, new Request(leader));
+        }
         machine.replaceByNewOne(random.between(1, 500) * SimConfig.MILLI);
       }
     }
@@ -247,13 +279,26 @@ final class Operator extends Checker {
 
   /** One session that writes one list. It does not try again. */
   private final class Request implements ClientNetwork.Listener {
-    private final ServerList list;
     private final ClientNetwork.Connection connection;
+    private @Nullable ServerList list;
+    private boolean hasSession;
 
-    Request(int server, ServerList list) {
-      this.list = list;
+    Request(int server) {
       connection = simulation.clientNetwork().connect(ID, server, this);
       simulation.scheduler().after(SimConfig.SECOND, connection::closeByClient);
+    }
+
+    /** Writes the list as soon as the session is open. */
+    void write(ServerList next) {
+      list = next;
+      writeIfReady();
+    }
+
+    private void writeIfReady() {
+      if (hasSession && list != null) {
+        WriteOp op = new WriteOp.SetData(ServerList.PATH, list.toBytes(), WriteOp.ANY_VERSION);
+        send(new ClientMessage.Write(1, 1, 0, op));
+      }
     }
 
     @Override
@@ -266,8 +311,8 @@ final class Operator extends Checker {
       try {
         if (NativeCodec.decodeServer(ByteBuffer.wrap(bytes))
             instanceof ServerMessage.SessionOpened) {
-          WriteOp op = new WriteOp.SetData(ServerList.PATH, list.toBytes(), WriteOp.ANY_VERSION);
-          send(new ClientMessage.Write(1, 1, 0, op));
+          hasSession = true;
+          writeIfReady();
         }
       } catch (ProtocolException e) {
         throw new Violation("Z13 OnlyLegalMessages", ID, e.getMessage(), e);

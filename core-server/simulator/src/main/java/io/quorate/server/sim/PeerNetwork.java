@@ -363,6 +363,11 @@ final class PeerNetwork {
       }
 
       @Override
+      public boolean hasAnsweredAllCalls() {
+        return true;
+      }
+
+      @Override
       public void flush() {
         for (int peer = 1; peer < machines.length; peer++) {
           if (peer != id) {

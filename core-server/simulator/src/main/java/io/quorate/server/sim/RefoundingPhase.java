@@ -3,7 +3,6 @@ package io.quorate.server.sim;
 import io.quorate.data.Zxid;
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.replication.ClusterId;
-import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Input;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Membership;
@@ -13,32 +12,16 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /**
  * The last part of each run, in which one ensemble follows another: an operator wipes disks, starts
  * servers with outdated lists, and restores backups.
  *
- * <p>The other checkers assume a single history. This part therefore has servers of its own, which
- * consist of the replica and the storage. Each committed command stands for the grant of a lock,
- * with its zxid as the fencing token.
+ * <p>Each committed command stands for the grant of a lock, with its zxid as the fencing token.
  */
-final class RefoundingPhase {
-  private static final long MILLI = SimConfig.MILLI;
-  private static final long SECOND = SimConfig.SECOND;
-  private static final int SERVERS = 7;
-  private static final long TIMEOUT_NANOS = 60 * SECOND;
-
+final class RefoundingPhase extends ReplicaOnlyPhase {
   /** How long two ensembles may serve after they can reach each other. */
   private static final long MEETING_NANOS = 1_500 * MILLI;
-
-  private final Scheduler outer;
-  private final Scheduler scheduler;
-  private final Xoshiro256 random;
-  private final List<ReplicaOnlyServer> servers = new ArrayList<>();
-
-  /** Servers that cannot reach the others. */
-  private final Set<ReplicaOnlyServer> cutOff = new HashSet<>();
 
   private final Set<Long> grantHashes = new HashSet<>();
   private long highestToken;
@@ -48,16 +31,13 @@ final class RefoundingPhase {
   /** The only ensemble that may grant locks; 0 for any. */
   private long rightfulClusterId;
 
+  private String oneEnsembleRule = "R35 OneEnsemble";
+
   /** False while a second ensemble exists, which is reported as an error. */
   private boolean tokensMustRise = true;
 
   RefoundingPhase(Scheduler outer) {
-    this.outer = outer;
-    scheduler = new Scheduler(outer.seed(), null);
-    random = scheduler.random("successions");
-    for (int id = 1; id <= SERVERS; id++) {
-      servers.add(new ReplicaOnlyServer(this, scheduler, id));
-    }
+    super(outer, "successions");
   }
 
   void run() {
@@ -94,7 +74,11 @@ final class RefoundingPhase {
     if (reachable) {
       outer.coverage().hit(CoveragePoint.STALE_LIST_CORRECTED);
       rightfulClusterId = first;
-      startAll(founders, founders);
+      if (random.chance(2, 3)) {
+        startStarved(founders);
+      } else {
+        startAll(founders, founders);
+      }
       pass(4 * SECOND);
     } else {
       foundSecondEnsemble(founders, survivors, first);
@@ -103,6 +87,16 @@ final class RefoundingPhase {
       tokensMustRise = true;
       awaitGrant();
     }
+  }
+
+  /** The other members call all the time, but the founders cannot hear them for seconds. */
+  private void startStarved(List<ReplicaOnlyServer> founders) {
+    outer.coverage().hit(CoveragePoint.STARVED_AT_START);
+    oneEnsembleRule = "R35 DeafServersFoundNothing";
+    Starvation starvation = Starvation.draw(random, scheduler.now());
+    founders.forEach(founder -> founder.starve(starvation));
+    startAll(founders, founders);
+    pass(starvation.endNanos() - scheduler.now());
   }
 
   private void foundSecondEnsemble(
@@ -180,76 +174,10 @@ final class RefoundingPhase {
     await(
         "R32 ChangeCompletes",
         () -> {
-          servers.forEach(server -> server.step(new Input.Reconfigure(membership)));
+          servers.forEach(
+              server -> server.step(new Input.Reconfigure(membership, server.appliedZxid())));
           return wanted.stream().allMatch(server -> server.hasSettledIn(membership));
         });
-  }
-
-  private void startAll(List<ReplicaOnlyServer> starting, List<ReplicaOnlyServer> listed) {
-    for (ReplicaOnlyServer server : starting) {
-      pass(random.between(0, 200) * MILLI);
-      outer.note("n" + server.id() + " starts with the list " + listed);
-      server.start(listOf(listed));
-    }
-  }
-
-  private static Membership listOf(List<ReplicaOnlyServer> listed) {
-    return new Membership(
-        0,
-        listed.stream()
-            .map(one -> new EnsembleMember(one.id(), true, 0, "host", one.id()))
-            .toList());
-  }
-
-  /** Returns some of the servers, in the order of their ids. */
-  private List<ReplicaOnlyServer> draw(int count, List<ReplicaOnlyServer> among) {
-    List<ReplicaOnlyServer> drawn = new ArrayList<>(among);
-    while (drawn.size() > count) {
-      drawn.remove(random.below(drawn.size()));
-    }
-    return drawn;
-  }
-
-  private static List<ReplicaOnlyServer> without(
-      List<ReplicaOnlyServer> some, List<ReplicaOnlyServer> others) {
-    return some.stream().filter(server -> !others.contains(server)).toList();
-  }
-
-  // --- time and network --------------------------------------------------------------------------
-
-  private void connectAndPropose() {
-    for (ReplicaOnlyServer one : servers) {
-      for (ReplicaOnlyServer other : servers.subList(one.id(), SERVERS)) {
-        if (cutOff.contains(one) != cutOff.contains(other)) {
-          one.disconnect(other);
-        } else if (random.chance(3, 4)) {
-          one.connect(other, random.between(1, 5) * MILLI);
-        }
-      }
-    }
-    ReplicaOnlyServer asked = servers.get(random.below(SERVERS));
-    if (asked.serves()) {
-      asked.step(new Input.Propose(1, new byte[1], List.of()));
-    }
-    scheduler.after(random.between(20, 60) * MILLI, this::connectAndPropose);
-  }
-
-  private void pass(long nanos) {
-    long end = scheduler.now() + nanos;
-    while (scheduler.now() < end) {
-      scheduler.step();
-    }
-  }
-
-  private void await(String rule, BooleanSupplier condition) {
-    long end = scheduler.now() + TIMEOUT_NANOS;
-    while (!condition.getAsBoolean()) {
-      if (scheduler.now() > end) {
-        List<String> reasons = servers.stream().map(ReplicaOnlyServer::describe).toList();
-        throw new Violation(rule, 0, "a succession of ensembles is stuck: " + reasons);
-      }
-      pass(20 * MILLI);
-    }
   }
 
   private void awaitGrant() {
@@ -259,18 +187,15 @@ final class RefoundingPhase {
 
   // --- checks ------------------------------------------------------------------------------------
 
-  void note(ReplicaOnlyServer server, String text) {
-    outer.note("succession at %d ms: %s %s".formatted(scheduler.now() / MILLI, server, text));
-  }
-
   /** A server has applied a command. */
+  @Override
   void applied(ReplicaOnlyServer server, long clusterId, LogEntry entry) {
     if (!grantHashes.add(entry.chainHash())) {
       return;
     }
     if (rightfulClusterId != 0 && clusterId != rightfulClusterId) {
       throw new Violation(
-          "R35 OneEnsemble",
+          oneEnsembleRule,
           server.id(),
           "grants a lock in the ensemble %x beside %x".formatted(clusterId, rightfulClusterId));
     }
@@ -286,9 +211,10 @@ final class RefoundingPhase {
   }
 
   /** A server has stopped itself. Only a restored state beside a running ensemble is a reason. */
+  @Override
   void halted(ReplicaOnlyServer server, String reason) {
     if (rightfulClusterId == 0 || !reason.contains("restored or imported state")) {
-      throw new Violation("L5 NoNeedlessHalt", server.id(), reason);
+      super.halted(server, reason);
     }
   }
 }

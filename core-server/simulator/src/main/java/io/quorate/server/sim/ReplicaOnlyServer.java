@@ -1,15 +1,20 @@
 package io.quorate.server.sim;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.quorate.data.Zxid;
 import io.quorate.server.node.StorageWorker;
 import io.quorate.server.replication.Effect;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.Input;
+import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaConfig;
 import io.quorate.server.replication.SnapshotMeta;
+import io.quorate.server.storage.Storage;
 import io.quorate.server.storage.file.FileStorage;
 import io.quorate.server.storage.file.ImportedHistory;
 import io.quorate.server.storage.file.SimDisk;
@@ -21,14 +26,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A server of {@link RefoundingPhase}: a replica and its storage, without a state or clients. */
+/**
+ * A server of a {@link ReplicaOnlyPhase}: a replica and its storage, without a state or clients.
+ */
 final class ReplicaOnlyServer {
   private static final long MILLI = SimConfig.MILLI;
 
   /** One connection. Messages of an earlier one are lost. */
   private record Link(ReplicaOnlyServer peer, long delayNanos) {}
 
-  private final RefoundingPhase story;
+  private final ReplicaOnlyPhase story;
   private final Scheduler scheduler;
   private final int id;
   private final Xoshiro256 random;
@@ -38,9 +45,13 @@ final class ReplicaOnlyServer {
   private SimDisk disk;
   private @Nullable Replica replica;
   private @Nullable StorageWorker worker;
+  private @Nullable FileStorage storage;
   private long diskBusyUntilNanos;
+  private long appliedZxid;
+  private long lastCommandZxid;
+  private Starvation starvation = Starvation.NONE;
 
-  ReplicaOnlyServer(RefoundingPhase story, Scheduler scheduler, int id) {
+  ReplicaOnlyServer(ReplicaOnlyPhase story, Scheduler scheduler, int id) {
     this.story = story;
     this.scheduler = scheduler;
     this.id = id;
@@ -55,6 +66,15 @@ final class ReplicaOnlyServer {
 
   long wallMillis() {
     return clock.wallMillis();
+  }
+
+  long appliedZxid() {
+    return appliedZxid;
+  }
+
+  /** The last command that this process has applied, or the snapshot that it has loaded since. */
+  long lastCommandZxid() {
+    return lastCommandZxid;
   }
 
   boolean serves() {
@@ -96,19 +116,66 @@ final class ReplicaOnlyServer {
     ReplicaConfig config =
         ReplicaConfig.defaults(id, listed)
             .withTimings(100 * MILLI, 350 * MILLI, 700 * MILLI)
-            .withFoundingDelay(1_500 * MILLI);
-    FileStorage storage = new FileStorage(disk, id, new StorageOptions(16 << 10, 1), text -> {});
+            .withFoundingDelays(1_500 * MILLI, 0)
+            .withLimits(new ReplicaConfig.Limits(1 << 20, 64 << 10, 1 << 20, 512, 4_000, 1 << 20));
+    appliedZxid = Zxid.NONE;
+    lastCommandZxid = Zxid.NONE;
+    storage = new FileStorage(disk, id, new StorageOptions(16 << 10, 1), text -> {});
     worker = new StorageWorker(storage, clock, event -> {});
     replica = new Replica(config, random);
     step(new Input.Start(worker.recover(null, random)));
     tick(replica);
   }
 
+  void starve(Starvation next) {
+    starvation = next;
+  }
+
+  private boolean takesCalls() {
+    return replica != null && !starvation.lastsAt(scheduler.now());
+  }
+
+  /** Writes a snapshot of the applied entries, and returns its zxid. */
+  long takeSnapshot() {
+    SnapshotMeta meta = replica.snapshotMetaAt(appliedZxid, 1, 1, 0);
+    Storage.SnapshotSink sink = storage.createSnapshot(meta);
+    sink.write(ByteBuffer.allocate(2 << 10));
+    sink.commit();
+    step(new Input.SnapshotTaken(meta));
+    return meta.zxid();
+  }
+
+  /** Damages the entry with this payload, if the log still has it. Its first bytes are unique. */
+  void damage(byte[] payload) {
+    String start = new String(payload, 0, Long.BYTES, ISO_8859_1);
+    for (String name : disk.files()) {
+      int offset = new String(disk.content(name), ISO_8859_1).indexOf(start);
+      if (offset >= 0) {
+        disk.alter(
+            name,
+            bytes -> {
+              bytes[offset] ^= 1;
+              return bytes;
+            });
+      }
+    }
+  }
+
+  /** Cuts the power. */
   void stop() {
+    end(disk::crash);
+  }
+
+  /** Ends the process. Its unsynced data survives. */
+  void kill() {
+    end(disk::kill);
+  }
+
+  private void end(Runnable ofDisk) {
     if (replica != null) {
       story.note(this, "stops");
       replica = null;
-      disk.crash();
+      ofDisk.run();
       List.copyOf(links.values()).forEach(link -> disconnect(link.peer()));
     }
   }
@@ -116,7 +183,11 @@ final class ReplicaOnlyServer {
   private void tick(Replica running) {
     if (replica == running) {
       step(new Input.Tick());
-      scheduler.after(random.between(30, 50) * MILLI, () -> tick(running));
+      long pauseNanos = takesCalls() ? 0 : starvation.pauseNanos();
+      if (takesCalls() || pauseNanos > 0) { // a process that wakes up ticks before it reads sockets
+        step(new Input.Listened());
+      }
+      scheduler.after(pauseNanos + random.between(30, 50) * MILLI, () -> tick(running));
     }
   }
 
@@ -125,7 +196,7 @@ final class ReplicaOnlyServer {
   /** Connects two running servers if one of them knows the other. */
   void connect(ReplicaOnlyServer other, long delayNanos) {
     boolean calls = known.contains(other.id) || other.known.contains(id);
-    if (calls && replica != null && other.replica != null && !links.containsKey(other.id)) {
+    if (calls && takesCalls() && other.takesCalls() && !links.containsKey(other.id)) {
       links.put(other.id, new Link(other, delayNanos));
       other.links.put(id, new Link(this, delayNanos));
       step(new Input.PeerUp(other.id));
@@ -160,9 +231,16 @@ final class ReplicaOnlyServer {
     } else if (effect instanceof Effect.Connect connect) {
       know(connect.peers().stream().map(EnsembleMember::id).collect(Collectors.toSet()));
     } else if (effect instanceof Effect.Deliver deliver) {
-      deliver.entries().stream()
-          .filter(entry -> entry.kind() == EntryKind.COMMANDS)
-          .forEach(entry -> story.applied(this, running.clusterId(), entry));
+      for (LogEntry entry : deliver.entries()) {
+        if (entry.kind() == EntryKind.COMMANDS) {
+          story.applied(this, running.clusterId(), entry);
+          lastCommandZxid = entry.zxid();
+        }
+        appliedZxid = entry.zxid();
+      }
+    } else if (effect instanceof Effect.LoadSnapshot load) {
+      appliedZxid = load.meta().zxid();
+      lastCommandZxid = appliedZxid;
     } else if (effect instanceof Effect.RoleChanged changed) {
       story.note(this, changed.cause());
     } else if (effect instanceof Effect.Notice notice) {
@@ -192,6 +270,9 @@ final class ReplicaOnlyServer {
   }
 
   private void store(Replica running, Effect.Storage work) {
+    if (work instanceof Effect.StageSwitch change && change.keepsLog()) {
+      story.outer.coverage().hit(CoveragePoint.REPAIRED_BY_SNAPSHOT);
+    }
     diskBusyUntilNanos =
         Math.max(diskBusyUntilNanos, scheduler.now()) + random.between(1, 5) * MILLI;
     scheduler.at(

@@ -515,11 +515,13 @@ record ServerMutant(Mutant mutant, Preset preset) {
               "(member.voter() ? members : removed).add(member);",
               "removed.add(member.demoted());",
               Preset.CALM),
-          mutation(
-              "step-before-commit",
-              REPLICATION + "Leader.java",
-              "Math.max(epochZxid(), node.membership().zxid());",
-              "epochZxid();",
+          new ServerMutant(
+              new Mutant(
+                      "step-before-commit",
+                      REPLICATION + "Leader.java",
+                      "Math.max(epochZxid(), node.membership().zxid());",
+                      "epochZxid();")
+                  .and(" && request.appliedZxid() >= node.membership().zxid()", ""),
               Preset.SLOW_DISK),
           mutation(
               "majority-of-configured-members",
@@ -558,8 +560,44 @@ record ServerMutant(Mutant mutant, Preset preset) {
           mutation(
               "stale-list-founds-at-once",
               REPLICATION + "Unfounded.java",
-              "node.now() >= node.config.foundingDelayNanos() && ",
+              "hasListened(node) && ",
               "",
+              Preset.CALM),
+          mutation(
+              "deaf-server-founds",
+              REPLICATION + "Unfounded.java",
+              "node.listening.nanos() >=",
+              "node.now() >=",
+              Preset.CALM),
+          mutation(
+              "pause-counts-as-listening",
+              REPLICATION + "ListeningTime.java",
+              "begun && gapNanos < GAP_NANOS_MAX ? nanos + Math.min(gapNanos, STEP_NANOS_MAX)",
+              "begun ? nanos + gapNanos",
+              Preset.CALM),
+          mutation(
+              "snapshot-repairs-nothing",
+              REPLICATION + "LogRepair.java",
+              "node.snapshotRepair.ask(from);",
+              "",
+              Preset.CALM),
+          mutation(
+              "repair-drops-later-entries",
+              REPLICATION + "SnapshotRepair.java",
+              "staging.joinHistory();",
+              "staging.becomeHistory();",
+              Preset.CALM),
+          mutation(
+              "learner-removal-confirmed-early",
+              SERVER + "members/MembersZnode.java",
+              "committed.zxid() > list.version()",
+              "true",
+              Preset.SLOW_DISK),
+          mutation(
+              "voter-removal-confirmed-early",
+              SERVER + "members/MembersZnode.java",
+              "!one.voter() || wanted.isVoter(one.id())",
+              "true",
               Preset.CALM),
           mutation(
               "second-ensemble-goes-on",

@@ -102,6 +102,7 @@ final class Simulation {
     checkers.add(new LeadersHearAQuorum(config.servers(), operator));
     checkers.add(new FollowersHoldAPrefix(machines));
     checkers.add(new OneServerAtATime());
+    checkers.add(new ConfirmedRemovalsHold(oracle, operator));
     checkers.add(new LeaderCompleteness(oracle));
     checkers.add(new TruncateNeverBelowCommitted(oracle));
     checkers.add(new RecoveryKeepsDurable(oracle));
@@ -186,6 +187,7 @@ final class Simulation {
       }
       if (heals && application == null) {
         new RefoundingPhase(scheduler).run();
+        new RepairPhase(scheduler).run();
       }
     } catch (Violation e) {
       violation = e;

@@ -182,6 +182,47 @@ class ReconfigTest {
   }
 
   @Test
+  void removal_isNotConfirmed_whileTheServerVotes() throws Exception {
+    servers.start(1, RECONFIG, servers.line(1), servers.line(2));
+    servers.start(2, RECONFIG, servers.line(1), servers.line(2));
+    servers.awaitVoters(1, 2);
+    ZooKeeperAdmin client = servers.superUser(1);
+
+    // Server 2 votes until its successor runs.
+    assertThatThrownBy(() -> reconfig(client, servers.line(3), "2"))
+        .isInstanceOf(KeeperException.OperationTimeoutException.class);
+
+    servers.start(3, RECONFIG, servers.line(1), servers.line(2), servers.line(3));
+    servers.awaitVoters(3);
+    reconfig(client, servers.line(3), "2");
+    servers.stop(2);
+    client.create("/written", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, PERSISTENT);
+  }
+
+  @Test
+  void memberRemove_fails_whenItsOnlyServerFallsSilentAsAVoter() throws Exception {
+    servers.start(1, RECONFIG, servers.line(1), servers.line(2));
+    servers.start(2, RECONFIG, servers.line(1), servers.line(2));
+    servers.awaitVoters(1, 2);
+    String admin = "--auth=digest:super:secret";
+    CommandRun.of(servers.client(1), "member", "add", "3@" + servers.peer(3), admin);
+    String before = configAt(1);
+
+    // Server 2 keeps its vote, because the learner never starts.
+    CommandRun run =
+        CommandRun.begin(servers.client(2), "member", "remove", "2", admin, "--timeout=5s");
+    ServerProcesses.await("the request", () -> !configAt(1).equals(before));
+    servers.stop(2);
+
+    ServerProcesses.await("the end of the command", () -> run.exitCode() >= 0);
+    assertThat(run.exitCode()).as(run.out()).isEqualTo(ExitCodes.UNAVAILABLE);
+  }
+
+  private String configAt(int id) {
+    return CommandRun.of(servers.client(id), "get", CONFIG_NODE).out();
+  }
+
+  @Test
   void loneServerOnLoopback_grows() throws Exception {
     servers.start(1, RECONFIG, servers.line(1));
     servers.awaitVoters(1);

@@ -26,6 +26,7 @@ import java.util.List;
  * is parsed too. {@link ServerList} therefore limits the number and the length of its lines.
  */
 final class ReconfigRequests {
+  private static final int OPERATION_TIMEOUT = -7;
   private static final int IN_PROGRESS = -14;
   private static final int DISABLED = -123;
   private static final long ANY_VERSION = -1;
@@ -116,12 +117,16 @@ final class ReconfigRequests {
   private void written(
       Request request, boolean conditional, ServerList wanted, ServerMessage.Response response) {
     if (response.result() instanceof OpResult.DataSet set) {
-      byte[] text = new ServerList(wanted.servers(), set.stat().mzxid()).toBytes();
+      ServerList stored = new ServerList(wanted.servers(), set.stat().mzxid());
+      byte[] text = stored.toBytes();
       ZnodeStat stat = MembersZnode.shown(set.stat(), MembersZnode.VERSION_OF_A_LIST, text.length);
       // The client gets no answer to its pings meanwhile, and gives up after two thirds.
       long polls = session.timeoutMillis() / 4 / POLL_INTERVAL.toMillis();
       awaitDepartures(
-          polls, () -> session.finish(request, response.zxid(), new OpResult.Data(text, stat)));
+          stored,
+          polls,
+          () -> session.finish(request, response.zxid(), new OpResult.Data(text, stat)),
+          () -> session.finish(request, response.zxid(), OPERATION_TIMEOUT));
     } else {
       int error = Results.error(response.result());
       boolean overtaken = !conditional && error == ErrorCode.BAD_VERSION.wireNumber();
@@ -133,16 +138,20 @@ final class ReconfigRequests {
   /**
    * Waits until the removed voters no longer count. Scripts stop such a server as soon as they have
    * the answer, which could otherwise cost the quorum.
+   *
+   * @param timedOut runs if they still count after the last poll. The change continues
    */
-  private void awaitDepartures(long polls, Runnable then) {
+  private void awaitDepartures(ServerList stored, long polls, Runnable done, Runnable timedOut) {
     connection.inspect(
         POLL_INTERVAL,
-        ServerView::hasLeavingVoters,
-        waits -> {
-          if (waits && polls > 0) {
-            awaitDepartures(polls - 1, then);
+        view -> view.hasOnlyVotersOf(stored),
+        departed -> {
+          if (departed) {
+            done.run();
+          } else if (polls > 0) {
+            awaitDepartures(stored, polls - 1, done, timedOut);
           } else {
-            then.run();
+            timedOut.run();
           }
         });
   }

@@ -466,6 +466,13 @@ final class ZooKeeperSession {
     goOn();
   }
 
+  /** As above, with an error. */
+  void finish(Request request, long zxid, int error) {
+    reply(request.xid(), zxid, error);
+    setBusy(false);
+    goOn();
+  }
+
   boolean isReadOnly() {
     return readOnly;
   }

@@ -73,7 +73,7 @@ final class NewEnsembleOptions {
             .formatted(state.sessionCount(), state.ephemeralCount());
     NewEnsemble.begin(state, epoch);
     try (ProgressLine progress = new ProgressLine(context)) {
-      NewEnsemble.write(state, directory, progress);
+      NewEnsemble.write(state, true, directory, progress);
     }
     PrintStream out = context.out();
     out.println(ended);
@@ -85,9 +85,8 @@ final class NewEnsembleOptions {
         """
         Next:
           1. Make sure that no old server can run, and give the new ones a new peer.secret.
-          2. Wait until the old servers have been down for session.timeout.max (default 60s).
-             Until then, a client can still rely on a lock of the old ensemble.
-          3. Start the voter with the lowest id on this directory, and the others on empty ones.
+          2. Start the voter with the lowest id on this directory, and the others on empty ones.
+             They wait for session.timeout.max (default 60s), so that clients give up old locks.
         """);
   }
 }

@@ -121,13 +121,37 @@ public record MemberCommand(QuorateCommand quorate) {
           "server %d is to replace the voters %s, and they would leave with it. To cancel the replacement, run: quorate member replace %d OLD_ID@HOST:PORT"
               .formatted(id, members.leavingVoters(), id));
     }
-    ServerList wanted = write(before, before.without(id));
-    // The server that answers may be the one that stops.
+    // The server that answers may be the one that stops. Its silence proves nothing, so it must
+    // first report that it has lost its vote.
     boolean askedItself = members.status().serverId() == id;
+    if (askedItself) {
+      before = demote(before, id);
+    }
+    ServerList wanted = write(before, before.without(id));
     MemberComparison after =
         await(wanted, new Goal(id, "to leave", now -> !now.contains(id)), askedItself);
     quorate.print("Server " + id + " is removed." + (after == null ? "" : " " + after.summary()));
     printSettings(wanted, "Update the configuration of the remaining servers:");
+  }
+
+  /** Waits until a server no longer votes, and returns the list of that moment. */
+  private ServerList demote(ServerList before, int id) throws InterruptedException {
+    ServerLine server = before.server(id);
+    ServerList wanted =
+        server == null
+            ? before
+            : write(
+                before,
+                before.with(server.with(new PeerAddress(id, server.peer().address(), true))));
+    try {
+      await(wanted, new Goal(id, "to lose its vote", now -> !now.votes(id)));
+    } catch (CommandFailure e) {
+      throw new CommandFailure(
+          ExitCodes.UNAVAILABLE,
+          "server %d may still vote. Keep it running, and repeat the command: %s"
+              .formatted(id, e.getMessage()));
+    }
+    return wanted;
   }
 
   @Command(
@@ -263,10 +287,11 @@ public record MemberCommand(QuorateCommand quorate) {
   private ServerList write(ServerList before, ServerList after) throws InterruptedException {
     QuorateClient client = quorate.client.connectAtRoot();
     try {
-      if (!after.equals(before)) {
-        client.set(ServerList.PATH, after.requireValid().toBytes());
+      if (after.equals(before)) {
+        return after;
       }
-      return after;
+      long zxid = client.set(ServerList.PATH, after.requireValid().toBytes()).mzxid();
+      return new ServerList(after.servers(), zxid);
     } catch (BadVersionException e) {
       throw new CommandFailure(
           ExitCodes.FAILED, "somebody else has just changed the members; check them and try again");
@@ -332,7 +357,7 @@ public record MemberCommand(QuorateCommand quorate) {
       }
       MemberComparison members =
           status != null && status.serving() ? new MemberComparison(wanted, status) : null;
-      if (members != null && done.test(members)) {
+      if (members != null && members.knowsTheRequest() && done.test(members)) {
         return members;
       }
       if (members == null) {

@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 record MemberComparison(ServerList wanted, ServerStatus status) {
 
+  /** Returns whether the reporting server has applied the wanted list. */
+  boolean knowsTheRequest() {
+    return status.appliedZxid() >= wanted.version();
+  }
+
   boolean contains(int id) {
     return id == status.serverId() || peer(id) != null;
   }

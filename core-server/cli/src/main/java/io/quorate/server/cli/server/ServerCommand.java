@@ -152,7 +152,8 @@ public final class ServerCommand implements Callable<Integer> {
             StatefulSetReconciler.INTERVAL,
             () -> {
               if (!context.stop().isRequested()) {
-                reconciler.restartIfOutdated(status.get(), settings, context.stop()::request);
+                reconciler.restartIfOutdated(
+                    status.get().clusterId(), settings, context.stop()::request);
               }
               reconciler.adjust(status.get(), () -> HttpApi.of(server).localClient(admin));
             });

@@ -55,6 +55,11 @@ class OneEnsembleTest {
   private final List<String> faults = new CopyOnWriteArrayList<>();
   private final List<String> warnings = new CopyOnWriteArrayList<>();
   private final AtomicLong clockAheadMillis = new AtomicLong();
+
+  /** For this server, four seconds pass each time that it reads its clock. */
+  private volatile int starvedId;
+
+  private final AtomicLong starvedNanos = new AtomicLong();
   private ServerConfig settings =
       ServerConfig.of(
           "admin.port", "off",
@@ -83,6 +88,24 @@ class OneEnsembleTest {
     awaitServing(first);
 
     assertThat(client(first).getAsync("/kept")).succeedsWithin(Duration.ofSeconds(30));
+  }
+
+  @Test
+  void wipedServer_foundsNothingWhileItIsStarved() {
+    grow(List.of(1), 2, 3);
+    long first = clusterId(1);
+    killAll();
+
+    listenFor("10s");
+    starvedId = 1;
+    start(1, "empty", List.of(1));
+    Await.until("hours of pauses", () -> starvedNanos.get() > Duration.ofHours(4).toNanos());
+    starvedId = 0;
+    start(2, "data", List.of(1, 2, 3));
+    start(3, "data", List.of(1, 2, 3));
+
+    Await.until("a cluster id", () -> clusterId(1) != 0);
+    assertThat(clusterId(1)).isEqualTo(first);
   }
 
   @Test
@@ -213,6 +236,23 @@ class OneEnsembleTest {
   }
 
   @Test
+  void recoveredEnsemble_waitsUntilTheOldLocksHaveEnded() {
+    grow(List.of(1));
+    killAll();
+    succeed("recover", path("data", 1), "--data-dir", path("new", 1), "--accept-data-loss");
+
+    listenFor("10ms");
+    settings = settings.with("session.timeout.max", "1h");
+    start(1, "new", List.of(1));
+    Await.until(
+        "the reason for the wait",
+        () -> server(1).status().more().reason().contains("given up their locks"));
+    passMinutes(61);
+
+    awaitServing(1);
+  }
+
+  @Test
   void twoDirectoriesFromOneState_continueInTheOrderOfTheirStarts() {
     grow(List.of(1));
     killAll();
@@ -338,11 +378,13 @@ class OneEnsembleTest {
             }
           }
         };
+    boolean starves = id == starvedId;
     NodeClock clock =
         new NodeClock() {
           @Override
           public long monotonicNanos() {
-            return System.nanoTime();
+            long pauseNanos = id == starvedId ? Duration.ofSeconds(4).toNanos() : 0;
+            return System.nanoTime() + (starves ? starvedNanos.addAndGet(pauseNanos) : 0);
           }
 
           @Override

@@ -207,6 +207,27 @@ public final class FileStorage implements Storage {
   }
 
   @Override
+  public Recovered stageAdopt() {
+    return latch.get("adoption of a snapshot", this::adoptSnapshot);
+  }
+
+  private Recovered adoptSnapshot() throws IOException {
+    StagedHistory stage = staged();
+    SnapshotMeta meta = Invariant.present(stage.verified(), "no snapshot is sealed").meta();
+    History old = history();
+    old.log().require(meta.zxid(), meta.chainHash());
+    old.log().settle();
+    old.snapshots().copy(Layout.history(stage.id()), meta);
+    stage.drop();
+    staged = null;
+    old.close();
+    Superblock current = superblock().current();
+    History next = recovery.openHistory(current, Long.MAX_VALUE, null);
+    history = next;
+    return next.recovered(current.hardState());
+  }
+
+  @Override
   public @Nullable Piece readSnapshotPiece(long snapshotZxid, long offset, int maxBytes) {
     return latch.find(
         "read of a snapshot piece",

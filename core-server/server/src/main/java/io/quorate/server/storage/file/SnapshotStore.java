@@ -144,6 +144,17 @@ final class SnapshotStore {
     }
   }
 
+  /** Copies a snapshot from another directory durably. */
+  void copy(String from, SnapshotMeta meta) throws IOException {
+    try (Source source = new Source(Layout.path(from, Layout.snapshot(meta.zxid())))) {
+      Sink sink = new Sink(meta);
+      for (ByteBuffer block = source.readBlock(); block != null; block = source.readBlock()) {
+        sink.writer.write(block);
+      }
+      sink.finish();
+    }
+  }
+
   /** Opens a snapshot; null if this history was replaced. */
   Storage.@Nullable SnapshotSource open(long zxid) throws IOException {
     try {

@@ -167,6 +167,11 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   }
 
   @Override
+  public boolean hasAnsweredAllCalls() {
+    return inbox != null && unauthenticated.isEmpty();
+  }
+
+  @Override
   public void send(int peer, byte[] body) {
     Invariant.check(loop.inEventLoop(), "messages are sent on the event loop");
     Invariant.check(

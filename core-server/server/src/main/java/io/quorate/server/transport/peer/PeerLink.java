@@ -142,7 +142,8 @@ final class PeerLink {
     if (nextAttempt != null) {
       nextAttempt.cancel(false);
     }
-    boolean cheap = !reached && HostPort.isLoopback(addresses.get(0).host());
+    boolean cheap =
+        (!reached || !transport.config.hasSecret()) && HostPort.isLoopback(addresses.get(0).host());
     long millisMax = cheap ? LOOPBACK_BACKOFF_MILLIS_MAX : BACKOFF_MILLIS_MAX;
     // Doubles with every failure up to the limit, less up to a half at random.
     long pauseMillis =

@@ -194,6 +194,32 @@ abstract class FileStorageContract {
   }
 
   @Test
+  void adoptedSnapshot_joinsTheLog() {
+    start();
+    List<LogEntry> entries = bench.entries(80, 100);
+    storage.append(entries.subList(0, 70));
+    storage.sync();
+    LogEntry at = entries.get(60);
+    Bench peer = new Bench(1);
+    Storage source = peer.storage(peer.disk);
+    source.recover();
+    Bench.snapshot(source, at);
+
+    storage.stageBegin();
+    storage.stagePiece(0, Bench.snapshotFile(source, at.zxid()));
+    storage.stageSeal();
+    Recovered adopted = storage.stageAdopt();
+    storage.append(entries.subList(70, 80));
+    storage.sync();
+
+    assertThat(adopted.snapshot()).isEqualTo(Bench.meta(at));
+    assertThat(Bench.hashes(adopted)).isEqualTo(Bench.hashes(entries.subList(0, 70)));
+    storage.saveHardState(Bench.hardState(3));
+    assertThat(Bench.hashes(restart())).isEqualTo(Bench.hashes(entries));
+    assertThat(Bench.readSnapshot(storage, at.zxid())).isEqualTo(Bench.blocks(at));
+  }
+
+  @Test
   void stagedHistory_replacesTheOldOne() {
     start();
     List<LogEntry> entries = bench.entries(80, 100);

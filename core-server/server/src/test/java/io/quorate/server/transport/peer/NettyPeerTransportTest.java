@@ -65,6 +65,22 @@ class NettyPeerTransportTest {
   }
 
   @Test
+  void calls_areUnanswered_beforeTheStartAndDuringAHandshake() throws IOException {
+    try (TestPeer one = peer(1)) {
+      assertThat(one.transport.hasAnsweredAllCalls()).isFalse();
+      TestPeer.start(one);
+      assertThat(one.transport.hasAnsweredAllCalls()).isTrue();
+
+      try (RawPeer caller = new RawPeer(one.address)) {
+        caller.readPreamble();
+        assertThat(one.transport.hasAnsweredAllCalls()).isFalse();
+      }
+
+      Await.until("the end of the call", one.transport::hasAnsweredAllCalls);
+    }
+  }
+
+  @Test
   void manyMessagesOfAllSizes_arriveInOrder() {
     try (TestPeer one = peer(1);
         TestPeer two = peer(2)) {

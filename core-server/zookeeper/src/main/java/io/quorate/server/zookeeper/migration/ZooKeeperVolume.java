@@ -87,7 +87,7 @@ public record ZooKeeperVolume(Path data, @Nullable Path log) {
     StateImport.Result imported = StateImport.of(read, System.currentTimeMillis());
     imported.remarks().forEach(remarks);
     if (target != null) {
-      NewEnsemble.write(imported.state(), target, progress);
+      NewEnsemble.write(imported.state(), false, target, progress);
       record(target, fingerprint);
       remarks.accept("new fencing tokens are greater than " + imported.state().appliedZxid());
     }

@@ -229,7 +229,8 @@ class ZooKeeperDataTest {
     StateImport.Result imported =
         StateImport.of(
             ZooKeeperData.read(copy(), null, false, Progress.NONE), System.currentTimeMillis());
-    NewEnsemble.write(imported.state(), ensembleDirectory.resolve("server-1"), Progress.NONE);
+    NewEnsemble.write(
+        imported.state(), false, ensembleDirectory.resolve("server-1"), Progress.NONE);
     assertThat(imported.remarks())
         .anyMatch(line -> line.equals("kept 2 sessions with 1 ephemeral znodes"));
     try (EmbeddedEnsemble ensemble =
