@@ -32,14 +32,12 @@ public final class Renewals {
   private final ServerState server;
   private final AppliedState applied;
   private final SessionGate gate;
-  private final Confirmations confirmations;
   private final SecretHash hash = new SecretHash();
 
   Renewals(RequestPath path) {
     server = path.server;
     applied = server.applied();
     gate = path.gate;
-    confirmations = path.confirmations;
   }
 
   /**
@@ -53,25 +51,11 @@ public final class Renewals {
       return;
     }
     byte[] secretHash = hash.of(secret);
-    Runnable touch =
-        () -> {
-          if (applied.machine().mayAttach(sessionId, secretHash)) {
-            confirmations.add(
-                new Confirmations.Waiter(
-                    () -> !result.isDone(),
-                    sessionId,
-                    () -> result.complete(read(sessionId, secretHash, listedMax))));
-          } else {
-            result.complete(new Ended());
-          }
-        };
-    if (applied.machine().session(sessionId) == null) {
-      // Another server may have opened it a moment ago. A sync would wait for pending writes.
-      confirmations.add(
-          new Confirmations.Waiter(() -> !result.isDone(), Confirmations.NOBODY, touch));
-    } else {
-      touch.run();
-    }
+    gate.renew(
+        sessionId,
+        secretHash,
+        () -> !result.isDone(),
+        () -> result.complete(read(sessionId, secretHash, listedMax)));
   }
 
   private Outcome read(long sessionId, byte[] secretHash, int listedMax) {

@@ -129,7 +129,7 @@ public final class RequestAdmission {
     if (connection.phase() == ClientState.Phase.NEW) {
       authenticator.addVerified(connection);
     }
-    if (!(message instanceof ClientMessage.Ping)) {
+    if (!RequestQueue.overtakes(message)) {
       identityLimits.charge(connection.client(), 1, request.bytes());
     }
     if (message instanceof ClientMessage.StatusQuery query) {

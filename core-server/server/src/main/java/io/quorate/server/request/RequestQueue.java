@@ -169,14 +169,18 @@ final class RequestQueue {
     clients.put(connection.id(), new ClientQueue(connection));
   }
 
+  /** Whether a message keeps a session or a grant alive. No limit delays or counts it. */
+  static boolean overtakes(ClientMessage message) {
+    return message instanceof ClientMessage.Ping || message instanceof ClientMessage.Peek;
+  }
+
   /** Adds a message; ignored if its connection is closed. */
   void add(Request request) {
     ClientQueue client = clients.get(request.connection().id());
     if (client == null) {
       return;
     }
-    if (request.message() instanceof ClientMessage.Ping
-        || request.message() instanceof ClientMessage.Peek) {
+    if (overtakes(request.message())) {
       pings.add(request);
       return;
     }

@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,13 +177,12 @@ final class SessionGate {
     }
     byte[] secretHash = hash.of(request.secret());
     if (awaitsLogin) {
-      Runnable answer = () -> promiseExisting(connection, request.sessionId(), secretHash);
-      if (applied.machine().session(request.sessionId()) == null) {
-        // Another server may have opened it a moment ago.
-        confirmations.sync(() -> connection.phase() == ClientState.Phase.NEW, answer);
-      } else {
-        answer.run();
-      }
+      // The client takes the answer for a restart of its timeout.
+      renew(
+          request.sessionId(),
+          secretHash,
+          () -> connection.phase() == ClientState.Phase.NEW,
+          () -> promiseExisting(connection, request.sessionId(), secretHash));
       return;
     }
     if (applied.machine().session(request.sessionId()) != null
@@ -199,6 +199,28 @@ final class SessionGate {
         new Command.AttachSession(nodeId, tag, request.sessionId(), secretHash),
         null,
         request.sessionId());
+  }
+
+  /**
+   * Lets the leader restart the timeout of a session, if the secret is right.
+   *
+   * @param then runs afterwards. If the secret matches an open session then, it has been renewed
+   */
+  void renew(long id, byte[] secretHash, BooleanSupplier wanted, Runnable then) {
+    Runnable touch =
+        () -> {
+          if (applied.machine().mayAttach(id, secretHash)) {
+            confirmations.add(new Confirmations.Waiter(wanted, id, then));
+          } else {
+            then.run();
+          }
+        };
+    if (applied.machine().session(id) == null) {
+      // Another server may have opened it a moment ago. A sync would wait for pending writes.
+      confirmations.add(new Confirmations.Waiter(wanted, Confirmations.NOBODY, touch));
+    } else {
+      touch.run();
+    }
   }
 
   private void promiseExisting(ClientState connection, long id, byte[] secretHash) {

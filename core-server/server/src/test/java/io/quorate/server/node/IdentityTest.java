@@ -33,6 +33,12 @@ class IdentityTest {
     return connect(user, TestClient.opening());
   }
 
+  private boolean takesLock(TestClient client) {
+    long write = client.write(TestClient.createEphemeral("/lock"));
+    ensemble.settle();
+    return client.result(write) instanceof OpResult.Created;
+  }
+
   private static int answers(TestClient client) {
     return client.all(ServerMessage.Response.class).size();
   }
@@ -79,6 +85,54 @@ class IdentityTest {
     long write = late.write(TestClient.create("/a", ""));
     ensemble.settle();
     assertThat(late.result(write)).isInstanceOf(OpResult.Created.class);
+  }
+
+  /** The client believes in its locks for a whole timeout after this answer. */
+  @Test
+  void answerBeforeTheLogin_restartsTheTimeoutOfTheSession() {
+    start("auth.required", "on", "auth.open.root", "on");
+    TestClient holder = open("ann");
+    assertThat(takesLock(holder)).isTrue();
+    holder.drop();
+    ensemble.run(9_500);
+    TestClient again = new TestClient(ensemble, ensemble.leader(), "10.0.0.7");
+    again.speaksZooKeeper = true;
+
+    again.send(new ClientMessage.AttachSession(holder.sessionId(), holder.opened().secret(), 0));
+    again.only(ServerMessage.SessionAttached.class);
+    ensemble.run(9_000);
+
+    assertThat(takesLock(open("bob"))).isFalse();
+  }
+
+  @Test
+  void lostSession_isEndedOnlyWithItsSecret() {
+    start("auth.open.root", "on");
+    TestClient lost = open("ann");
+    assertThat(takesLock(lost)).isTrue();
+    lost.drop();
+    TestClient next = open("ann");
+
+    next.send(new ClientMessage.EndLostSession(lost.sessionId(), next.opened().secret()));
+    assertThat(takesLock(next)).isFalse();
+
+    next.send(new ClientMessage.EndLostSession(lost.sessionId(), lost.opened().secret()));
+    assertThat(takesLock(next)).isTrue();
+  }
+
+  /** Peeks are never held back, so their debt could grow without end and block all other calls. */
+  @Test
+  void peeks_doNotCountForTheRate() {
+    start("limits.identity.requests", "10");
+    TestClient client = open("ann");
+    for (int i = 0; i < 100; i++) {
+      client.send(new ClientMessage.Peek(client.nextXid(), "/lock"));
+    }
+
+    long read = client.read(new ReadOp.Get("/"));
+    ensemble.settle();
+
+    assertThat(client.isAnswered(read)).isTrue();
   }
 
   @Test

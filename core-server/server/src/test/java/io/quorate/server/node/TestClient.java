@@ -247,6 +247,11 @@ final class TestClient implements ClientConnection {
   }
 
   @Override
+  public boolean logsInLate() {
+    return speaksZooKeeper;
+  }
+
+  @Override
   public String remoteAddress() {
     return "test-" + id;
   }

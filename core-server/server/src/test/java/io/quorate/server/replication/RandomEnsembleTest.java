@@ -19,7 +19,7 @@ class RandomEnsembleTest {
   private static final int SEEDS = Integer.getInteger("quorate.seeds", 120);
 
   /** The 120 seeds from here on reach even the rare case of a link that fails during a snapshot. */
-  private static final long FIRST_SEED = Long.getLong("quorate.seed", 400);
+  private static final long FIRST_SEED = Long.getLong("quorate.seed", 420);
 
   private static final int STEPS = 3_000;
 

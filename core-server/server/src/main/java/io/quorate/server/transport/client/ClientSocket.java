@@ -521,7 +521,11 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
       return;
     }
     messages++;
-    unanswered++;
+    if (message instanceof ClientMessage.EndLostSession) {
+      underWay--; // it has no answer, although it counts when it is taken
+    } else {
+      unanswered++;
+    }
     memory.addToRequests(bytes);
     untakenBytes += bytes;
     inbox.received(this, message, bytes);
