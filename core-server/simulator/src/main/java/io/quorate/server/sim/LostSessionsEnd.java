@@ -39,7 +39,7 @@ final class LostSessionsEnd extends Checker {
   private void check(SimClient client, Held next, long lost, SickDisks.Episode episode) {
     if (episode.equals(simulation.sickDisks().current())
         && client.liveSession() == next.session
-        && held.get(client.id()) == next) {
+        && next.equals(held.get(client.id()))) {
       require(
           !simulation.oracle().model().session(lost).isOpen(),
           client.id(),

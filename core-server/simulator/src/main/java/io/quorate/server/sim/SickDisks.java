@@ -118,7 +118,7 @@ final class SickDisks {
 
   /** The random calls of a run are too rare to fill the window of a follower. */
   private void keepWriting(Episode episode) {
-    if (current() == episode && scheduler.now() < episode.endNanos) {
+    if (episode.equals(current()) && scheduler.now() < episode.endNanos) {
       simulation.clients().stream()
           .filter(client -> client.outstanding() == 0)
           .forEach(SimClient::write);
