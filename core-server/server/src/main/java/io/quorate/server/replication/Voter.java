@@ -33,7 +33,9 @@ final class Voter {
     boolean outranked =
         !hears && node.role() instanceof Looking looking && looking.outranks(from, question);
     // Without a disk it cannot vote. Its consent would let two rivals stand against each other.
-    boolean canVote = !node.storage.hangs(node.now());
+    boolean logIsStuck =
+        !node.atRest() && node.storage.stalledNanos(node.now()) >= node.config.heartbeatNanos();
+    boolean canVote = !logIsStuck && !node.storage.hangs(node.now());
     boolean granted = canVote && !hears && !outranked && question.lastZxid() >= node.log.lastZxid();
     HardState durable = node.hardState.durable();
     node.send(

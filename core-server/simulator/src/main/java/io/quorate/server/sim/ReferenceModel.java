@@ -349,13 +349,24 @@ final class ReferenceModel {
   /** Returns the newest missing znode beside a path, if others can replace it. */
   private List<String> spareBeside(String path, boolean leaves) {
     List<String> missing =
-        tree.keySet().stream().filter(each -> each.startsWith(missingFolder(path) + "/")).toList();
+        tree.keySet().stream()
+            .filter(each -> !each.equals("/") && ZnodePath.parent(each).equals(missingFolder(path)))
+            .toList();
     int present = tree.get(ZnodePath.parent(path)).children() - 1;
     boolean isNeeded = leaves ? present - 1 < missing.size() : present == 1 && missing.size() == 1;
     return isNeeded
         ? List.of()
-        : missing.stream().max(Comparator.comparingLong(each -> tree.get(each).czxid())).stream()
+        : missing.stream()
+            .filter(this::isMissing)
+            .max(Comparator.comparingLong(each -> tree.get(each).czxid()))
+            .stream()
             .toList();
+  }
+
+  /** A client can create other znodes in the folder, and below a missing znode. */
+  private boolean isMissing(String path) {
+    Znode znode = tree.get(path);
+    return znode != null && znode.owner() == 0 && znode.children() == 0 && znode.terms().ttl() != 0;
   }
 
   private interface Body {
@@ -773,8 +784,7 @@ final class ReferenceModel {
     Znode znode = add(path, create.data(), mode.isEphemeral() ? session.session() : 0, terms);
     if (mode == CreateMode.EPHEMERAL_TTL) {
       String earlier = missingFolder(path) + "/" + ZnodePath.name(path);
-      (tree.containsKey(earlier) ? List.of(earlier) : spareBeside(path, false))
-          .forEach(this::remove);
+      (isMissing(earlier) ? List.of(earlier) : spareBeside(path, false)).forEach(this::remove);
     }
     return new OpResult.Created(path, znode.stat());
   }

@@ -33,6 +33,9 @@ final class RepairPhase extends ReplicaOnlyPhase {
     List<ReplicaOnlyServer> others = without(members, keepers);
     startAll(members, members);
     awaitCommands("L1 AnswersCalls", members, (int) random.between(1, 15));
+    while (!keepers.get(0).mayTakeSnapshot()) {
+      pass(MILLI);
+    }
     long snapshotZxid = keepers.get(0).takeSnapshot();
     pass(50 * MILLI);
     keepers.get(0).kill();

@@ -135,6 +135,11 @@ final class ReplicaOnlyServer {
     return replica != null && !starvation.lastsAt(scheduler.now());
   }
 
+  /** Whether its own log has all applied entries, which a snapshot needs. */
+  boolean mayTakeSnapshot() {
+    return appliedZxid <= replica.status().durableZxid();
+  }
+
   /** Writes a snapshot of the applied entries, and returns its zxid. */
   long takeSnapshot() {
     SnapshotMeta meta = replica.snapshotMetaAt(appliedZxid, 1, 1, 0);

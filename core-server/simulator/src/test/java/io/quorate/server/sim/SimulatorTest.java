@@ -72,6 +72,12 @@ class SimulatorTest {
     assertThat(run(0x2a6).violation()).isNull();
   }
 
+  /** In this run, a leader with a hanging disk resigns, and both followers ask for its vote. */
+  @Test
+  void serverWithAStuckLog_doesNotSplitTheVote() {
+    assertThat(run(0x5b8e8b).violation()).isNull();
+  }
+
   @Test
   void fixedSeeds_passAndReachEveryMark() throws InterruptedException {
     Totals totals = new Totals();
