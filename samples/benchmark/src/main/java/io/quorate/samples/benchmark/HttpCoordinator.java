@@ -18,6 +18,10 @@ import java.util.function.Consumer;
 /** Quorate's HTTP API, used by the rules of docs/http-api.md. */
 final class HttpCoordinator implements Coordinator {
   private static final Duration ATTEMPT = Duration.ofSeconds(2);
+
+  /** For requests that are not measured. The first ones meet servers that are still cold. */
+  private static final Duration SETUP = Duration.ofSeconds(30);
+
   private static final long RENEWAL_MILLIS = 2_000;
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -44,13 +48,13 @@ final class HttpCoordinator implements Coordinator {
       current = client;
     }
 
-    synchronized JsonNode post(String operation, Map<String, ?> body)
+    synchronized JsonNode post(String operation, Map<String, ?> body, Duration timeout)
         throws IOException, InterruptedException {
       URI uri =
           URI.create("http://" + addresses.get(current % addresses.size()) + "/v1/" + operation);
       HttpRequest request =
           HttpRequest.newBuilder(uri)
-              .timeout(ATTEMPT)
+              .timeout(timeout)
               .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body)))
               .build();
       try {
@@ -69,8 +73,8 @@ final class HttpCoordinator implements Coordinator {
   @Override
   public Writer writer(int client, String path) throws Exception {
     Caller caller = new Caller(client);
-    caller.post("znodes/create", Map.of("path", path, "value", ""));
-    return value -> caller.post("znodes/set", Map.of("path", path, "value", value));
+    caller.post("znodes/create", Map.of("path", path, "value", ""), SETUP);
+    return value -> caller.post("znodes/set", Map.of("path", path, "value", value), ATTEMPT);
   }
 
   @Override
@@ -93,23 +97,25 @@ final class HttpCoordinator implements Coordinator {
 
     @Override
     public void acquire() throws IOException, InterruptedException {
-      lease = caller.post("leases/create", Map.of()).get("lease").asText();
-      safeUntilNanos = request("locks/acquire");
+      lease = caller.post("leases/create", Map.of(), SETUP).get("lease").asText();
+      safeUntilNanos = request("locks/acquire", SETUP);
       var unused =
           timer.scheduleAtFixedRate(
               this::renew, RENEWAL_MILLIS, RENEWAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the new end of the safe time. */
-    private long request(String operation) throws IOException, InterruptedException {
+    private long request(String operation, Duration timeout)
+        throws IOException, InterruptedException {
       long sentNanos = System.nanoTime();
-      JsonNode grant = caller.post(operation, Map.of("path", path, "lease", lease, "owner", "o"));
+      JsonNode grant =
+          caller.post(operation, Map.of("path", path, "lease", lease, "owner", "o"), timeout);
       return sentNanos + TimeUnit.MILLISECONDS.toNanos(grant.get("safeForMillis").asLong());
     }
 
     private void renew() {
       try {
-        long nextNanos = request("locks/renew");
+        long nextNanos = request("locks/renew", ATTEMPT);
         synchronized (this) {
           lapsed = !wasAlwaysSafe();
           safeUntilNanos = nextNanos;
@@ -132,7 +138,7 @@ final class HttpCoordinator implements Coordinator {
     @Override
     public void release() throws IOException, InterruptedException {
       timer.shutdown();
-      caller.post("leases/revoke", Map.of("lease", lease));
+      caller.post("leases/revoke", Map.of("lease", lease), SETUP);
     }
   }
 
