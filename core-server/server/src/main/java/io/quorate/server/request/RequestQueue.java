@@ -170,7 +170,7 @@ final class RequestQueue {
   }
 
   /** Whether a message keeps a session or a grant alive. No limit delays or counts it. */
-  static boolean overtakes(ClientMessage message) {
+  static boolean overtakes(@Nullable ClientMessage message) {
     return message instanceof ClientMessage.Ping || message instanceof ClientMessage.Peek;
   }
 
