@@ -421,6 +421,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
             NodeStatus status = server.status();
             if (status != null) {
               positions.add(status.appliedZxid());
+              // A server can apply entries that its own disk does not have yet.
+              positions.add(Math.min(status.appliedZxid(), status.replica().durableZxid()));
               digests.add(status.digest());
             }
           }

@@ -60,7 +60,7 @@ public final class HostileClientTarget implements FuzzTarget {
       ClientMessage message = message(damage, number);
       if (message != null) {
         hostile.post(message);
-        sent++;
+        sent += message instanceof ClientMessage.EndLostSession ? 0 : 1; // it has no answer
         number += message instanceof ClientMessage.Write ? 1 : 0;
       }
       if (damage.random().nextBoolean()) {
