@@ -51,13 +51,10 @@ public interface ClientSpi {
    * Reads an ephemeral znode of the present session, without waiting for earlier requests. The
    * result can therefore lack their changes. It fails at once if there is no connection.
    *
-   * @param client the client that owns the znode
    * @param path the path of the znode
    * @return its stat; empty if it is missing or does not belong to the session
    */
-  static CompletableFuture<Optional<ZnodeStat>> peek(QuorateClient client, String path) {
-    return ((DefaultQuorateClient) client).peek(path);
-  }
+  CompletableFuture<Optional<ZnodeStat>> peek(String path);
 
   /**
    * {@return a view whose futures and listeners run on threads of the client itself} They must not

@@ -4,11 +4,15 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.quorate.client.dispatch.SerialExecutor;
 import io.quorate.client.session.SessionMachine;
+import io.quorate.data.ZnodeStat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The {@link ClientSpi} of one view of a client. */
@@ -19,13 +23,16 @@ final class DefaultClientSpi implements ClientSpi {
   private final SerialExecutor futures;
   private final SerialExecutor listeners;
   private final Executor executor;
+  private final Function<String, CompletableFuture<Optional<ZnodeStat>>> peeks;
 
   DefaultClientSpi(
       ClientCore core,
       Paths paths,
       Duration requestTimeout,
       SerialExecutor futures,
-      SerialExecutor listeners) {
+      SerialExecutor listeners,
+      Function<String, CompletableFuture<Optional<ZnodeStat>>> peeks) {
+    this.peeks = peeks;
     this.core = core;
     this.paths = paths;
     this.requestTimeout = requestTimeout;
@@ -127,6 +134,11 @@ final class DefaultClientSpi implements ClientSpi {
   @Override
   public Subscription keepJvmAlive(String why) {
     return core.io.keepJvmAlive(why)::run;
+  }
+
+  @Override
+  public CompletableFuture<Optional<ZnodeStat>> peek(String path) {
+    return peeks.apply(path);
   }
 
   @Override

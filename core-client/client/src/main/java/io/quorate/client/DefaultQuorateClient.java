@@ -75,7 +75,7 @@ final class DefaultQuorateClient extends QuorateClient {
     this.requestTimeout = requestTimeout;
     this.futures = futures;
     this.listeners = listeners;
-    this.spi = new DefaultClientSpi(core, paths, requestTimeout, futures, listeners);
+    this.spi = new DefaultClientSpi(core, paths, requestTimeout, futures, listeners, this::peek);
     this.awaited = false;
     this.readLimit = readLimit;
   }

@@ -184,7 +184,7 @@ final class OwnZnode implements Subscription {
     }
     Deadline before = client.safeUntil();
     Futures.then(
-        ClientSpi.peek(client, znode.path()),
+        client.spi().peek(znode.path()),
         client.spi().executor(),
         stat -> onRead(stat, before, 0),
         failure -> peekLater());

@@ -90,7 +90,7 @@ class BreakTest extends EnsembleFixture {
   /** A client whose pings succeed, but whose reads of a stat go through a function. */
   private static InvocationHandler withExists(Object target, Exists exists) {
     return (self, method, arguments) -> {
-      if (method.getName().equals("existsAsync")) {
+      if (method.getName().equals("existsAsync") || method.getName().equals("peek")) {
         return exists.answer(
             (String) arguments[0], arguments[arguments.length - 1] instanceof WatchListener);
       }
