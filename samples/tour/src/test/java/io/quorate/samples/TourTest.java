@@ -28,7 +28,7 @@ class TourTest extends TourProcess {
   void endedInTheMiddle_leavesNoProcess_andTellsNoFailure()
       throws IOException, InterruptedException {
     Process process = start("--act", "lock");
-    readUntil(process, "SIGSTOP"); // one of its processes is frozen now
+    assertThat(readUntil(process, "SIGSTOP")).contains("SIGSTOP"); // a process is frozen now
     List<ProcessHandle> children = process.descendants().toList();
     process.toHandle().destroy();
     String rest = readUntil(process, "no such line");

@@ -114,7 +114,7 @@ public final class StatefulSetReconciler {
     }
   }
 
-  /** Counts the pods up to the last unwanted one that has a volume; 0 if there is none. */
+  /** Counts the pods up to the last unwanted one that has a volume; 0 without such a pod. */
   private int podsUpToLastVolume(Scale scale) throws IOException {
     for (int count = CLAIMS; count > scale.wanted(); count--) {
       if (replicas.hasVolume(count - 1)) {

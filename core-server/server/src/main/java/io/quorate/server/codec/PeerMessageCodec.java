@@ -121,7 +121,7 @@ public final class PeerMessageCodec {
       out.putByte(7).putLong(m.epoch()).putBoolean(m.granted());
       out.putLongs(m.promised(), m.incarnation());
     } else if (message instanceof Message.VotePending m) {
-      out.putByte(40).putLong(m.epoch());
+      out.putByte(31).putLong(m.epoch());
     } else if (message instanceof Message.NewLeader m) {
       out.putByte(8).putLong(m.epoch());
     } else if (message instanceof Message.EpochRefused m) {
@@ -278,7 +278,7 @@ public final class PeerMessageCodec {
               in.readLong(),
               in.readLong(),
               in.readBytes());
-      case 40 -> new Message.VotePending(in.readLong());
+      case 31 -> new Message.VotePending(in.readLong());
       default -> throw in.malformed("unknown type of peer message: " + type);
     };
   }

@@ -471,11 +471,14 @@ final class Leader implements Role {
     if (phase != Phase.ESTABLISHED) {
       return node.storage.hangs(now);
     }
+    long stalledNanos = node.storage.stalledNanos(now);
     if (node.delivery.isTooFarAhead() && node.delivery.isLate()) {
-      return true;
+      // Even slow followers would fill the memory of a leader whose disk hangs.
+      return quorum.writesWithoutLeader(Long.MIN_VALUE)
+          || (node.storage.hangs(now) && quorum.hasSyncedWithoutLeader(now - stalledNanos / 2));
     }
     if (node.isStorageStalled() && (node.delivery.isReading() || followers.waitForRead())) {
-      return quorum.writesWithoutLeader(now - node.storage.stalledNanos(now));
+      return quorum.writesWithoutLeader(now - stalledNanos);
     }
     // Shared storage can stop one disk a moment before the others, so an old proof does not count.
     return node.storage.hangs(now)

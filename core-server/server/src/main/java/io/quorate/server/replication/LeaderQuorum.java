@@ -129,6 +129,16 @@ final class LeaderQuorum {
     return reached(member -> !isSelf(member) && hasWritten(member, sinceNanos) ? 1 : 0) > 0;
   }
 
+  /** Whether a majority of followers has synced entries sent since that time, at any speed. */
+  boolean hasSyncedWithoutLeader(long sinceNanos) {
+    return reached(member -> !isSelf(member) && hasSynced(member, sinceNanos) ? 1 : 0) > 0;
+  }
+
+  private boolean hasSynced(EnsembleMember member, long sinceNanos) {
+    FollowerProgress follower = followers.get(member.id());
+    return follower.hasSyncedSince(sinceNanos) && counts(member, follower.incarnation);
+  }
+
   private boolean hasWritten(EnsembleMember member, long sinceNanos) {
     FollowerProgress follower = followers.get(member.id());
     return isFast(member) && (follower.reading || follower.hasSyncedSince(sinceNanos));

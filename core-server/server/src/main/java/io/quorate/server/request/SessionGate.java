@@ -345,7 +345,7 @@ final class SessionGate {
     }
   }
 
-  /** Returns the connection that has got the session; null if there is none here. */
+  /** Returns the connection that has got the session; null if it is at another server. */
   @Nullable ClientState applied(long zxid, Command.AttachSession command, ApplyResult result) {
     ClientState connection =
         command.origin() == nodeId ? connections.takeEntering(command.tag()) : null;

@@ -12,7 +12,7 @@ import java.util.Map;
  * The verbs of the transcript scripts. Time passes and messages move only where a command says so.
  *
  * <pre>
- *   nodes 3 [cache=BYTES] [counter=N] [observers=N]   an ensemble of that size, all down
+ *   nodes 3 [cache=BYTES] [window=BYTES] [counter=N] [observers=N]   an ensemble, all down
  *   found                               starts all and stabilizes; only the end is shown
  *   start 1 2 | restart 1 2             starts servers
  *   crash 1 2                           what is not stored is lost
@@ -166,10 +166,13 @@ final class Script {
     int voters = number(words, 1, 0);
     int observers = 0;
     int cacheBytes = 1 << 20;
+    int windowBytes = 1000;
     long counterLimit = 1 << 20;
     for (String word : words) {
       if (word.startsWith("cache=")) {
         cacheBytes = Integer.parseInt(word.substring(6));
+      } else if (word.startsWith("window=")) {
+        windowBytes = Integer.parseInt(word.substring(7));
       } else if (word.startsWith("counter=")) {
         counterLimit = Long.parseLong(word.substring(8));
       } else if (word.startsWith("observers=")) {
@@ -178,7 +181,7 @@ final class Script {
     }
     servers = voters + observers;
     ReplicaConfig.Limits limits =
-        new ReplicaConfig.Limits(cacheBytes, 200, 1000, 128, 5, counterLimit);
+        new ReplicaConfig.Limits(cacheBytes, 200, windowBytes, 128, 5, counterLimit);
     ensemble = new TestEnsemble(voters, observers, SEED, config -> config.withLimits(limits));
   }
 
