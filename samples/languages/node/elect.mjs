@@ -7,10 +7,9 @@ const quorate = new Quorate();
 async function lead(term) {
   while (!term.recalled) {
     // "quorate leader depose" recalls the leader
-    const timeout = term.remaining();
+    term.remaining(); // throws when the safe time is over
     console.log(`exporting with token ${term.fencingToken}`);
-    const write = { path: '/billing/exporter', value: owner, guard: term.guard };
-    await quorate.call('/v1/config/set', write, { timeout });
+    await quorate.put('/billing/exporter', owner, term);
     await sleep(200);
   }
 }

@@ -45,27 +45,28 @@ export class Quorate {
   async #request(endpoint, body, { timeout = 30_000, wait = 0 } = {}) {
     const headers = { 'Content-Type': 'application/json' };
     const isWrite = body && /^\/v1\/(config\/(set|publish|rollback)|znodes\/)/.test(endpoint);
-    let inDoubt = false; // whether an earlier copy of the request may have taken effect
+    const hasCondition = body?.ifRevision || body?.ifNewest || (endpoint === '/v1/znodes/create' && !body.sequential);
+    let inDoubt = false; // whether a copy of a write may have taken effect
     if (this.#tokenFile) headers.Authorization = `Bearer ${readFileSync(this.#tokenFile, 'utf8').trim()}`;
     const end = performance.now() + wait + timeout;
     let failure = 'no time was left';
     let detours = 0;
-    for (let sent = performance.now(); sent < end; sent = performance.now()) {
+    for (let sent = performance.now(); sent < end && (hasCondition || !inDoubt); sent = performance.now()) {
       const index = this.#current;
       const limit = Math.min(wait + Math.min(isWrite ? 6000 : 2000, timeout / 3), end - sent);
       const [status, reply] = await this.#send(this.#servers[index], endpoint, body, headers, limit).catch((error) => [
-        error.code === 'ECONNREFUSED' ? 503 : 504,
+        error.code === 'ECONNREFUSED' ? 0 : 504,
         error.message,
       ]);
-      inDoubt ||= status === 502 || status === 504;
+      inDoubt ||= isWrite && [502, 503, 504].includes(status);
       // A load balancer can miss the right server many times.
       if (status === 421 && ++detours < 50) {
         this.#current = (index + 1) % this.#servers.length;
         continue;
       }
-      if (![502, 503, 504].includes(status)) {
+      if (![0, 502, 503, 504].includes(status)) {
         const answer = JSON.parse(reply);
-        if (isWrite && inDoubt && CONFLICTS.includes(answer.code)) {
+        if (inDoubt && CONFLICTS.includes(answer.code)) {
           throw new Problem('outcome-unknown', `An earlier copy may have succeeded. ${answer.detail}`);
         }
         if (status !== 200 && status !== 202) throw new Problem(answer.code, answer.detail);
@@ -76,7 +77,8 @@ export class Quorate {
       failure = `${this.#servers[index]}: ${reply}`;
       await sleep(50);
     }
-    throw new Problem('unavailable', `No server has completed ${endpoint}. The last failure was ${failure}`);
+    const code = inDoubt ? 'outcome-unknown' : 'unavailable';
+    throw new Problem(code, `No server has completed ${endpoint}. The last failure was ${failure}`);
   }
 
   async #send(server, endpoint, body, headers, timeout) {
@@ -91,12 +93,26 @@ export class Quorate {
   }
 
   /** Returns a state. A missing znode is a state with the revision '0'. */
-  async get(endpoint, query) {
+  async get(endpoint, query, timeout) {
+    const times = { timeout, wait: query.waitMillis };
     try {
-      return await this.call(`${endpoint}?${new URLSearchParams(query)}`, undefined, { wait: query.waitMillis });
+      return await this.call(`${endpoint}?${new URLSearchParams(query)}`, undefined, times);
     } catch (problem) {
       if (problem.code !== 'not-found') throw problem;
       return { revision: '0', exists: false };
+    }
+  }
+
+  /** Sets a value while a grant is held. Each attempt has a condition, so a late copy overwrites nothing. */
+  async put(path, value, grant) {
+    for (;;) {
+      const { revision } = await this.get('/v1/config', { path }, grant.remaining());
+      const write = { path, value, ifRevision: revision, guard: grant.guard };
+      try {
+        return await this.call('/v1/config/set', write, { timeout: grant.remaining() });
+      } catch (problem) {
+        if (problem.code !== 'revision-mismatch' && problem.code !== 'outcome-unknown') throw problem;
+      }
     }
   }
 

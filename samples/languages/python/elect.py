@@ -10,10 +10,9 @@ while True:
     try:
         with quorate.hold("elections", "/leaders/export", owner) as term:
             while not term.recalled:  # "quorate leader depose" recalls the leader
-                seconds = term.remaining()
+                term.remaining()  # raises an exception when the safe time is over
                 print(f"exporting with token {term.fencing_token}", flush=True)
-                write = {"path": "/billing/exporter", "value": owner, "guard": term.guard}
-                quorate.call("/v1/config/set", write, timeout=seconds)
+                quorate.put("/billing/exporter", owner, term)
                 time.sleep(0.2)
     except Problem as problem:
         if not problem.temporary:

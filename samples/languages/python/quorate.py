@@ -51,24 +51,26 @@ class Quorate:
     def _request(self, endpoint, body, timeout, wait):
         headers = {"Content-Type": "application/json"}
         is_write = body and endpoint.startswith(_WRITES)
-        in_doubt = False  # whether an earlier copy of the request may have taken effect
+        has_condition = is_write and ("ifRevision" in body or "ifNewest" in body
+                                      or (endpoint == "/v1/znodes/create" and not body.get("sequential")))
+        in_doubt = False  # whether a copy of a write may have taken effect
         if self._token_file:
             headers["Authorization"] = "Bearer " + pathlib.Path(self._token_file).read_text().strip()
         end, failure, detours = time.monotonic() + wait + timeout, "no time was left", 0
-        while (sent := time.monotonic()) < end:
+        while (sent := time.monotonic()) < end and (has_condition or not in_doubt):
             server = self._servers[index := self._current]
             limit = min(wait + min(6 if is_write else 2, timeout / 3), end - sent)
             try:
                 status, text = self._send(server, endpoint, body, headers, limit)
             except (OSError, http.client.HTTPException) as error:
-                status, text = 503 if isinstance(error, ConnectionRefusedError) else 504, str(error)
-            in_doubt = in_doubt or status in (502, 504)
+                status, text = 0 if isinstance(error, ConnectionRefusedError) else 504, str(error)
+            in_doubt = in_doubt or (is_write and status in (502, 503, 504))
             if status == 421 and (detours := detours + 1) < 50:  # a load balancer can miss the server many times
                 self._current = (index + 1) % len(self._servers)
                 continue
-            if status not in (502, 503, 504):
+            if status not in (0, 502, 503, 504):
                 answer = json.loads(text)
-                if is_write and in_doubt and answer.get("code") in _CONFLICTS:
+                if in_doubt and answer.get("code") in _CONFLICTS:
                     raise Problem("outcome-unknown", f"An earlier copy may have succeeded. {answer['detail']}")
                 if status not in (200, 202):
                     raise Problem(answer["code"], answer["detail"])
@@ -77,7 +79,8 @@ class Quorate:
                 return answer
             self._current, failure = (index + 1) % len(self._servers), f"{server}: {text}"
             time.sleep(0.05)
-        raise Problem("unavailable", f"No server has completed {endpoint}. The last failure was {failure}")
+        code = "outcome-unknown" if in_doubt else "unavailable"
+        raise Problem(code, f"No server has completed {endpoint}. The last failure was {failure}")
 
     def _send(self, server, endpoint, body, headers, timeout):
         if self._tls:
@@ -90,14 +93,26 @@ class Quorate:
             response = connection.getresponse()
             return response.status, response.read().decode()
 
-    def get(self, endpoint, **query):
+    def get(self, endpoint, timeout=30, **query):
         """Returns a state. A missing znode is a state with the revision "0"."""
         try:
-            return self.call(f"{endpoint}?{urllib.parse.urlencode(query)}", wait=query.get("waitMillis", 0) / 1000)
+            wait = query.get("waitMillis", 0) / 1000
+            return self.call(f"{endpoint}?{urllib.parse.urlencode(query)}", None, timeout, wait)
         except Problem as problem:
             if problem.code != "not-found":
                 raise
             return {"revision": "0", "exists": False}
+
+    def put(self, path, value, grant):
+        """Sets a value while a grant is held. Each attempt has a condition, so a late copy overwrites nothing."""
+        while True:
+            revision = self.get("/v1/config", grant.remaining(), path=path)["revision"]
+            write = {"path": path, "value": value, "ifRevision": revision, "guard": grant.guard}
+            try:
+                return self.call("/v1/config/set", write, grant.remaining())
+            except Problem as problem:
+                if problem.code not in ("revision-mismatch", "outcome-unknown"):
+                    raise
 
     def follow(self, endpoint, **query):
         """Yields the present state and then each new one. It resumes after an outage."""

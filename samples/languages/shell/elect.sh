@@ -8,8 +8,7 @@ lead() {
     remaining || return
     [[ $RECALLED == false ]] || return 0 # "quorate leader depose" recalls the leader
     echo "exporting with token $FENCING_TOKEN"
-    write=$(jq --arg value "$owner" '{path: "/billing/exporter", $value, guard: .}' <<<"$GUARD")
-    call /v1/config/set "$write" "$REMAINING" || return
+    put /billing/exporter "$owner" || return
     sleep 0.2
   done
 }

@@ -8,8 +8,7 @@ acquire locks /locks/ledger "$owner" || die
 for ((invoice = 1; invoice <= invoices; invoice++)); do
   remaining || die # fails when the safe time is over
   echo "writing invoice $invoice with token $FENCING_TOKEN"
-  # The guard contains the fencing token. The servers refuse the write of a former holder.
-  write=$(jq --arg value "$invoice by $owner" '{path: "/invoices/last", $value, guard: .}' <<<"$GUARD")
-  call /v1/config/set "$write" "$REMAINING" || die
+  # This sends the guard of the grant, so the servers refuse the write of a former holder.
+  put /invoices/last "$invoice by $owner" || die
   sleep 0.2
 done

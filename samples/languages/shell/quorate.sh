@@ -41,8 +41,10 @@ send_request() {
   [[ -z ${2:-} ]] || options+=(--data-binary @-)
   [[ -z ${QUORATE_TLS:-} ]] || options+=(--cacert "$QUORATE_TLS")
   headers='Content-Type: application/json'
-  # in_doubt says whether an earlier copy of a write may have taken effect.
+  # in_doubt says whether a copy of a write may have taken effect.
   local is_write=0 in_doubt=0 longest=2000
+  # shellcheck disable=SC2016
+  local has_condition='.ifRevision or .ifNewest or ($endpoint == "/v1/znodes/create" and (.sequential | not))'
   [[ -z ${2:-} || ! $1 =~ ^/v1/(config/(set|publish|rollback)|znodes/) ]] || is_write=1 longest=6000
   [[ -z ${QUORATE_TOKEN_FILE:-} ]] || headers+=$'\n'"Authorization: Bearer $(<"$QUORATE_TOKEN_FILE")"
   end=$(($(now) + wait + timeout))
@@ -51,16 +53,16 @@ send_request() {
     ((limit < end - SENT)) || limit=$((end - SENT))
     # The token and the lease are secret, and arguments would appear in the process list.
     ANSWER=$(curl "${options[@]}" --max-time "$(seconds $limit)" --header @<(echo "$headers") \
-      "http${QUORATE_TLS:+s}://${servers[current]}$1" <<<"${2:-}") || ANSWER=${ANSWER%???}$(($? == 7 ? 503 : 504))
+      "http${QUORATE_TLS:+s}://${servers[current]}$1" <<<"${2:-}") || ANSWER=${ANSWER%???}$(($? == 7 ? 599 : 504))
     status=${ANSWER: -3} ANSWER=${ANSWER%???}
-    ((status != 502 && status != 504)) || in_doubt=$is_write
+    [[ $status != 50[234] ]] || in_doubt=$is_write # 599 stands for a refused connection
     if ((status == 421 && ++detours < 50)); then # a load balancer can miss the right server many times
       current=$(((current + 1) % ${#servers[@]}))
       continue
     fi
     case $status in
       200 | 202) return 0 ;;
-      502 | 503 | 504) failure="${servers[current]}: $ANSWER" current=$(((current + 1) % ${#servers[@]})) ;;
+      50[234] | 599) failure="${servers[current]}: $ANSWER" current=$(((current + 1) % ${#servers[@]})) ;;
       *)
         CODE=$(field code) DETAIL=$(field detail)
         if ((in_doubt)) && [[ $CODE =~ ^(revision-mismatch|already-exists|not-found|not-released)$ ]]; then
@@ -69,15 +71,30 @@ send_request() {
         return 1
         ;;
     esac
+    ((!in_doubt)) || jq -e --arg endpoint "$1" "$has_condition" <<<"$2" >/dev/null || break
     sleep 0.05
   done
   CODE=unavailable DETAIL="No server has completed $1. The last failure was $failure"
+  ((!in_doubt)) || CODE=outcome-unknown
   return 1
 }
 
-# get ENDPOINT?QUERY [WAIT]: reads a state. A missing znode is a state with the revision "0".
+# get ENDPOINT?QUERY [WAIT [TIMEOUT]]: reads a state. A missing znode is a state with the revision "0".
 get() {
-  call "$1" '' 30000 "${2:-0}" || { [[ $CODE == not-found ]] && ANSWER='{"revision":"0","exists":false}'; }
+  call "$1" '' "${3:-30000}" "${2:-0}" || { [[ $CODE == not-found ]] && ANSWER='{"revision":"0","exists":false}'; }
+}
+
+# put PATH VALUE: sets a value while the grant is held. Each attempt has a condition, so a late copy overwrites nothing.
+put() {
+  local query write
+  query=$(jq -rn --arg path "$1" '$path | @uri')
+  while remaining && get "/v1/config?path=$query" 0 "$REMAINING" && remaining; do
+    write=$(jq --arg path "$1" --arg value "$2" --argjson guard "$GUARD" \
+      '{$path, $value, $guard, ifRevision: .revision}' <<<"$ANSWER")
+    ! call /v1/config/set "$write" "$REMAINING" || return 0
+    [[ $CODE == revision-mismatch || $CODE == outcome-unknown ]] || break
+  done
+  return 1
 }
 
 # follow ENDPOINT?QUERY COMMAND...: runs the command for the present state and then for each new one.
