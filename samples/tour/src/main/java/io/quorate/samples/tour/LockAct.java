@@ -43,6 +43,7 @@ final class LockAct {
 
   private static void killLeader(Stage stage, Line held) throws InterruptedException {
     int gaps = stage.transcript().heard("GAP").size();
+    int losses = stage.transcript().heard("LOST").size();
     int leader = stage.killLeader();
     awaitWrites(stage);
     long gapMillis =
@@ -51,7 +52,7 @@ final class LockAct {
             .mapToLong(gap -> gap.number(0))
             .max()
             .orElse(0);
-    for (Line loss : stage.transcript().heard("LOST")) {
+    for (Line loss : stage.transcript().heard("LOST").stream().skip(losses).toList()) {
       throw new TourFailure(
           loss.who() + " lost the lock with the leader of the ensemble: " + loss.word(1));
     }

@@ -3,6 +3,7 @@ package io.quorate.samples.tour.app;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
+import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.lock.DistributedLock;
@@ -28,11 +29,7 @@ final class Invoicing implements Part {
 
   @Override
   public void play(App app) throws InterruptedException {
-    try {
-      app.client().create(INVOICE, null);
-    } catch (NodeExistsException e) {
-      app.say("FOUND", INVOICE);
-    }
+    createInvoice(app);
     DistributedLock lock = app.recipes().lock("/locks/invoice-7");
     try (FencedStore.Client store = new FencedStore.Client(app.storePort())) {
       while (true) {
@@ -41,6 +38,17 @@ final class Invoicing implements Part {
           bill(app, grant, store);
         }
         app.work(ONE_WRITE); // so that the others get it, too
+      }
+    }
+  }
+
+  /** On a busy machine, a process that has just started can lose its short session. */
+  private static void createInvoice(App app) throws InterruptedException {
+    while (app.client().exists(INVOICE).isEmpty()) {
+      try {
+        app.client().create(INVOICE, null);
+      } catch (NodeExistsException | OutcomeUnknownException e) {
+        app.say("NOT_CREATED", e);
       }
     }
   }
