@@ -41,11 +41,8 @@
   {{- $isRole := has $name (list "auth.admins" "auth.operators" "auth.viewers") }}
   {{- $_ := set $all $name (ternary (printf "%v; %v" (get $all $name) $value) $value $isRole) }}
 {{- end }}
-{{- /* The names of the services that the server cannot tell from those of other sites. */}}
-{{- $service := printf "%s.%s" (include "quorate.fullname" .) (include "quorate.namespace" .) }}
-{{- $headless := printf "%s-headless" (include "quorate.fullname" .) }}
-{{- $qualified := printf "%s.%s" $headless (include "quorate.namespace" .) }}
-{{- $hosts := printf "%s, %s, *.%s, *.%s, *.svc.%s" $service $qualified $headless $qualified $values.clusterDomain }}
+{{- /* NAME.NAMESPACE is left out, because namespaces such as shop or cloud are public domains too. */}}
+{{- $hosts := printf "*.%s-headless, *.svc.%s" (include "quorate.fullname" .) $values.clusterDomain }}
 {{- $_ := set $all "http.hosts" (join ", " (compact (list $hosts (get $all "http.hosts")))) }}
 {{- range $name, $value := $all }}
 {{ $name }} = {{ if kindIs "bool" $value }}{{ ternary "on" "off" $value }}{{ else if kindIs "float64" $value }}{{ int64 $value }}{{ else }}{{ $value }}{{ end }}

@@ -65,6 +65,7 @@ class HostHeaderTest extends ConsoleFixture {
             "127.0.0.1.evil.example",
             "localhost.evil.example",
             "a.svc.evil.example",
+            "neighbour.local",
             "evilshop.example")) {
       assertThat(OTHERS).as(host).noneMatch(page -> admits(page, host, ""));
       assertThat(admits("/console/api/znode?path=/", host, "")).isFalse();
@@ -78,6 +79,8 @@ class HostHeaderTest extends ConsoleFixture {
       assertThat(OTHERS).as(site).noneMatch(page -> admits(page, "localhost", site));
       assertThat(MONITORS).as(site).noneMatch(page -> admits(page, "localhost", site));
     }
+    String link = "Sec-Fetch-Site: same-site\r\nSec-Fetch-Mode: navigate\r\n";
+    assertThat(admits("/metrics", "localhost", link)).isTrue();
     for (String host :
         List.of("localhost:1", "10.0.0.7", "[::1]:1", "Q.example.com:80", "a.shop.example")) {
       assertThat(OTHERS).as(host).allMatch(page -> status(page, host, BROWSER) == 200);

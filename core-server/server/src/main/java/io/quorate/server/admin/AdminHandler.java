@@ -103,7 +103,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       serve(channel, path, List.of());
     } else {
       Map<String, String> headers = HttpLogin.headersOf(request);
-      User.requireSameSite(headers);
+      // Prometheus links to its targets, and a page cannot read the target of a link.
+      if (!path.equals("/metrics") || !"navigate".equals(headers.get("sec-fetch-mode"))) {
+        User.requireSameSite(headers);
+      }
       if (monitorPage != null && ignoresLogin()) {
         requireOwnHost(channel, path, headers, List.of());
         serve(channel, path, List.of());

@@ -21,9 +21,9 @@ import java.util.stream.Stream;
  * So a request without a login must use a name that no other site can have.
  */
 public final class HostHeader {
-  /** Nobody can register a name in these domains. */
+  /** Nobody can register a name in these domains. Any neighbour can claim one in {@code .local}. */
   private static final List<String> PRIVATE_DOMAINS =
-      List.of("*.svc", "*.local", "*.internal", "*.localhost", "*.home.arpa");
+      List.of("*.svc", "*.cluster.local", "*.internal", "*.localhost", "*.home.arpa");
 
   /** The type of a DNS name among the alternative names of a certificate. */
   private static final Integer DNS_NAME = 2;
