@@ -472,13 +472,13 @@ final class Leader implements Role {
       return node.storage.hangs(now);
     }
     long stalledNanos = node.storage.stalledNanos(now);
-    if (node.delivery.isTooFarAhead() && node.delivery.isLate()) {
-      // Even slow followers would fill the memory of a leader whose disk hangs.
-      return quorum.writesWithoutLeader(Long.MIN_VALUE)
-          || (node.storage.hangs(now) && quorum.hasSyncedWithoutLeader(now - stalledNanos / 2));
-    }
-    if (node.isStorageStalled() && (node.delivery.isReading() || followers.waitForRead())) {
-      return quorum.writesWithoutLeader(now - stalledNanos);
+    boolean isFarBehind = node.delivery.isTooFarAhead() && node.delivery.isLate();
+    boolean blocksRead =
+        node.isStorageStalled() && (node.delivery.isReading() || followers.waitForRead());
+    if (isFarBehind || blocksRead) {
+      // This leader does harm, so against a disk that hangs even slow followers are better.
+      return quorum.writesWithoutLeader(isFarBehind ? Long.MIN_VALUE : now - stalledNanos)
+          || (node.storage.hangs(now) && quorum.writesSlowlyWithoutLeader(now - stalledNanos / 2));
     }
     // Shared storage can stop one disk a moment before the others, so an old proof does not count.
     return node.storage.hangs(now)

@@ -126,22 +126,21 @@ final class LeaderQuorum {
    * follower that waits for the leader's disk has nothing to write, so it needs no proof.
    */
   boolean writesWithoutLeader(long sinceNanos) {
-    return reached(member -> !isSelf(member) && hasWritten(member, sinceNanos) ? 1 : 0) > 0;
+    return reached(member -> hasWritten(member, sinceNanos) && isFast(member) ? 1 : 0) > 0;
   }
 
-  /** Whether a majority of followers has synced entries sent since that time, at any speed. */
-  boolean hasSyncedWithoutLeader(long sinceNanos) {
-    return reached(member -> !isSelf(member) && hasSynced(member, sinceNanos) ? 1 : 0) > 0;
-  }
-
-  private boolean hasSynced(EnsembleMember member, long sinceNanos) {
-    FollowerProgress follower = followers.get(member.id());
-    return follower.hasSyncedSince(sinceNanos) && counts(member, follower.incarnation);
+  /** Like {@link #writesWithoutLeader}, but at any speed. */
+  boolean writesSlowlyWithoutLeader(long sinceNanos) {
+    return reached(member -> hasWritten(member, sinceNanos) && heardRecently(member) ? 1 : 0) > 0;
   }
 
   private boolean hasWritten(EnsembleMember member, long sinceNanos) {
+    if (isSelf(member)) {
+      return false;
+    }
     FollowerProgress follower = followers.get(member.id());
-    return isFast(member) && (follower.reading || follower.hasSyncedSince(sinceNanos));
+    return (follower.reading || follower.hasSyncedSince(sinceNanos))
+        && counts(member, follower.incarnation);
   }
 
   private boolean isFast(EnsembleMember member) {

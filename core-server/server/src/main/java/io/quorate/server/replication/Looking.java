@@ -296,7 +296,8 @@ final class Looking implements Role {
       onVoteReply(from, reply);
     } else if (message instanceof Message.VotePending pending
         && stage == Stage.VOTE
-        && pending.epoch() == epoch) {
+        && pending.epoch() == epoch
+        && !tally.isAnsweredByMajority()) { // else another candidate needs no slow voter
       restartLong();
     }
   }

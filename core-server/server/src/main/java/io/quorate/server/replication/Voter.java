@@ -35,7 +35,7 @@ final class Voter {
     // Without a disk it cannot vote. Its consent would let two rivals stand against each other.
     boolean logIsStuck =
         !node.atRest() && node.storage.stalledNanos(node.now()) >= node.config.heartbeatNanos();
-    boolean canVote = !logIsStuck && !node.storage.hangs(node.now());
+    boolean canVote = !logIsStuck && !node.isStorageStalled();
     boolean granted = canVote && !hears && !outranked && question.lastZxid() >= node.log.lastZxid();
     HardState durable = node.hardState.durable();
     node.send(

@@ -247,14 +247,14 @@ public final class RequestAdmission {
     return refusal == null;
   }
 
-  /** Whether a message can be part of a login, and neither shows nor changes a znode. */
+  /** Whether a message can be part of a login or overtake it. These touch no znode of others. */
   private boolean belongsToLogin(ClientState connection, ClientMessage message) {
     boolean inTime =
         connection.arrivedNanos() - connection.firstArrivedNanos()
             < limits.handshakeTimeout().toNanos();
     return message instanceof ClientMessage.Auth
         || message instanceof ClientMessage.RemoveWatch
-        || (message instanceof ClientMessage.Ping && inTime);
+        || (RequestQueue.overtakes(message) && inTime);
   }
 
   private void request(ClientState connection, ClientMessage message) {

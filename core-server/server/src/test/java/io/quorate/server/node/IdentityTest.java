@@ -81,6 +81,7 @@ class IdentityTest {
 
     TestClient late = open("");
     late.send(new ClientMessage.Ping(1, 0));
+    late.send(new ClientMessage.Peek(late.nextXid(), "/a")); // it can overtake the login
     late.send(new ClientMessage.Auth(late.nextXid(), "digest", TestClient.bytes("ann:secret")));
     long write = late.write(TestClient.create("/a", ""));
     ensemble.settle();

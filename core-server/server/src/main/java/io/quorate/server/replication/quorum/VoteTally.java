@@ -32,6 +32,11 @@ public final class VoteTally {
     return granted + open >= Majority.size(voters);
   }
 
+  /** Whether a majority has answered, with a vote besides the candidate's own. */
+  public boolean isAnsweredByMajority() {
+    return granted > 1 && answered.size() >= Majority.size(voters);
+  }
+
   private int refused() {
     return answered.size() - granted;
   }
