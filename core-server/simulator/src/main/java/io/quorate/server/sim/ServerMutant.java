@@ -340,7 +340,7 @@ record ServerMutant(Mutant mutant, Preset preset) {
           mutation(
               "leader-yields-to-nobody",
               REPLICATION + "LeaderQuorum.java",
-              "!isSelf(member) && hasWritten(member, sinceNanos)",
+              "hasWritten(member, sinceNanos) && isFast(member)",
               "!isSelf(member)",
               Preset.SICK_DISK),
           mutation(
