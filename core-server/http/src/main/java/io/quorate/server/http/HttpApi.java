@@ -43,6 +43,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,6 +59,8 @@ public final class HttpApi implements HttpProtocol {
    * The routes load at the first request, or after this time. The start needs the processor first.
    */
   private static final Duration LOAD_DELAY = Duration.ofSeconds(2);
+
+  private static final Duration SERVICE_CHECK_INTERVAL = Duration.ofMillis(100);
 
   private record Outcome(String operation, int status) {}
 
@@ -89,6 +92,7 @@ public final class HttpApi implements HttpProtocol {
     meters = new ServerMeters(server.options().meters(), server.id());
     routes = new Lazy<>(() -> new Routes(server, scheduler, clients.get()));
     var unused = Threads.after(loop, LOAD_DELAY, routes::get);
+    var unusedToo = Threads.every(loop, SERVICE_CHECK_INTERVAL, this::checkService);
   }
 
   /** Lets each server serve the API. */
@@ -204,6 +208,31 @@ public final class HttpApi implements HttpProtocol {
           new HttpConnection(this, scheduler, memory, server.options().clock(), port, channel)
               .install();
         });
+  }
+
+  /** Ends the running requests if the node sends its clients away. They would wait in vain. */
+  private void checkService() {
+    if (channels.isEmpty()) {
+      return;
+    }
+    long askedNanos = server.options().clock().monotonicNanos();
+    CompletableFuture<Optional<String>> reason = new CompletableFuture<>();
+    var unused =
+        reason.thenAcceptAsync(found -> found.ifPresent(why -> sendAway(askedNanos, why)), loop);
+    server.post(node -> reason.complete(Optional.ofNullable(node.whyClientsMustLeave())));
+  }
+
+  private void sendAway(long arrivedBeforeNanos, String reason) {
+    Response answer =
+        HttpProblem.Code.UNAVAILABLE
+            .because("Server %d does not serve, so use another one: %s", server.id(), reason)
+            .response();
+    for (Channel channel : channels) {
+      HttpConnection connection = channel.pipeline().get(HttpConnection.class);
+      if (connection != null) {
+        connection.sendAway(arrivedBeforeNanos, answer);
+      }
+    }
   }
 
   /** Answers a connection without reading its request. Confined to the node's event loop. */

@@ -362,6 +362,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     send(response.body(), true, this::finish);
   }
 
+  /** Answers the running request early, and lets it end as if its client had left. */
+  void sendAway(long arrivedBeforeNanos, Response answer) {
+    Exchange running = exchange;
+    if (running != null && running.started && running.arrivedNanos - arrivedBeforeNanos < 0) {
+      running.respond(answer, false);
+      running.left.complete(null);
+    }
+  }
+
   /** Closing at once would reset a client that still sends, and it would not get the answer. */
   private void finish() {
     finished = true;
@@ -428,6 +437,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean started;
     private boolean abandoned;
     private boolean streams;
+    private boolean answered;
 
     Exchange(HttpRequest request, byte[] content) {
       this.request = request;
@@ -465,16 +475,24 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private void answer(Response response) {
       ended.complete(null);
+      // A load balancer may choose another server only for a new connection.
+      boolean isMisdirected = response.status() == HttpResponseStatus.MISDIRECTED_REQUEST.code();
+      respond(response, HttpUtil.isKeepAlive(request) && !login.isFull() && !isMisdirected);
+    }
+
+    /** Sends the answer, unless this request has one. */
+    private void respond(Response response, boolean keepsAlive) {
+      if (answered) {
+        return;
+      }
+      answered = true;
       if (streams) {
-        send(
+        sendEvent(
             "event: problem\ndata: ",
             response.body(),
             () -> HttpConnection.this.send(NOTHING, true, HttpConnection.this::finish));
         return;
       }
-      // A load balancer may choose another server only for a new connection.
-      boolean isMisdirected = response.status() == HttpResponseStatus.MISDIRECTED_REQUEST.code();
-      boolean keepsAlive = HttpUtil.isKeepAlive(request) && !login.isFull() && !isMisdirected;
       HttpResponse start = response.head(keepsAlive);
       if (start.status().equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
         start.headers().set(HttpHeaderNames.ALLOW, api.methodAt(request.uri()));
@@ -488,6 +506,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void send(String text, byte[] data, Runnable sent) {
+      if (!answered) {
+        sendEvent(text, data, sent);
+      }
+    }
+
+    private void sendEvent(String text, byte[] data, Runnable sent) {
       if (!streams) {
         streams = true;
         HttpResponse start =

@@ -416,8 +416,11 @@ class LocksTest extends HttpFixture {
     servers.get(2).kill();
 
     assertThat(http.about("locks/renew", lease, grant).code()).isEqualTo("unavailable");
-    assertThat(waiter.join().code()).isEqualTo("unavailable");
-    assertThat(follower.next().path("code").asText()).isEqualTo("unavailable");
+    // This reason shows that no request has waited for its timeout.
+    assertThat(List.of(waiter.join(), http.post("znodes/create", "path", "/c")))
+        .allMatch(reply -> reply.code().equals("unavailable"))
+        .allMatch(reply -> reply.detail().contains("use another one"));
+    assertThat(follower.next().path("detail").asText()).contains("use another one");
   }
 
   @Test

@@ -87,6 +87,7 @@ final class HttpCoordinator implements Coordinator {
     private final String path;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private String lease = "";
+    private String token = "";
     private long safeUntilNanos;
     private boolean lapsed;
 
@@ -98,24 +99,25 @@ final class HttpCoordinator implements Coordinator {
     @Override
     public void acquire() throws IOException, InterruptedException {
       lease = caller.post("leases/create", Map.of(), SETUP).get("lease").asText();
-      safeUntilNanos = request("locks/acquire", SETUP);
+      safeUntilNanos = request("locks/acquire", "owner", "o", SETUP);
       var unused =
           timer.scheduleAtFixedRate(
               this::renew, RENEWAL_MILLIS, RENEWAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the new end of the safe time. */
-    private long request(String operation, Duration timeout)
+    private long request(String operation, String field, String value, Duration timeout)
         throws IOException, InterruptedException {
       long sentNanos = System.nanoTime();
       JsonNode grant =
-          caller.post(operation, Map.of("path", path, "lease", lease, "owner", "o"), timeout);
+          caller.post(operation, Map.of("path", path, "lease", lease, field, value), timeout);
+      token = grant.get("fencingToken").asText();
       return sentNanos + TimeUnit.MILLISECONDS.toNanos(grant.get("safeForMillis").asLong());
     }
 
     private void renew() {
       try {
-        long nextNanos = request("locks/renew", ATTEMPT);
+        long nextNanos = request("locks/renew", "fencingToken", token, ATTEMPT);
         synchronized (this) {
           lapsed = !wasAlwaysSafe();
           safeUntilNanos = nextNanos;
