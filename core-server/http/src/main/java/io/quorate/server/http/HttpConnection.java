@@ -437,6 +437,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean started;
     private boolean abandoned;
     private boolean streams;
+    private boolean isInEvent;
     private boolean answered;
 
     Exchange(HttpRequest request, byte[] content) {
@@ -486,6 +487,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return;
       }
       answered = true;
+      if (isInEvent) {
+        Channels.close(channel); // clients discard an incomplete event
+        return;
+      }
       if (streams) {
         sendEvent(
             "event: problem\ndata: ",
@@ -507,7 +512,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void send(String text, byte[] data, Runnable sent) {
       if (!answered) {
-        sendEvent(text, data, sent);
+        isInEvent = true;
+        sendEvent(
+            text,
+            data,
+            () -> {
+              isInEvent = false;
+              sent.run();
+            });
       }
     }
 

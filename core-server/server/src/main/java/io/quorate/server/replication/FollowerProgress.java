@@ -244,6 +244,11 @@ final class FollowerProgress {
     return syncedSentNanos >= nanos;
   }
 
+  /** Whether the peer has acknowledged all its entries, and waits for the leader's disk. */
+  boolean waitsOnlyForRead() {
+    return reading && flights.isEmpty();
+  }
+
   private long waitedNanos(long nowNanos) {
     return flights.isEmpty() ? 0 : nowNanos - flights.element().sentNanos();
   }

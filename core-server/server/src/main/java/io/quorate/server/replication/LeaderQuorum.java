@@ -139,7 +139,7 @@ final class LeaderQuorum {
       return false;
     }
     FollowerProgress follower = followers.get(member.id());
-    return (follower.reading || follower.hasSyncedSince(sinceNanos))
+    return (follower.waitsOnlyForRead() || follower.hasSyncedSince(sinceNanos))
         && counts(member, follower.incarnation);
   }
 

@@ -61,6 +61,7 @@ final class Looking implements Role {
   private @Nullable Membership founding;
 
   private boolean roll;
+  private boolean waitsForSlowVoters;
 
   private Looking(NodeState node) {
     this.node = node;
@@ -296,9 +297,20 @@ final class Looking implements Role {
       onVoteReply(from, reply);
     } else if (message instanceof Message.VotePending pending
         && stage == Stage.VOTE
-        && pending.epoch() == epoch
-        && !tally.isAnsweredByMajority()) { // else another candidate needs no slow voter
+        && pending.epoch() == epoch) {
+      onVotePending();
+    }
+  }
+
+  /**
+   * If a majority has answered, another candidate may win without the slow voter. That is not
+   * certain, so every second ballot waits.
+   */
+  private void onVotePending() {
+    if (waitsForSlowVoters || !tally.isAnsweredByMajority()) {
       restartLong();
+    } else {
+      node.skippedSlowVoter = true;
     }
   }
 
@@ -322,6 +334,8 @@ final class Looking implements Role {
   }
 
   private void stand() {
+    waitsForSlowVoters = node.skippedSlowVoter;
+    node.skippedSlowVoter = false;
     beginTally();
     long candidacy = epoch;
     vote(node.id(), () -> askForVotes(candidacy));

@@ -53,6 +53,9 @@ final class NodeState {
   /** From this time on, the server may repeat a lost election without a pause. */
   long nextQuickRetryNanos;
 
+  /** Whether the last ballot of this server has stopped waiting for a slow voter. */
+  boolean skippedSlowVoter;
+
   /** Null unless this node has stopped itself. */
   @Nullable String haltReason;
 
