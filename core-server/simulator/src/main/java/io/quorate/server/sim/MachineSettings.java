@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class MachineSettings {
   private static final long MILLI = SimConfig.MILLI;
   private static final long HEARTBEAT_NANOS = 60 * MILLI;
-  private static final long ELECTION_MIN_NANOS = 350 * MILLI;
+  static final long ELECTION_MIN_NANOS = 350 * MILLI;
   private static final long ELECTION_MAX_NANOS = 700 * MILLI;
   private static final int SWEEP_BATCH = 3;
 

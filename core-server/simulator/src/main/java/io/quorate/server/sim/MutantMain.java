@@ -11,7 +11,8 @@ import java.util.TreeMap;
  * Counts how many seeds find each deliberate mistake, each in a JVM that has it.
  *
  * <pre>
- *   --seeds N         seeds from 0 on for each, until enough found it, and N at most (40)
+ *   --seeds N         seeds from 0 on for each, until enough found it, and N at most (40);
+ *                     up to ten times as many while none has found it
  *   --findings N      how many are enough (6)
  *   --preset P        for all mutants; all: presets in turn. Default: the one that finds it best
  *   MUTANT...         these only, see ServerMutant
@@ -22,6 +23,9 @@ import java.util.TreeMap;
  * wrong option.
  */
 public final class MutantMain {
+  /** Some mutants need a rare race, and each change of the core moves it to another seed. */
+  private static final int RARE_FACTOR = 10;
+
   private int seeds = 40;
   private int findings = 6;
   private String preset = "";
@@ -77,7 +81,7 @@ public final class MutantMain {
     long first = -1;
     TreeMap<String, Integer> rules = new TreeMap<>();
     long began = System.nanoTime();
-    while (tried < seeds && found < findings) {
+    while (tried < (found == 0 ? seeds * RARE_FACTOR : seeds) && found < findings) {
       long seed = tried++;
       Preset drawn =
           preset.isEmpty()

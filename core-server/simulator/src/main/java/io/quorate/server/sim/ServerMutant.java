@@ -592,7 +592,7 @@ record ServerMutant(Mutant mutant, Preset preset) {
               SERVER + "members/MembersZnode.java",
               "committed.zxid() > list.version()",
               "true",
-              Preset.SLOW_DISK),
+              Preset.CALM),
           mutation(
               "voter-removal-confirmed-early",
               SERVER + "members/MembersZnode.java",

@@ -27,6 +27,7 @@ final class SimLogThread {
   private final List<Effect.Storage> submitted = new ArrayList<>();
   private boolean storageBusy;
   private long lastDoneNanos;
+  private long progressNanos;
 
   /** Identifies the pending work of the log thread. Work with another ticket is cancelled. */
   private long workTicket;
@@ -52,6 +53,11 @@ final class SimLogThread {
 
   boolean hasWork() {
     return storageBusy || !submitted.isEmpty();
+  }
+
+  /** For how long it has had work and completed none. */
+  long stalledNanos() {
+    return storageBusy ? scheduler.now() - progressNanos : 0;
   }
 
   /** Draws a new delay for the pending work, because the speed of the disk has changed. */
@@ -83,6 +89,7 @@ final class SimLogThread {
     submitted.addAll(effects);
     if (!storageBusy) {
       storageBusy = true;
+      progressNanos = scheduler.now();
       workLater(ofIncarnation);
     }
   }
@@ -108,6 +115,7 @@ final class SimLogThread {
             machine.disk().files().operations());
     List<Input> done = worker.execute(batch);
     if (!done.isEmpty()) {
+      progressNanos = scheduler.now();
       // Keep the order, however long each handover takes.
       lastDoneNanos = Math.max(lastDoneNanos, scheduler.now() + random.below(300_000));
       machine

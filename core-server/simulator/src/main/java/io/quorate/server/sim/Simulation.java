@@ -60,6 +60,7 @@ final class Simulation {
   private final ClientNetwork clientNetwork;
   private final FaultInjector faults;
   private final SickDisks sickDisks;
+  private final StalledLeaders stalledLeaders = new StalledLeaders();
   private final Xoshiro256 random;
   private final ExpiryNotTooLate expiryNotTooLate;
   private final @Nullable Application application;
@@ -131,6 +132,7 @@ final class Simulation {
     checkers.add(new SlowDisksCostNoSession(this));
     checkers.add(new SlowDisksElect(this));
     checkers.add(new LostSessionsEnd(this));
+    checkers.add(stalledLeaders);
     for (int i = 0; i < config.clients(); i++) {
       clients.add(new SimClient(this, scheduler, config, i));
     }
@@ -338,13 +340,14 @@ final class Simulation {
         .noneMatch(removed -> members().stream().anyMatch(member -> removed.knows(member.id())));
   }
 
-  /** Without faults, only counters, disk space and a demotion of the leader end an epoch. */
+  /** Without faults, only counters, disk space, and a demoted or stalled leader end an epoch. */
   private void requireSameEpoch(long epoch) {
     Machine leader = leader();
     boolean mayChange =
         config.faults().nearLimits()
             || config.diskReserveBytes() > 0
             || operator.hasDemotedLeaderOf(epoch)
+            || stalledLeaders.hasEnded(epoch)
             || machines.stream().anyMatch(one -> one.corruption().wasAltered());
     if (!mayChange && (leader == null || leader.status().epoch() != epoch)) {
       throw new Violation(
