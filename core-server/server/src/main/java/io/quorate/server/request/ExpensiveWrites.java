@@ -17,8 +17,8 @@ import java.util.Map;
  * majority, so a slower server would otherwise fall behind for as long as a flood lasts.
  */
 final class ExpensiveWrites {
-  /** The expected work in flight at which further writes wait. */
-  private static final long WORK_MAX = WriteCost.WORK_MAX;
+  /** The expected work in flight at which further writes wait. All other writes queue behind it. */
+  private static final long WORK_MAX = WriteCost.WORK_MAX / 4;
 
   /** The writes may take one of so many parts of the time. The other servers need theirs too. */
   private static final int TIME_PARTS = 4;

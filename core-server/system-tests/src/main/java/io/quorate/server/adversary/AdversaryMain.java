@@ -37,6 +37,7 @@ public final class AdversaryMain implements Callable<Integer> {
   private static final long HEAP_BYTES = 256 << 20;
   private static final long WAIT_MILLIS_MAX = 1_000;
   private static final int BATCH = 100;
+  private static final int FIRST_REQUESTS = 100;
   private static final int WARM_UP_REQUESTS = 1_200;
 
   /** The options of {@code bin/quorate server}. */
@@ -74,7 +75,7 @@ public final class AdversaryMain implements Callable<Integer> {
 
   private final List<String> problems = new ArrayList<>();
   private final List<Bystander.Wait> waits = new ArrayList<>();
-  private volatile String present = "";
+  private volatile String present = "the warm-up";
   private int attacks;
 
   public static void main(String[] args) {
@@ -91,8 +92,11 @@ public final class AdversaryMain implements Callable<Integer> {
       servers.awaitAllServing();
       List<Bystander> bystanders = new ArrayList<>();
       for (int id : servers.members()) {
-        bystanders.add(
-            new Bystander(servers.clientPort(id), servers.pid(id), machine, () -> present));
+        Bystander bystander =
+            new Bystander(servers.clientPort(id), servers.pid(id), machine, () -> present);
+        bystanders.add(bystander);
+        // One server after the other loads its classes, as they do not share a machine elsewhere.
+        ServerProcesses.await("the first requests", () -> bystander.count() >= FIRST_REQUESTS);
       }
       warmUp(bystanders);
       attack(servers, bystanders);
@@ -118,7 +122,6 @@ public final class AdversaryMain implements Callable<Integer> {
    * compete for the processors of this one machine. These requests are judged like all others.
    */
   private void warmUp(List<Bystander> bystanders) {
-    present = "the warm-up";
     for (Bystander bystander : bystanders) {
       ServerProcesses.await("the warm-up", () -> bystander.count() >= WARM_UP_REQUESTS);
     }
