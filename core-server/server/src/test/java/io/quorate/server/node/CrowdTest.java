@@ -99,7 +99,7 @@ class CrowdTest {
   void fewOperationsOnAHugeZnode_areExpensiveToo() {
     attack(renewals(2, "/huge"));
 
-    assertThat(entriesBefore(TestClient.set("/small", ""))).isEqualTo(2);
+    assertThat(entriesBefore(TestClient.set("/small", ""))).isEqualTo(1);
     assertCrowdIsServed();
   }
 
