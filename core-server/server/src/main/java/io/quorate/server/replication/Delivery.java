@@ -70,7 +70,13 @@ final class Delivery {
   private void onLogRead(List<LogEntry> entries) {
     LogView log = node.log;
     long until = log.committedZxid();
-    List<LogEntry> slice = entries.stream().filter(entry -> entry.zxid() <= until).toList();
+    // The read may have preceded a cut, and the commit does not wait for that cut.
+    List<LogEntry> slice =
+        entries.stream()
+            .takeWhile(
+                entry ->
+                    entry.zxid() <= until && log.ids().contains(entry.zxid(), entry.chainHash()))
+            .toList();
     if (slice.isEmpty()) {
       node.halt(
           "entries after %s are committed and durable up to %s, but storage has none"
