@@ -69,7 +69,7 @@ final class Leases {
               .intervalBiFunction((failures, outcome) -> pauseAfter(failures).toMillis())
               .build());
 
-  /** The sessions at this server. Their connections are limited like sockets. */
+  /** The sessions at this server. An idle one only saves the attach before its next change. */
   private final Map<LeaseId, LeaseSession> attached;
 
   /** The end of the last change of each lease that has one under way. */
@@ -96,7 +96,7 @@ final class Leases {
     attached =
         Caffeine.newBuilder()
             .executor(Runnable::run)
-            .maximumWeight(server.config().client().connectionsMax())
+            .maximumWeight(LocalClients.idleMax(server))
             // An entry without weight is never evicted, so idle leases cannot displace a change.
             .<LeaseId, LeaseSession>weigher((id, session) -> busy.containsKey(id) ? 0 : 1)
             .removalListener(Leases::onRemoval)

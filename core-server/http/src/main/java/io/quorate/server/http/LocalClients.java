@@ -12,6 +12,7 @@ import io.quorate.client.connection.SessionRunner;
 import io.quorate.client.session.SessionConfig;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.server.QuorateServer;
+import io.quorate.server.config.ClientConfig;
 import io.quorate.server.threads.Threads;
 import io.quorate.server.threads.Worker;
 import io.quorate.server.web.User;
@@ -36,6 +37,9 @@ final class LocalClients {
    * Longer than the pause between two reads of a {@link Feed}, so subscribers keep their client.
    */
   private static final Duration IDLE_MAX = Duration.ofMinutes(1);
+
+  /** The heap of one client and its connection, as measured with 10,000 leases. */
+  private static final long CLIENT_BYTES = 12 << 10;
 
   private final QuorateServer server;
   private final FairScheduler scheduler;
@@ -67,9 +71,15 @@ final class LocalClients {
         Caffeine.newBuilder()
             .executor(Runnable::run)
             .expireAfterAccess(IDLE_MAX)
-            .maximumSize(server.config().client().connectionsMax())
+            .maximumSize(idleMax(server))
             .build();
     var unused = Threads.every(scheduler.loop(), TIMEOUT, clients::cleanUp);
+  }
+
+  /** Returns how many clients a cache may keep although no request needs them. */
+  static long idleMax(QuorateServer server) {
+    ClientConfig limits = server.config().client();
+    return Math.min(limits.connectionsMax(), limits.pendingBytesMax() / CLIENT_BYTES);
   }
 
   /** Returns the client of a user. Its futures and listeners run on the event loop. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
@@ -171,6 +172,18 @@ class ProtocolTest extends HttpFixture {
 
     for (String lease : leases) {
       http.acquire("/" + lease, lease, "owner", 0).ok();
+    }
+  }
+
+  /** Ten thousand attached leases once took almost half of a heap of 256 MiB. */
+  @Test
+  void idleLeases_stayAttachedOnlyWithinTheMemoryLimit() {
+    Caller http = start(1, "client.pending.bytes.max", "120KiB");
+    List<String> leases = IntStream.range(0, 30).mapToObj(i -> http.lease()).toList();
+
+    Await.until("ten attached leases", () -> servers.get(0).status().connections() <= 10);
+    for (String lease : leases) {
+      http.post("leases/renew", "lease", lease).ok();
     }
   }
 
