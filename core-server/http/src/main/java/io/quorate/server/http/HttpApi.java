@@ -22,6 +22,7 @@ import io.quorate.data.Identity;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Rollout;
 import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.server.Frontends;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.base.Invariant;
@@ -217,8 +218,11 @@ public final class HttpApi implements HttpProtocol {
     }
     long askedNanos = server.options().clock().monotonicNanos();
     CompletableFuture<Optional<String>> reason = new CompletableFuture<>();
-    var unused =
-        reason.thenAcceptAsync(found -> found.ifPresent(why -> sendAway(askedNanos, why)), loop);
+    Futures.then(
+        scheduler.of(this).nextAfter(reason),
+        Runnable::run,
+        found -> found.ifPresent(why -> sendAway(askedNanos, why)),
+        never -> {});
     server.post(node -> reason.complete(Optional.ofNullable(node.whyClientsMustLeave())));
   }
 
