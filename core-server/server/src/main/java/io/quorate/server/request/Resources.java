@@ -204,7 +204,8 @@ public final class Resources {
     if (op instanceof WriteOp.SetData set) {
       ZnodeStat present = applied.machine().read(new ReadOp.Exists(set.path())).stat();
       byte[] data = set.data();
-      return (data == null ? 0 : data.length) > (present == null ? 0 : present.dataLength());
+      return (data == null ? 0 : data.length) > (present == null ? 0 : present.dataLength())
+          || (present != null && applied.machine().keepsHistoryOf(set.path()));
     }
     return op.kind().growth() == WriteOp.Growth.STATE
         || (op.kind() == WriteOp.Kind.READ && !deletes);

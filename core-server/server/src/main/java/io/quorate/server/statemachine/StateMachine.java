@@ -256,6 +256,11 @@ public final class StateMachine {
     return bytesOf(tree, sessions, lifetimes, quotas) + history.bytes();
   }
 
+  /** Whether each change of this znode adds a version to the history. The path must be valid. */
+  public boolean keepsHistoryOf(String path) {
+    return HistoryRecorder.isFollowed(history.tree, path);
+  }
+
   static long bytesOf(
       ZnodeTree tree, SessionTable sessions, LifetimeIndex lifetimes, QuotaIndex quotas) {
     return tree.bytes() + sessions.bytes() + lifetimes.bytes() + quotas.bytes();

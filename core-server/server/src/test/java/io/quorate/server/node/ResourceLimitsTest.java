@@ -445,6 +445,23 @@ class ResourceLimitsTest {
   }
 
   @Test
+  void historyOfAValue_doesNotGrowUntilSessionsAreRefused() {
+    TestEnsemble ensemble = ensemble(1, "limits.memory.budget", BUDGET);
+    TestClient client = TestClient.open(ensemble, ensemble.server(1));
+    WriteOp release = new WriteOp.Release("/a", "", "", -1, -1, false);
+    String value = "x".repeat(2_000);
+    write(ensemble, client, new WriteOp.Multi(List.of(release, TestClient.create("/a", value))));
+
+    for (int i = 0; i < 100; i++) {
+      write(ensemble, client, TestClient.set("/a", value));
+    }
+
+    TestClient other = TestClient.open(ensemble, ensemble.server(1));
+    assertThat(write(ensemble, other, new WriteOp.Delete("/a", -1)))
+        .isInstanceOf(OpResult.Deleted.class);
+  }
+
+  @Test
   void stateThatFillsItsMemory_leavesRoomForWatches() {
     TestEnsemble ensemble = ensemble(1, "limits.memory.budget", BUDGET);
     TestServer server = ensemble.server(1);
