@@ -52,7 +52,7 @@ async function guard(path, grant, late) {
     if (stat.version === written.version) note('GUARDED', path, grant.fencingToken, stat.mzxid, late);
   } catch (problem) {
     if (problem.code === 'grant-lost') note('GUARD_REFUSED', path, grant.fencingToken, 0, late);
-    else if (!problem.temporary) throw problem;
+    else if (!problem.temporary && problem.code !== 'outcome-unknown') throw problem;
   }
 }
 

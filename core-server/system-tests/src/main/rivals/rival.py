@@ -69,7 +69,7 @@ def guard(quorate, path, grant, late=""):
     except Problem as problem:
         if problem.code == "grant-lost":
             note("GUARD_REFUSED", path, grant.fencing_token, 0, late)
-        elif not problem.temporary:
+        elif not problem.temporary and problem.code != "outcome-unknown":
             raise
 
 
