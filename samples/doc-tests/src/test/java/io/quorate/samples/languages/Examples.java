@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -59,20 +60,33 @@ final class Examples implements AutoCloseable {
     return run(language, folder.resolve(example + language.suffix), arguments);
   }
 
+  /** Returns the znode that {@link #startLock} writes. Only the holder of one lock may write it. */
+  static String invoiceOf(Language language) {
+    return "/invoices/" + language;
+  }
+
   /** Starts the lock example with another path, so that several copies can hold a lock at once. */
   Program startLock(Language language, String path, int invoices) throws IOException {
-    return startCopy(language, "lock", "/locks/ledger", path, language.toString(), "" + invoices);
+    UnaryOperator<String> edit =
+        code -> code.replace("/locks/ledger", path).replace("/invoices/last", invoiceOf(language));
+    return startEdited(language, "lock", edit, language.toString(), "" + invoices);
   }
 
   /** Starts an example in which a text is replaced. */
   Program startCopy(
       Language language, String example, String text, String replacement, String... arguments)
       throws IOException {
+    return startEdited(language, example, code -> code.replace(text, replacement), arguments);
+  }
+
+  private Program startEdited(
+      Language language, String example, UnaryOperator<String> edit, String... arguments)
+      throws IOException {
     Path folder = Language.ROOT.resolve(language.toString());
     Path copy = Files.createTempDirectory(directory, example);
     for (String name : List.of("quorate" + language.suffix, example + language.suffix)) {
       String code = Files.readString(folder.resolve(name));
-      Files.writeString(copy.resolve(name), code.replace(text, replacement));
+      Files.writeString(copy.resolve(name), edit.apply(code));
     }
     return run(language, copy.resolve(example + language.suffix), arguments);
   }

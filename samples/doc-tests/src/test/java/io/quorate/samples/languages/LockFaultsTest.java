@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.Quorate;
+import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Grant;
 import io.quorate.samples.clients.Program;
 import io.quorate.server.process.Link;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -223,7 +225,7 @@ class LockFaultsTest {
     paths = Stream.concat(paths.stream(), ofKilled.stream()).toList();
     acquireAll();
     java.client().sync();
-    var before = java.client().exists("/invoices/last");
+    var before = invoices();
     send(Signal.CONT, frozen);
 
     for (Program holder : frozen) {
@@ -231,6 +233,12 @@ class LockFaultsTest {
       assertThat(String.join("\n", holder.awaitEnd())).containsPattern("grant-lost|unavailable");
     }
     java.client().sync();
-    assertThat(java.client().exists("/invoices/last")).isEqualTo(before);
+    assertThat(invoices()).isEqualTo(before);
+  }
+
+  private List<Optional<ZnodeStat>> invoices() {
+    return Stream.of(Language.values())
+        .map(each -> java.client().existsAsync(Examples.invoiceOf(each)).join())
+        .toList();
   }
 }
