@@ -28,7 +28,7 @@ import java.util.List;
  *   |         |   6  | RefusedWrite   the same four, code int, opIndex int,         |
  *   |         |      |                expected long, found long                    |
  *   |         |   7  | Sweep          n int, then n times path string, czxid long,  |
- *   |         |      |                mzxid long, cversion int                      |
+ *   |         |      |                mzxid long, cversion int, due time long       |
  *   |         |   8  | RaiseVersion   version int                                   |
  *   |         |   9  | CloseRoot                                                    |
  *
@@ -77,7 +77,7 @@ public final class CommandCodec {
           sweep.targets(),
           target -> {
             out.putString(target.path()).putLongs(target.czxid(), target.mzxid());
-            out.putInt(target.cversion());
+            out.putInt(target.cversion()).putLong(target.dueMillis());
           });
     } else if (command instanceof Command.RefusedWrite write) {
       out.putLongs(write.sessionId(), write.attachZxid(), write.number(), write.confirmedUpTo());

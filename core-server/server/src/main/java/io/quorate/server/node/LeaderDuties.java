@@ -25,6 +25,7 @@ final class LeaderDuties {
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
+  private final ServerState server;
   private final AppliedState applied;
   private final NodeClock clock;
   private final SessionLeases leases = new SessionLeases();
@@ -34,6 +35,7 @@ final class LeaderDuties {
   private long lastNanos;
 
   LeaderDuties(ServerState server, NodeClock clock, TreeConfig config) {
+    this.server = server;
     applied = server.applied();
     this.clock = clock;
     lastNanos = clock.monotonicNanos();
@@ -77,6 +79,18 @@ final class LeaderDuties {
     long nowNanos = clock.monotonicNanos();
     awakeNanos += Math.max(0, Math.min(nowNanos - lastNanos, AWAKE_STEP_MAX_NANOS));
     lastNanos = nowNanos;
+  }
+
+  /**
+   * Tells the time to the timers of znodes. Followers do that too, because they may lead next. The
+   * timers start after the replay, since the replayed entries are old.
+   */
+  void advanceTimers() {
+    boolean isCurrent = server.role().serving() && !server.replays();
+    if (!applied.isLoading() && (isCurrent || applied.machine().timersRun())) {
+      long monotonicMillis = Math.floorDiv(clock.monotonicNanos(), NANOS_PER_MILLI);
+      applied.machine().advanceTimers(monotonicMillis, clock.wallMillis());
+    }
   }
 
   /** The clients of these sessions have sent something. */

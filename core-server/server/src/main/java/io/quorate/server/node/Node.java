@@ -363,6 +363,7 @@ public final class Node {
       handleRequests();
       server.noteRoom();
       duties.touched(proposals.takeHeardSessions());
+      duties.advanceTimers();
       proposeFirstEntry();
       expire();
       propose();

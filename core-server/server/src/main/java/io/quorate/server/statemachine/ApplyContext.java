@@ -309,7 +309,7 @@ final class ApplyContext {
       undoWith(() -> sessions.ephemerals().remove(owner, path));
     }
     if (terms.hasLifetime()) {
-      enterLifetimes(path, existing(path));
+      enterLifetimes(path, existing(path), null);
     }
     updateQuota(path);
     changes.add(
@@ -349,7 +349,7 @@ final class ApplyContext {
       undoWith(() -> sessions.ephemerals().add(owner, path));
     }
     updateQuota(path);
-    enterLifetimes(parent, parentFound);
+    enterLifetimes(parent, parentFound, null);
     List<Acl> parentAcl = aclOfEvent(parent, parentFound.acl());
     changes.add(new AppliedChange(WatchEvent.Type.NODE_DELETED, path, zxid, acl, op, oldData));
     childrenChanged(parent, parentAcl, path);
@@ -378,11 +378,10 @@ final class ApplyContext {
       recorder.changing(path, found, false);
     }
     work += bytes(acl);
-    boolean hasLifetime = found.hasLifetime();
-    leaveLifetimes(path, found);
+    LifetimeIndex.Entry former = leaveLifetimes(path, found);
     ZnodeStat stat = tree.setData(found, op.data(), dataVersion, zxid, timeMillis);
-    if (hasLifetime) {
-      enterLifetimes(path, existing(path));
+    if (former != null) {
+      enterLifetimes(path, existing(path), former);
     }
     updateQuota(path);
     changes.add(new AppliedChange(WatchEvent.Type.NODE_DATA_CHANGED, path, zxid, acl, op, oldData));
@@ -394,11 +393,11 @@ final class ApplyContext {
     String path = op.path();
     FoundZnode found = existing(path);
     changes.add(new AppliedChange(null, path, zxid, list(found.acl()), op, null));
-    leaveLifetimes(path, found);
+    LifetimeIndex.Entry former = leaveLifetimes(path, found);
     work += found.stat().dataLength();
     ZnodeStat stat = tree.setTerms(found, packed(terms));
     if (terms.hasLifetime()) {
-      enterLifetimes(path, existing(path));
+      enterLifetimes(path, existing(path), former);
     }
     return stat;
   }
@@ -459,23 +458,30 @@ final class ApplyContext {
 
   // --- the indexes -------------------------------------------------------------------------------
 
-  /** The index has those znodes with a lifetime that have no children. */
-  private void enterLifetimes(String path, FoundZnode found) {
+  /**
+   * The index has those znodes with a lifetime that have no children.
+   *
+   * @param former the result of {@link #leaveLifetimes}. Its timer goes on if the due time is equal
+   */
+  private void enterLifetimes(String path, FoundZnode found, LifetimeIndex.@Nullable Entry former) {
     if (found.hasLifetime() && found.childCount() == 0) {
       long dueMillis = found.dueMillis();
       boolean container = found.isContainer();
-      lifetimes.add(path, dueMillis, container);
+      lifetimes.add(
+          former != null && former.millis() == dueMillis
+              ? former
+              : lifetimes.entryFor(path, dueMillis, container, timeMillis));
       undoWith(() -> lifetimes.remove(path, dueMillis, container));
     }
   }
 
-  private void leaveLifetimes(String path, FoundZnode found) {
-    if (found.hasLifetime() && found.childCount() == 0) {
-      long dueMillis = found.dueMillis();
-      boolean container = found.isContainer();
-      lifetimes.remove(path, dueMillis, container);
-      undoWith(() -> lifetimes.add(path, dueMillis, container));
+  private LifetimeIndex.@Nullable Entry leaveLifetimes(String path, FoundZnode found) {
+    if (!found.hasLifetime() || found.childCount() > 0) {
+      return null;
     }
+    LifetimeIndex.Entry entry = lifetimes.remove(path, found.dueMillis(), found.isContainer());
+    undoWith(() -> lifetimes.add(entry));
+    return entry;
   }
 
   /** Follows a change of a znode that may hold the limits of a subtree. */

@@ -175,7 +175,7 @@ public sealed interface Command {
     }
 
     /** A znode as the leader saw it. */
-    public record Target(String path, long czxid, long mzxid, int cversion) {}
+    public record Target(String path, long czxid, long mzxid, int cversion, long dueMillis) {}
   }
 
   /**

@@ -6,58 +6,97 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
  * The znodes without children that the leader may delete: those with a due time, and containers. It
  * follows from the tree, so it is not part of snapshots and digests.
+ *
+ * <p>Log time can jump ahead. So each due time also has a timer on this server's monotonic clock,
+ * and a znode is due only if both have passed (ADR 0049). Timers never affect the result of a
+ * command.
  */
 final class LifetimeIndex {
-  private static final Comparator<Due> EARLIEST_FIRST =
-      Comparator.comparingLong(Due::millis).thenComparing(Due::path);
+  private static final Comparator<Entry> EARLIEST_FIRST =
+      Comparator.comparingLong(Entry::millis).thenComparing(Entry::path);
 
   /** Approximate memory of an entry without its path. */
-  private static final int ENTRY_BYTES = 112;
+  private static final int ENTRY_BYTES = 120;
 
   /** A search ends at this length of all its paths, because each of them needs a lookup. */
   private static final int SEARCH_CHARS_MAX = 128 << 10;
 
   private long bytes;
-  private final TreeSet<Due> due = new TreeSet<>(EARLIEST_FIRST);
+  private final TreeMap<Entry, Entry> due = new TreeMap<>(EARLIEST_FIRST);
   private final TreeSet<String> containers = new TreeSet<>();
 
-  private record Due(long millis, String path) {}
+  private boolean timersRun;
+
+  /** The time of the timers minus the monotonic time. */
+  private long timerOffsetMillis;
+
+  private long timerMillis;
 
   /**
-   * Adds a znode without children.
+   * A znode in the index.
    *
-   * @param dueMillis log time; 0 for none
+   * @param millis its due time in the log; 0 for none
+   * @param timerMillis its due time on the clock of the timers
    */
-  void add(String path, long dueMillis, boolean container) {
-    bytes += bytes(path, dueMillis, container);
-    if (dueMillis != 0) {
-      Invariant.check(due.add(new Due(dueMillis, path)), "a due time was added twice");
-    }
-    if (container) {
-      Invariant.check(containers.add(path), "an empty container was added twice");
+  record Entry(String path, long millis, long timerMillis, boolean container) {
+    long bytes() {
+      int sets = (millis != 0 ? 1 : 0) + (container ? 1 : 0);
+      return sets * (ENTRY_BYTES + (long) Character.BYTES * path.length());
     }
   }
 
-  /** Removes a znode. The arguments must be those of {@link #add}. */
-  void remove(String path, long dueMillis, boolean container) {
-    bytes -= bytes(path, dueMillis, container);
-    if (dueMillis != 0) {
-      Invariant.check(due.remove(new Due(dueMillis, path)), "a due time is not in the index");
+  /** See {@link StateMachine#advanceTimers}. */
+  void advanceTimers(long monotonicMillis, long startMillis) {
+    if (!timersRun) {
+      timersRun = true;
+      timerOffsetMillis = startMillis - monotonicMillis;
     }
+    timerMillis = monotonicMillis + timerOffsetMillis;
+  }
+
+  boolean timersRun() {
+    return timersRun;
+  }
+
+  /**
+   * Returns an entry whose timer starts now.
+   *
+   * @param dueMillis log time; 0 for none
+   * @param logMillis the present log time
+   */
+  Entry entryFor(String path, long dueMillis, boolean container, long logMillis) {
+    long leadMillis = timersRun ? timerMillis - logMillis : 0;
+    return new Entry(path, dueMillis, dueMillis + leadMillis, container);
+  }
+
+  /** Adds a znode without children. */
+  void add(Entry entry) {
+    bytes += entry.bytes();
+    if (entry.millis != 0) {
+      Invariant.check(due.put(entry, entry) == null, "a due time was added twice");
+    }
+    if (entry.container) {
+      Invariant.check(containers.add(entry.path), "an empty container was added twice");
+    }
+  }
+
+  /** Removes a znode, and returns the entry with which it was added. */
+  Entry remove(String path, long dueMillis, boolean container) {
+    Entry entry = new Entry(path, dueMillis, 0, container);
+    bytes -= entry.bytes();
     if (container) {
       Invariant.check(containers.remove(path), "an empty container is not in the index");
     }
-  }
-
-  private static long bytes(String path, long dueMillis, boolean container) {
-    int entries = (dueMillis != 0 ? 1 : 0) + (container ? 1 : 0);
-    return entries * (ENTRY_BYTES + (long) Character.BYTES * path.length());
+    return dueMillis == 0
+        ? entry
+        : Invariant.present(due.remove(entry), "a due time is not in the index");
   }
 
   /** Approximate memory of the index. */
@@ -65,9 +104,14 @@ final class LifetimeIndex {
     return bytes;
   }
 
-  /** Returns the first paths that are due at a time, the earliest first. */
+  /** Returns the first paths that are due at a log time and by their timers, the earliest first. */
   OpResult.Paths dueAt(long nowMillis, int max) {
-    return page(due.stream().takeWhile(each -> each.millis <= nowMillis).map(Due::path), max);
+    return page(
+        due.keySet().stream()
+            .takeWhile(each -> each.millis <= nowMillis)
+            .filter(each -> !timersRun || each.timerMillis <= timerMillis)
+            .map(Entry::path),
+        max);
   }
 
   /** Returns the first empty containers above a path, in order. */

@@ -337,6 +337,7 @@ final class Operations {
       if (stat.czxid() == target.czxid()
           && stat.mzxid() == target.mzxid()
           && stat.cversion() == target.cversion()
+          && due == target.dueMillis()
           && (found.isContainer() || (due != 0 && due <= context.timeMillis()))) {
         context.deleteExpired(target.path());
       }

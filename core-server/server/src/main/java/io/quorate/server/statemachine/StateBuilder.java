@@ -69,7 +69,8 @@ public final class StateBuilder {
       state.sessions.ephemerals().add(owner, path);
     }
     if (znode.hasLifetime() && znode.childCount() == 0) {
-      state.lifetimes.add(path, znode.dueMillis(), znode.isContainer());
+      state.lifetimes.add(
+ new LifetimeIndex.Entry(path, znode.dueMillis(), znode.dueMillis(), znode.isContainer()));
     }
     String subtree = QuotaIndex.limitedBy(path);
     if (subtree != null) {

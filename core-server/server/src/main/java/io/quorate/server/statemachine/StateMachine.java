@@ -321,6 +321,21 @@ public final class StateMachine {
   }
 
   /**
+   * Tells the time to the timers that keep {@link #dueAt} from finding a znode early. Until the
+   * first call, only log time counts.
+   *
+   * @param wallMillis used by the first call, because only this clock can tell how old the state is
+   */
+  public void advanceTimers(long monotonicMillis, long wallMillis) {
+    lifetimes.advanceTimers(monotonicMillis, Math.max(wallMillis, logTimeMillis));
+  }
+
+  /** Whether {@link #advanceTimers} has been called. */
+  public boolean timersRun() {
+    return lifetimes.timersRun();
+  }
+
+  /**
    * Finds the znodes without children whose time to live or expiry ends at or before a time, the
    * earliest first. They are the targets of a {@link Command.Sweep}. Long paths end the list early.
    */
@@ -363,7 +378,7 @@ public final class StateMachine {
 
   private Command.Sweep.Target target(String path) {
     ZnodeStat stat = indexed(path);
-    return new Command.Sweep.Target(path, stat.czxid(), stat.mzxid(), stat.cversion());
+    return new Command.Sweep.Target(path, stat.czxid(), stat.mzxid(), stat.cversion(), stat.expiresAtMillis());
   }
 
   private ZnodeStat indexed(String path) {

@@ -62,7 +62,7 @@ final class TestEnsemble {
   private final TreeSet<String> links = new TreeSet<>();
   private final TreeMap<Integer, ArrayDeque<Mail>> mail = new TreeMap<>();
   private long nanos = 1_000_000_000L;
-  private long wallOffsetMillis;
+  private final TreeMap<Integer, Long> wallOffsetsMillis = new TreeMap<>();
   private long lastConnection;
   private int longestMessage;
   private final TreeSet<Integer> frozen = new TreeSet<>();
@@ -94,7 +94,7 @@ final class TestEnsemble {
     return ensemble;
   }
 
-  NodeClock clock() {
+  NodeClock clock(int id) {
     return new NodeClock() {
       @Override
       public long monotonicNanos() {
@@ -103,7 +103,7 @@ final class TestEnsemble {
 
       @Override
       public long wallMillis() {
-        return WALL_START_MILLIS + wallOffsetMillis + nanos / 1_000_000;
+        return WALL_START_MILLIS + wallOffsetsMillis.getOrDefault(id, 0L) + nanos / 1_000_000;
       }
     };
   }
@@ -163,7 +163,11 @@ final class TestEnsemble {
 
   /** Moves the wall clocks of all servers forward or back. */
   void setWallClocks(long byMillis) {
-    wallOffsetMillis += byMillis;
+    servers.keySet().forEach(id -> setWallClock(id, byMillis));
+  }
+
+  void setWallClock(int id, long byMillis) {
+    wallOffsetsMillis.merge(id, byMillis, Long::sum);
   }
 
   /** Runs until the condition holds. Fails after one simulated minute. */

@@ -76,7 +76,7 @@ final class TestServer {
     SplittableRandom seeded = new SplittableRandom(4711 + id);
     random = seeded::nextLong;
     storage = new MemoryStorage(ensemble.shelf);
-    worker = new StorageWorker(storage, ensemble.clock(), event -> {});
+    worker = new StorageWorker(storage, ensemble.clock(id), event -> {});
   }
 
   void start() {
@@ -89,7 +89,7 @@ final class TestServer {
             new Peers(),
             storageWork::addAll,
             new Snapshots(),
-            ensemble.clock(),
+            ensemble.clock(id),
             random,
             () -> 0, // a snapshot comes after exactly as many entries as configured
             this::onFault,
@@ -118,7 +118,7 @@ final class TestServer {
     storageWork.clear();
     snapshotWork.clear();
     storage.crash();
-    worker = new StorageWorker(storage, ensemble.clock(), event -> {});
+    worker = new StorageWorker(storage, ensemble.clock(id), event -> {});
     diskHeld = false;
     ensemble.disconnectAll(id);
   }

@@ -31,7 +31,7 @@ class LifetimeTest {
 
   private Command.Sweep.Target target(String path) {
     ZnodeStat stat = subject.stat(path);
-    return new Command.Sweep.Target(path, stat.czxid(), stat.mzxid(), stat.cversion());
+    return new Command.Sweep.Target(path, stat.czxid(), stat.mzxid(), stat.cversion(), stat.expiresAtMillis());
   }
 
   /** Applies a sweep entry with the given log time. */
@@ -134,8 +134,8 @@ class LifetimeTest {
                 target("/plain"),
                 target("/"),
                 target("/zookeeper/config"),
-                new Command.Sweep.Target("/none", 0, 0, 0),
-                new Command.Sweep.Target("no path", 0, 0, 0)))
+                new Command.Sweep.Target("/none", 0, 0, 0, 0),
+                new Command.Sweep.Target("no path", 0, 0, 0, 0)))
         .isEmpty();
     assertThat(subject.stat("/plain")).isNotNull();
   }

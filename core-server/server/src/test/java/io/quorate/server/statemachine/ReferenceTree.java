@@ -194,6 +194,7 @@ final class ReferenceTree {
           && node.czxid == target.czxid()
           && node.mzxid == target.mzxid()
           && node.creations + node.deletions == target.cversion()
+          && node.due() == target.dueMillis()
           && children(target.path()).isEmpty()
           && (node.container || (node.due() != 0 && node.due() <= time))) {
         remove(target.path(), zxid);

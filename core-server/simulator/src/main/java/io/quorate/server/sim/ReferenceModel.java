@@ -274,6 +274,7 @@ final class ReferenceModel {
           && znode.czxid() == target.czxid()
           && znode.mzxid() == target.mzxid()
           && znode.created() + znode.deleted() == target.cversion()
+          && znode.due() == target.dueMillis()
           && znode.children() == 0
           && (znode.terms().container() || (znode.due() != 0 && znode.due() <= time))) {
         remove(target.path());

@@ -424,6 +424,7 @@ record ServerMutant(Mutant mutant, Preset preset) {
               if (stat.czxid() == target.czxid()
                         && stat.mzxid() == target.mzxid()
                         && stat.cversion() == target.cversion()
+                        && due == target.dueMillis()
                         && (found
               """
                   .strip(),
@@ -441,6 +442,7 @@ record ServerMutant(Mutant mutant, Preset preset) {
                       STATE + "StateMachine.java",
                       "lifetimes.dueAt(timeMillis, max)",
                       "lifetimes.dueAt(timeMillis + 100, max)")
+                  .and("lifetimes.advanceTimers(monotonicMillis, Math.max(wallMillis, logTimeMillis));", "")
                   .and(
                       "context(zxid, timeMillis, Caller.ENSEMBLE);\n        Operations.sweep",
                       "context(zxid, timeMillis + 100, Caller.ENSEMBLE);\n"
