@@ -28,6 +28,11 @@ final class ServerClock implements NodeClock {
   }
 
   @Override
+  public long lifetimeNanos() {
+    return clock.nanoTime();
+  }
+
+  @Override
   public long wallMillis() {
     return clock.millis();
   }

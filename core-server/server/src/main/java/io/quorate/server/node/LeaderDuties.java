@@ -88,7 +88,7 @@ final class LeaderDuties {
   void advanceTimers() {
     boolean isCurrent = server.role().serving() && !server.replays();
     if (!applied.isLoading() && (isCurrent || applied.machine().timersRun())) {
-      long monotonicMillis = Math.floorDiv(clock.monotonicNanos(), NANOS_PER_MILLI);
+      long monotonicMillis = Math.floorDiv(clock.lifetimeNanos(), NANOS_PER_MILLI);
       applied.machine().advanceTimers(monotonicMillis, clock.wallMillis());
     }
   }
