@@ -244,9 +244,10 @@ final class FollowerProgress {
     return syncedSentNanos >= nanos;
   }
 
-  /** Whether the peer has acknowledged all its entries, and waits for the leader's disk. */
+  /** Whether the peer has stored all that it was sent, and waits for the leader's disk. */
   boolean waitsOnlyForRead() {
-    return reading && flights.isEmpty();
+    return reading
+        && (mode == Sync.SNAPSHOT ? chunkStoredOffset >= chunkSentOffset : flights.isEmpty());
   }
 
   private long waitedNanos(long nowNanos) {
