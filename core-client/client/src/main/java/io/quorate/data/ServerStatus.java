@@ -36,6 +36,7 @@ import java.util.List;
  * @param members the present members as {@code ID@HOST:PORT}, with their ports for other servers
  * @param clusterId the same for all servers of an ensemble; 0 while the server belongs to none
  * @param startId differs for each start of a server
+ * @param membersZxid the entry that has committed {@code members} and their roles
  */
 public record ServerStatus(
     int serverId,
@@ -65,7 +66,8 @@ public record ServerStatus(
     List<Peer> peers,
     List<String> members,
     long clusterId,
-    long startId) {
+    long startId,
+    long membersZxid) {
 
   /**
    * Copies the lists.
@@ -102,6 +104,7 @@ public record ServerStatus(
    * @param members the present members as {@code ID@HOST:PORT}, with their ports for other servers
    * @param clusterId the same for all servers of an ensemble; 0 while the server belongs to none
    * @param startId differs for each start of a server
+   * @param membersZxid the entry that has committed {@code members} and their roles
    */
   public ServerStatus {
     peers = List.copyOf(peers);

@@ -410,6 +410,7 @@ public final class NativeCodec {
             .setAlarm(status.alarm())
             .setClusterId(status.clusterId())
             .setStartId(status.startId())
+            .setMembersZxid(status.membersZxid())
             .addAllMembers(status.members());
     for (ServerStatus.Peer peer : status.peers()) {
       wire.addPeers(
@@ -466,6 +467,7 @@ public final class NativeCodec {
         peers,
         status.getMembersList(),
         status.getClusterId(),
-        status.getStartId());
+        status.getStartId(),
+        status.getMembersZxid());
   }
 }

@@ -550,6 +550,7 @@ final class FakeEnsemble implements AutoCloseable {
                     List.of(new ServerStatus.Peer(2, "voter", true, "stream", true, zxid, 5)),
                     List.of(),
                     0,
+                    0,
                     0)));
         return;
       }

@@ -196,7 +196,8 @@ public final class ExampleMessages {
                     new ServerStatus.Peer(3, "observer", false, "none", false, 0, -1)),
                 List.of("1@a:2888", "2@b:2888", "3@[::1]:2888"),
                 -20,
-                21)));
+                21,
+                22)));
     return messages.stream();
   }
 }

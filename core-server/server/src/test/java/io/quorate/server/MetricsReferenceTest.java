@@ -117,6 +117,6 @@ class MetricsReferenceTest {
         0,
         0,
         new NodeStatus.Detail(
-            0, 0, 0, 0, 0, 0, 0, 0, "", 0, "", "", "", 0, 0, peers, List.of(), 0));
+            0, 0, 0, 0, 0, 0, 0, 0, "", false, 0, "", "", "", 0, 0, peers, List.of(), 0, 0));
   }
 }

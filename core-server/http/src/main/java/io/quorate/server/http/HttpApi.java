@@ -22,11 +22,11 @@ import io.quorate.data.Identity;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Rollout;
 import io.quorate.recipes.config.RolloutStatus;
-import io.quorate.recipes.internal.Futures;
 import io.quorate.server.Frontends;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.metrics.ServerMeters;
+import io.quorate.server.status.NodeStatus;
 import io.quorate.server.threads.Lazy;
 import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.Channels;
@@ -44,7 +44,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -107,6 +106,8 @@ public final class HttpApi implements HttpProtocol {
   @Override
   public void prepare() {
     loop.submit(routes::get).syncUninterruptibly();
+    // Otherwise Jackson's start would be a third of the time of the first request.
+    byte[] unused = HttpJson.write(new Leases.Ended(true));
   }
 
   /** Returns the API of a server. */
@@ -216,14 +217,10 @@ public final class HttpApi implements HttpProtocol {
     if (channels.isEmpty()) {
       return;
     }
-    long askedNanos = server.options().clock().monotonicNanos();
-    CompletableFuture<Optional<String>> reason = new CompletableFuture<>();
-    Futures.then(
-        scheduler.of(this).nextAfter(reason),
-        Runnable::run,
-        found -> found.ifPresent(why -> sendAway(askedNanos, why)),
-        never -> {});
-    server.post(node -> reason.complete(Optional.ofNullable(node.whyClientsMustLeave())));
+    NodeStatus.Detail status = server.status().more();
+    if (status.sendsClientsAway() && !status.reason().isEmpty()) {
+      sendAway(status.atNanos(), status.reason());
+    }
   }
 
   private void sendAway(long arrivedBeforeNanos, String reason) {

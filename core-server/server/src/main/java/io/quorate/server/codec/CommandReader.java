@@ -91,6 +91,7 @@ final class CommandReader {
   }
 
   private static Command.Sweep.Target readTarget(ByteReader in) {
-    return new Command.Sweep.Target(in.readString(), in.readLong(), in.readLong(), in.readInt(), in.readLong());
+    return new Command.Sweep.Target(
+        in.readString(), in.readLong(), in.readLong(), in.readInt(), in.readLong());
   }
 }

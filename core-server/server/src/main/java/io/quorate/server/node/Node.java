@@ -236,11 +236,6 @@ public final class Node {
     return admission;
   }
 
-  /** See {@link io.quorate.server.request.LeaderLoss#whyClientsMustLeave}. */
-  public @Nullable String whyClientsMustLeave() {
-    return requests.leaderLoss().whyClientsMustLeave();
-  }
-
   /** Returns a view of this server, which is valid until the next call of the node. */
   public ServerView view() {
     return requests.view();

@@ -4,7 +4,6 @@ import io.quorate.data.ErrorCode;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.serving.ServerState;
 import io.quorate.server.status.Shortage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes care of the clients while writes cannot reach the log, usually because the leader is lost.
@@ -80,7 +79,10 @@ public final class LeaderLoss {
   public void tick() {
     long nowNanos = clock.monotonicNanos();
     silentNanos = server.leaderSilentNanos();
-    if (isLostForLong(nowNanos)) {
+    boolean isLostForLong = lost && nowNanos - lostAtNanos >= suspendAfterNanos;
+    boolean isBehind = !server.keepsUp();
+    server.setSendsClientsAway(isLostForLong || isBehind);
+    if (isLostForLong) {
       readOnlyMode.begin();
       if (connections.count() > 0) {
         sendAway(nowNanos);
@@ -90,19 +92,9 @@ public final class LeaderLoss {
     if (shortage != null && shortage.logsNothing()) {
       giveUpWrites(nowNanos);
     }
-    if (!server.keepsUp()) {
+    if (isBehind) {
       connections.refuseSessions(ErrorCode.NOT_SERVING, "this server: " + server.whyNotServing());
     }
-  }
-
-  private boolean isLostForLong(long nowNanos) {
-    return lost && nowNanos - lostAtNanos >= suspendAfterNanos;
-  }
-
-  /** Returns why {@link #tick} sends the clients to other servers; null if they may stay. */
-  public @Nullable String whyClientsMustLeave() {
-    boolean mustLeave = isLostForLong(clock.monotonicNanos()) || !server.keepsUp();
-    return mustLeave ? server.whyNotServing() : null;
   }
 
   /** Answers writes that full disks have stopped for too long. Their outcome is unknown. */

@@ -40,6 +40,7 @@ public final class ServerState {
   private long caughtUpNanos;
   private String alarm = "";
   private String fileProblems = "";
+  private boolean sendsClientsAway;
   private boolean leaving;
   private boolean stopped;
   private volatile @Nullable NodeStatus status;
@@ -225,6 +226,11 @@ public final class ServerState {
     fileProblems = problems;
   }
 
+  /** See {@link NodeStatus.Detail#sendsClientsAway}. */
+  public void setSendsClientsAway(boolean sends) {
+    sendsClientsAway = sends;
+  }
+
   /** Why clients are not served, in one line; empty if they are. */
   public String whyNotServing() {
     if (stopped) {
@@ -307,6 +313,7 @@ public final class ServerState {
                 shown == null ? 0 : shown.version(),
                 replica.tailCacheBytes(),
                 whyNotServing(),
+                sendsClientsAway,
                 availability.alarmZxid(),
                 alarm,
                 shortage(refusal, disk),
@@ -315,6 +322,7 @@ public final class ServerState {
                 disk.equals(DiskSpace.UNKNOWN) ? -1 : disk.usableBytes(),
                 replica.peers(),
                 membership().members(),
+                membership().zxid(),
                 clusterId()));
   }
 

@@ -70,7 +70,7 @@ public final class StateBuilder {
     }
     if (znode.hasLifetime() && znode.childCount() == 0) {
       state.lifetimes.add(
- new LifetimeIndex.Entry(path, znode.dueMillis(), znode.dueMillis(), znode.isContainer()));
+          new LifetimeIndex.Entry(path, znode.dueMillis(), znode.dueMillis(), znode.isContainer()));
     }
     String subtree = QuotaIndex.limitedBy(path);
     if (subtree != null) {

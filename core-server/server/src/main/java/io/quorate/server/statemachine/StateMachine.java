@@ -378,7 +378,8 @@ public final class StateMachine {
 
   private Command.Sweep.Target target(String path) {
     ZnodeStat stat = indexed(path);
-    return new Command.Sweep.Target(path, stat.czxid(), stat.mzxid(), stat.cversion(), stat.expiresAtMillis());
+    return new Command.Sweep.Target(
+        path, stat.czxid(), stat.mzxid(), stat.cversion(), stat.expiresAtMillis());
   }
 
   private ZnodeStat indexed(String path) {

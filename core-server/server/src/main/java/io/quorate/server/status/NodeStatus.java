@@ -46,6 +46,7 @@ public record NodeStatus(
    * @param snapshotTimeMillis in the last entry of the newest snapshot; 0 without one
    * @param stateVersion of the state machine in force; 0 while loading
    * @param reason why clients are not served; empty if they are
+   * @param sendsClientsAway whether the reason has lasted so long that clients must leave
    * @param alarmZxid where the states of the servers were first seen to differ with no majority to
    *     say who is right, so that writes stopped; 0 if all is well
    * @param alarm what an operator must act upon; empty if nothing
@@ -66,6 +67,7 @@ public record NodeStatus(
       int stateVersion,
       long tailCacheBytes,
       String reason,
+      boolean sendsClientsAway,
       long alarmZxid,
       String alarm,
       String shortage,
@@ -74,6 +76,7 @@ public record NodeStatus(
       long usableBytes,
       List<PeerStatus> peers,
       List<EnsembleMember> members,
+      long membersZxid,
       long clusterId) {
 
     /** Returns all that an operator must act upon, in one line; empty if nothing. */
@@ -156,7 +159,8 @@ public record NodeStatus(
         more.peers().stream().map(NodeStatus::toPeer).toList(),
         more.members().stream().map(NodeStatus::addressOf).toList(),
         more.clusterId(),
-        more.startedNanos());
+        more.startedNanos(),
+        more.membersZxid());
   }
 
   /**

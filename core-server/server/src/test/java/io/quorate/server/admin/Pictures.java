@@ -71,6 +71,7 @@ final class Pictures {
             1,
             0,
             reason,
+            false,
             0,
             alarm,
             shortage,
@@ -79,6 +80,7 @@ final class Pictures {
             -1,
             List.of(new PeerStatus(3, true, true, PeerStatus.Sync.NONE, true, 0, -1)),
             List.of(),
+            0,
             0xC1));
   }
 }

@@ -156,7 +156,7 @@ class CommandCodecTest {
         arguments(
             new Command.Sweep(List.of(new Command.Sweep.Target("/a", 1, 2, -1, 3))),
             "01 07 00000001 00000002 2f61 0000000000000001 0000000000000002 ffffffff"
- + " 0000000000000003"),
+                + " 0000000000000003"),
         arguments(
             new Command.RefusedWrite(
                 0x1_0000_000AL, 0x1_0000_000BL, 3, 2, ErrorCode.REQUEST_TOO_LARGE, 6, 4, 5),

@@ -31,7 +31,8 @@ class LifetimeTest {
 
   private Command.Sweep.Target target(String path) {
     ZnodeStat stat = subject.stat(path);
-    return new Command.Sweep.Target(path, stat.czxid(), stat.mzxid(), stat.cversion(), stat.expiresAtMillis());
+    return new Command.Sweep.Target(
+        path, stat.czxid(), stat.mzxid(), stat.cversion(), stat.expiresAtMillis());
   }
 
   /** Applies a sweep entry with the given log time. */

@@ -91,7 +91,11 @@ final class TwinRun {
     ZnodeStat any = twin.stat(paths.get(random.nextInt(paths.size())));
     targets.add(
         new Command.Sweep.Target(
-            paths.get(random.nextInt(paths.size())), any.czxid(), any.mzxid(), any.cversion(), any.expiresAtMillis()));
+            paths.get(random.nextInt(paths.size())),
+            any.czxid(),
+            any.mzxid(),
+            any.cversion(),
+            any.expiresAtMillis()));
     targets.addAll(lastSweep);
     lastSweep = List.copyOf(targets.subList(0, Math.min(2, targets.size())));
     ApplyResult swept = machine.apply(zxid, time, new Command.Sweep(targets));

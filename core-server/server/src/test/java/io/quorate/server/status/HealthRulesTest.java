@@ -51,7 +51,8 @@ class HealthRulesTest {
         peers,
         List.of(),
         7,
-        id);
+        id,
+        0);
   }
 
   private static Observation leader(ServerStatus.Peer link) {

@@ -442,7 +442,10 @@ record ServerMutant(Mutant mutant, Preset preset) {
                       STATE + "StateMachine.java",
                       "lifetimes.dueAt(timeMillis, max)",
                       "lifetimes.dueAt(timeMillis + 100, max)")
-                  .and("lifetimes.advanceTimers(monotonicMillis, Math.max(wallMillis, logTimeMillis));", "")
+                  .and(
+                      "lifetimes.advanceTimers(monotonicMillis, Math.max(wallMillis,"
+                          + " logTimeMillis));",
+                      "")
                   .and(
                       "context(zxid, timeMillis, Caller.ENSEMBLE);\n        Operations.sweep",
                       "context(zxid, timeMillis + 100, Caller.ENSEMBLE);\n"

@@ -329,7 +329,7 @@ public record MemberCommand(QuorateCommand quorate) {
           wanted,
           now -> {
             state.set(now.progressOf(goal.id()));
-            return goal.isReached().test(now);
+            return now.followsTheRequest() && goal.isReached().test(now);
           },
           endsWithSilence,
           state::set);

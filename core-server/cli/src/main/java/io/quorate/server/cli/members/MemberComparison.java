@@ -28,6 +28,11 @@ record MemberComparison(ServerList wanted, ServerStatus status) {
     return status.appliedZxid() >= wanted.version();
   }
 
+  /** Returns whether the leader can no longer change a role because of an earlier list. */
+  boolean followsTheRequest() {
+    return status.membersZxid() >= wanted.version();
+  }
+
   boolean contains(int id) {
     return id == status.serverId() || peer(id) != null;
   }

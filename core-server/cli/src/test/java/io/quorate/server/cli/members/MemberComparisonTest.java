@@ -13,6 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * constructed status, because real servers pass some steps within milliseconds.
  */
 class MemberComparisonTest {
+  private static final long MEMBERS_ZXID = 5;
+
   @ParameterizedTest
   @CsvSource({
     "voter, participant, voter",
@@ -49,11 +51,49 @@ class MemberComparisonTest {
         .isEqualTo(shown);
   }
 
+  /** The leader may have promoted the learner just before it applied the request. */
+  @ParameterizedTest
+  @CsvSource({"4, true", "6, false"})
+  void roles_areFinalOnlyInAMembershipThatIsNewerThanTheRequest(long request, boolean isFinal) {
+    ServerList list = ServerList.parse("server.1=zk1:2888:3888:participant\nversion=" + request);
+
+    MemberComparison members = new MemberComparison(list, leaderWithPeer("observer", "stream", 9));
+
+    assertThat(members.followsTheRequest()).isEqualTo(isFinal);
+  }
+
   private static ServerStatus leaderWithPeer(String role, String state, long zxid) {
     List<ServerStatus.Peer> peers =
         List.of(new ServerStatus.Peer(2, role, true, state, role.equals("voter"), 1, 0));
     return new ServerStatus(
-        1, "leader", 1, 1, true, zxid, zxid, 0, 0, 0, 0, 0, 0, zxid, zxid, 0, 0, 0, 0, 0, 2, 2, "",
-        "", peers, List.of(), 1, 1);
+        1,
+        "leader",
+        1,
+        1,
+        true,
+        zxid,
+        zxid,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        zxid,
+        zxid,
+        0,
+        0,
+        0,
+        0,
+        0,
+        2,
+        2,
+        "",
+        "",
+        peers,
+        List.of(),
+        1,
+        1,
+        MEMBERS_ZXID);
   }
 }
