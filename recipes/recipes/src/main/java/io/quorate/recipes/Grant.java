@@ -29,8 +29,8 @@ public interface Grant extends AutoCloseable {
    * is alive, and has passed once the grant is over. It is measured by the monotonic clock.
    *
    * <p>Another client can get the grant earlier if somebody deletes its znode or runs {@code
-   * quorate break --unsafe}. A server that restarts after a forward jump of a clock can also
-   * shorten {@code maxHold}, the pause after a break, and the time for a queue item.
+   * quorate break --unsafe}. A server that starts with a clock that is ahead can also shorten
+   * {@code maxHold}, the pause after a break, and the time for a queue item.
    */
   Deadline safeUntil();
 

@@ -12,7 +12,7 @@ import java.util.List;
  * identities, which are decoded once then.
  */
 final class CommandReader {
-  private static final int TARGET_BYTES_MIN = 24;
+  private static final int TARGET_BYTES_MIN = 32;
 
   private final ByteReader in;
 

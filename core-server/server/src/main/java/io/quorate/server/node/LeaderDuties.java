@@ -30,6 +30,9 @@ final class LeaderDuties {
   private final NodeClock clock;
   private final SessionLeases leases = new SessionLeases();
   private final Sweeper sweeper;
+  private final long startMillis;
+  private final long startNanos;
+  private boolean hasCaughtUp;
   private boolean leading;
   private long awakeNanos;
   private long lastNanos;
@@ -38,6 +41,8 @@ final class LeaderDuties {
     this.server = server;
     applied = server.applied();
     this.clock = clock;
+    startMillis = clock.wallMillis();
+    startNanos = clock.lifetimeNanos();
     lastNanos = clock.monotonicNanos();
     sweeper = new Sweeper(config);
     server.onChange(
@@ -81,15 +86,12 @@ final class LeaderDuties {
     lastNanos = nowNanos;
   }
 
-  /**
-   * Tells the time to the timers of znodes. Followers do that too, because they may lead next. The
-   * timers start after the replay, since the replayed entries are old.
-   */
+  /** Tells the time to the timers of znodes. Followers do that too, because they may lead next. */
   void advanceTimers() {
-    boolean isCurrent = server.role().serving() && !server.replays();
-    if (!applied.isLoading() && (isCurrent || applied.machine().timersRun())) {
-      long monotonicMillis = Math.floorDiv(clock.lifetimeNanos(), NANOS_PER_MILLI);
-      applied.machine().advanceTimers(monotonicMillis, clock.wallMillis());
+    hasCaughtUp |= server.role().serving() && !server.replays();
+    if (!applied.isLoading()) {
+      long elapsedMillis = (clock.lifetimeNanos() - startNanos) / NANOS_PER_MILLI;
+      applied.machine().advanceTimers(startMillis + elapsedMillis, hasCaughtUp);
     }
   }
 

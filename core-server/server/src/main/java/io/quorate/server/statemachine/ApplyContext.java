@@ -470,7 +470,7 @@ final class ApplyContext {
       lifetimes.add(
           former != null && former.millis() == dueMillis
               ? former
-              : lifetimes.entryFor(path, dueMillis, container, timeMillis));
+              : lifetimes.start(new LifetimeIndex.Entry(path, dueMillis, container, timeMillis)));
       undoWith(() -> lifetimes.remove(path, dueMillis, container));
     }
   }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 final class LifetimeIndex {
   private static final Comparator<Entry> EARLIEST_FIRST =
-      Comparator.comparingLong(Entry::millis).thenComparing(Entry::path);
+      Comparator.comparingLong(Entry::millis).thenComparing(entry -> entry.path);
 
   /** Approximate memory of an entry without its path. */
   private static final int ENTRY_BYTES = 120;
@@ -33,47 +33,56 @@ final class LifetimeIndex {
   private final TreeSet<String> containers = new TreeSet<>();
 
   private boolean timersRun;
-
-  /** The time of the timers minus the monotonic time. */
-  private long timerOffsetMillis;
-
+  private boolean entriesAreNew;
   private long timerMillis;
 
-  /**
-   * A znode in the index.
-   *
-   * @param millis its due time in the log; 0 for none
-   * @param timerMillis its due time on the clock of the timers
-   */
-  record Entry(String path, long millis, long timerMillis, boolean container) {
-    long bytes() {
+  /** A znode in the index. */
+  static final class Entry {
+    private final String path;
+    private final long millis;
+    private final boolean container;
+
+    /** The due time on the clock of the timers. Until they run, it is the lifetime. */
+    private long timerMillis;
+
+    /**
+     * @param millis the due time in the log; 0 for none
+     * @param sinceMillis the log time at which the lifetime began, or an earlier one
+     */
+    Entry(String path, long millis, boolean container, long sinceMillis) {
+      this.path = path;
+      this.millis = millis;
+      this.container = container;
+      timerMillis = millis - sinceMillis;
+    }
+
+    long millis() {
+      return millis;
+    }
+
+    private long bytes() {
       int sets = (millis != 0 ? 1 : 0) + (container ? 1 : 0);
       return sets * (ENTRY_BYTES + (long) Character.BYTES * path.length());
     }
   }
 
   /** See {@link StateMachine#advanceTimers}. */
-  void advanceTimers(long monotonicMillis, long startMillis) {
+  void advanceTimers(long nowMillis, boolean commandsAreNew) {
+    timerMillis = nowMillis;
     if (!timersRun) {
       timersRun = true;
-      timerOffsetMillis = startMillis - monotonicMillis;
+      due.keySet().forEach(this::start);
     }
-    timerMillis = monotonicMillis + timerOffsetMillis;
+    entriesAreNew = commandsAreNew;
   }
 
-  boolean timersRun() {
-    return timersRun;
-  }
-
-  /**
-   * Returns an entry whose timer starts now.
-   *
-   * @param dueMillis log time; 0 for none
-   * @param logMillis the present log time
-   */
-  Entry entryFor(String path, long dueMillis, boolean container, long logMillis) {
-    long leadMillis = timersRun ? timerMillis - logMillis : 0;
-    return new Entry(path, dueMillis, dueMillis + leadMillis, container);
+  /** Starts the timer of an entry. Only the wall clock can tell how much of an old one is left. */
+  Entry start(Entry entry) {
+    if (timersRun) {
+      long wholeMillis = timerMillis + entry.timerMillis;
+      entry.timerMillis = entriesAreNew ? wholeMillis : Math.min(wholeMillis, entry.millis);
+    }
+    return entry;
   }
 
   /** Adds a znode without children. */
@@ -89,7 +98,7 @@ final class LifetimeIndex {
 
   /** Removes a znode, and returns the entry with which it was added. */
   Entry remove(String path, long dueMillis, boolean container) {
-    Entry entry = new Entry(path, dueMillis, 0, container);
+    Entry entry = new Entry(path, dueMillis, container, 0);
     bytes -= entry.bytes();
     if (container) {
       Invariant.check(containers.remove(path), "an empty container is not in the index");
@@ -110,7 +119,7 @@ final class LifetimeIndex {
         due.keySet().stream()
             .takeWhile(each -> each.millis <= nowMillis)
             .filter(each -> !timersRun || each.timerMillis <= timerMillis)
-            .map(Entry::path),
+            .map(each -> each.path),
         max);
   }
 

@@ -70,7 +70,8 @@ public final class StateBuilder {
     }
     if (znode.hasLifetime() && znode.childCount() == 0) {
       state.lifetimes.add(
-          new LifetimeIndex.Entry(path, znode.dueMillis(), znode.dueMillis(), znode.isContainer()));
+          new LifetimeIndex.Entry(
+              path, znode.dueMillis(), znode.isContainer(), znode.stat().ctimeMillis()));
     }
     String subtree = QuotaIndex.limitedBy(path);
     if (subtree != null) {

@@ -324,15 +324,11 @@ public final class StateMachine {
    * Tells the time to the timers that keep {@link #dueAt} from finding a znode early. Until the
    * first call, only log time counts.
    *
-   * @param wallMillis used by the first call, because only this clock can tell how old the state is
+   * @param nowMillis the wall clock at the start of this server, plus the monotonic time since
+   * @param commandsAreNew false while the server replays commands of unknown age
    */
-  public void advanceTimers(long monotonicMillis, long wallMillis) {
-    lifetimes.advanceTimers(monotonicMillis, Math.max(wallMillis, logTimeMillis));
-  }
-
-  /** Whether {@link #advanceTimers} has been called. */
-  public boolean timersRun() {
-    return lifetimes.timersRun();
+  public void advanceTimers(long nowMillis, boolean commandsAreNew) {
+    lifetimes.advanceTimers(nowMillis, commandsAreNew);
   }
 
   /**

@@ -11,6 +11,7 @@ import io.quorate.data.WriteOp;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -173,5 +174,39 @@ class ClockJumpTest {
     ensemble.setWallClocks(HOUR);
 
     assertEndsAt(end);
+  }
+
+  /** The others restart, and one of them leads next. */
+  @ParameterizedTest
+  @CsvSource({"1000000, 0", "1, 0", "1000000, -31536000000", "1, -31536000000"})
+  void restartAfterAJumpAtTheLeader_endsNoLifetimeEarly_andNoneMuchLater(
+      int commandsPerSnapshot, long errorAtStartMillis) {
+    ensemble.config = ensemble.config.with("snapshot.every.commands", commandsPerSnapshot);
+    TestServer first = ensemble.leader();
+    long end = now() + LIFETIME;
+    write(Lifetime.CREATED_WITH_EXPIRY.op);
+    ensemble.setWallClock(first.id, HOUR);
+    write(TestClient.create("/after-the-jump", ""));
+    for (int round = 0; round < 2; round++) { // the first restart takes the snapshots
+      for (int id = 1; id <= 3; id++) {
+        if (id != first.id) {
+          ensemble.server(id).crash();
+          ensemble.setWallClock(id, errorAtStartMillis);
+          ensemble.server(id).restart();
+          ensemble.setWallClock(id, -errorAtStartMillis);
+          ensemble.awaitServing();
+          write(TestClient.set("/after-the-jump", ""));
+          ensemble.run(200);
+        }
+      }
+    }
+    long latest = now() + LIFETIME;
+
+    first.crash();
+    ensemble.run(end - now() - 20);
+
+    assertThat(exists()).isTrue();
+    ensemble.run(latest - now() + 1_000);
+    assertThat(exists()).isFalse();
   }
 }

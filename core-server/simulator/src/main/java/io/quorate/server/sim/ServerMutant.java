@@ -442,10 +442,7 @@ record ServerMutant(Mutant mutant, Preset preset) {
                       STATE + "StateMachine.java",
                       "lifetimes.dueAt(timeMillis, max)",
                       "lifetimes.dueAt(timeMillis + 100, max)")
-                  .and(
-                      "lifetimes.advanceTimers(monotonicMillis, Math.max(wallMillis,"
-                          + " logTimeMillis));",
-                      "")
+                  .and("lifetimes.advanceTimers(nowMillis, commandsAreNew);", "")
                   .and(
                       "context(zxid, timeMillis, Caller.ENSEMBLE);\n        Operations.sweep",
                       "context(zxid, timeMillis + 100, Caller.ENSEMBLE);\n"

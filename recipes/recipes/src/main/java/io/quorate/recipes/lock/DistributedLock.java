@@ -72,7 +72,7 @@ public final class DistributedLock extends Acquirable<Grant> {
 
   /**
    * {@return this lock with a limit for how long an owner can have it} After that time, by the
-   * leader's clock, the lock is lost and the next request gets it. The time counts from the start
+   * servers' clocks, the lock is lost and the next request gets it. The time counts from the start
    * of the turn, which is at most 1% of it before the grant.
    *
    * @param longest from 1 ms to 365 days, or zero for no limit
@@ -102,7 +102,7 @@ public final class DistributedLock extends Acquirable<Grant> {
    * <p>The delay belongs to the owner. Every waiter of Quorate honours it, with or without this
    * option.
    *
-   * @param delay from 1 ms to 365 days, by the leader's clock, or zero for none
+   * @param delay from 1 ms to 365 days, as the servers measure it, or zero for none
    * @throws IllegalArgumentException if the time is out of range
    */
   public DistributedLock lockDelay(Duration delay) {

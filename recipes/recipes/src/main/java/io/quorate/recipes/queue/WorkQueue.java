@@ -86,7 +86,7 @@ public final class WorkQueue<T> {
    * {@return this queue with another time for which an item belongs to its taker} The taker can
    * extend it.
    *
-   * @param visibility at least 100 ms, by the leader's clock; 30 s by default
+   * @param visibility at least 100 ms, as the servers measure it; 30 s by default
    */
   public WorkQueue<T> visibility(Duration visibility) {
     QueueSettings.require(
@@ -163,7 +163,7 @@ public final class WorkQueue<T> {
   /**
    * {@return this queue with a time for which the items that it puts stay hidden}
    *
-   * @param value zero or more, by the leader's clock; zero by default
+   * @param value zero or more, as the servers measure it; zero by default
    */
   public WorkQueue<T> delay(Duration value) {
     Numbers.notNegative("the delay", value);
