@@ -47,7 +47,7 @@ final class LifetimeIndex {
 
     /**
      * @param millis the due time in the log; 0 for none
-     * @param sinceMillis the log time at which the lifetime began, or an earlier one
+     * @param sinceMillis the log time at which the lifetime began
      */
     Entry(String path, long millis, boolean container, long sinceMillis) {
       this.path = path;

@@ -46,7 +46,7 @@ final class MissingZnodes {
     String folder = ZnodePath.parent(moved);
     if (!context.tree().exists(folder)) {
       List<Acl> acl = context.existing(ZnodePath.parent(path)).acl();
-      context.createUnasked(folder, null, new ZnodeTerms(acl, 0, 0, 0, true));
+      context.createUnasked(folder, null, new ZnodeTerms(acl, 0, 0, 0, 0, true));
     }
     if (context.existing(folder).owner() == 0) { // a client can have taken the name
       context.createUnasked(moved, data, terms);

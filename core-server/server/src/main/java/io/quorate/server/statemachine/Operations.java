@@ -239,7 +239,7 @@ final class Operations {
       return ZnodeTerms.USUAL;
     }
     long expiresAt = expiresAt(context, op.expireAfterMillis());
-    return new ZnodeTerms(acl, 0, op.ttlMillis(), expiresAt, container);
+    return new ZnodeTerms(acl, 0, op.ttlMillis(), expiresAt, op.expireAfterMillis(), container);
   }
 
   private static OpResult delete(ApplyContext context, WriteOp.Delete op) {
@@ -318,7 +318,8 @@ final class Operations {
           ZnodePath.parent(op.path()), new WriteOp.Delete(op.path(), WriteOp.ANY_VERSION));
       context.policies().check(op, op.path(), context.existing(op.path()));
     }
-    return new OpResult.ExpirySet(context.setTerms(op, terms.withExpiry(expiresAt)));
+    return new OpResult.ExpirySet(
+        context.setTerms(op, terms.withExpiry(expiresAt, op.expireAfterMillis())));
   }
 
   /**

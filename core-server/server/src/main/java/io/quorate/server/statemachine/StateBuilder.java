@@ -4,6 +4,7 @@ import io.quorate.server.session.SessionImage;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.SystemPaths;
 import io.quorate.server.tree.TreeBuilder;
+import io.quorate.server.tree.ZnodeTerms;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -69,9 +70,10 @@ public final class StateBuilder {
       state.sessions.ephemerals().add(owner, path);
     }
     if (znode.hasLifetime() && znode.childCount() == 0) {
-      state.lifetimes.add(
-          new LifetimeIndex.Entry(
-              path, znode.dueMillis(), znode.isContainer(), znode.stat().ctimeMillis()));
+      ZnodeTerms terms = znode.terms();
+      long due = znode.dueMillis();
+      long lifetime = due == terms.expiresAtMillis() ? terms.expiryMillis() : terms.ttlMillis();
+      state.lifetimes.add(new LifetimeIndex.Entry(path, due, znode.isContainer(), due - lifetime));
     }
     String subtree = QuotaIndex.limitedBy(path);
     if (subtree != null) {

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *   | n: varint | name: n bytes of UTF-8 | flags | czxid: 2 varints | ctime: varint |
  *   | owner: 2 varints, if OWNED |
  *   | mzxid: 2 varints, mtime: varint, version: zigzag varint, if CHANGED |
- *   | aversion: zigzag varint, if ACL_CHANGED | ttl: varint, if TTL | expires at: varint, if EXPIRES |
+ *   | aversion: zigzag varint, if ACL_CHANGED | ttl: varint, if TTL |
+ *   | expires at: varint, expires after: varint, if EXPIRES |
  *   | m: varint | access control list: m bytes, if ACL |
  *   | data: the rest, null unless DATA |
  *
@@ -252,6 +253,7 @@ final class ZnodeRecord {
     private int aversion;
     private long ttl;
     private long expiresAt;
+    private long expiresAfter;
     private boolean container;
 
     /** Contains the packed list in {@code [aclFrom, aclTo)}, which is empty for the open list. */
@@ -288,6 +290,7 @@ final class ZnodeRecord {
       aversion = (flags & ACL_CHANGED) != 0 ? zigzag() : 0;
       ttl = (flags & TTL) != 0 ? varint() : 0;
       expiresAt = (flags & EXPIRES) != 0 ? varint() : 0;
+      expiresAfter = (flags & EXPIRES) != 0 ? varint() : 0;
       container = (flags & CONTAINER) != 0;
       int aclLength = (flags & ACL) != 0 ? (int) varint() : 0;
       aclFrom = at;
@@ -303,6 +306,8 @@ final class ZnodeRecord {
           && dataLength >= 0
           && dataLength <= (hasData ? DataLimits.DATA_BYTES_MAX : 0)
           && expiresAt >= 0
+          && expiresAfter >= 0
+          && expiresAfter <= TreeLimits.LIFETIME_MILLIS_MAX
           && ttl >= 0
           && ttl <= TreeLimits.LIFETIME_MILLIS_MAX
           && kinds <= 1
@@ -314,6 +319,7 @@ final class ZnodeRecord {
       aversion = terms.aversion();
       ttl = terms.ttlMillis();
       expiresAt = terms.expiresAtMillis();
+      expiresAfter = terms.expiryMillis();
       container = terms.container();
       if (!terms.acl().equals(Acl.OPEN)) {
         PackedAcl acl = PackedAcl.of(terms.acl());
@@ -359,6 +365,7 @@ final class ZnodeRecord {
       }
       if ((flags & EXPIRES) != 0) {
         putVarint(out, expiresAt);
+        putVarint(out, expiresAfter);
       }
       if ((flags & ACL) != 0) {
         putVarint(out, aclLength);
@@ -384,7 +391,7 @@ final class ZnodeRecord {
     }
 
     ZnodeTerms terms() {
-      return new ZnodeTerms(acl(), aversion, ttl, expiresAt, container);
+      return new ZnodeTerms(acl(), aversion, ttl, expiresAt, expiresAfter, container);
     }
 
     List<Acl> acl() {

@@ -12,12 +12,18 @@ import java.util.List;
  *     it begins when the session expires
  * @param expiresAtMillis log time from which on the znode is deleted when it has no children; 0 for
  *     never
+ * @param expiryMillis how long before that time the expiry was set
  * @param container whether the znode is deleted some time after its last child
  */
 public record ZnodeTerms(
-    List<Acl> acl, int aversion, long ttlMillis, long expiresAtMillis, boolean container) {
+    List<Acl> acl,
+    int aversion,
+    long ttlMillis,
+    long expiresAtMillis,
+    long expiryMillis,
+    boolean container) {
   /** The open access control list, and no end. */
-  public static final ZnodeTerms USUAL = new ZnodeTerms(Acl.OPEN, 0, 0, 0, false);
+  public static final ZnodeTerms USUAL = new ZnodeTerms(Acl.OPEN, 0, 0, 0, 0, false);
 
   /** Whether the znode has a time to live or an expiry, or is a container. */
   public boolean hasLifetime() {
@@ -25,11 +31,11 @@ public record ZnodeTerms(
   }
 
   public ZnodeTerms withAcl(List<Acl> newAcl, int newAversion) {
-    return new ZnodeTerms(newAcl, newAversion, ttlMillis, expiresAtMillis, container);
+    return new ZnodeTerms(newAcl, newAversion, ttlMillis, expiresAtMillis, expiryMillis, container);
   }
 
-  public ZnodeTerms withExpiry(long newExpiresAtMillis) {
-    return new ZnodeTerms(acl, aversion, ttlMillis, newExpiresAtMillis, container);
+  public ZnodeTerms withExpiry(long atMillis, long afterMillis) {
+    return new ZnodeTerms(acl, aversion, ttlMillis, atMillis, afterMillis, container);
   }
 
   /** The earlier end of the expiry and the time to live, as log time; 0 for never. */

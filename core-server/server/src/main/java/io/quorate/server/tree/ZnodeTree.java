@@ -46,7 +46,7 @@ public final class ZnodeTree extends TreeView {
         0);
     this.generations = generations;
     TreeBuilder builtIn = builder();
-    ZnodeTerms readOnly = new ZnodeTerms(Acl.READ_ONLY, 0, 0, 0, false);
+    ZnodeTerms readOnly = new ZnodeTerms(Acl.READ_ONLY, 0, 0, 0, 0, false);
     builtIn.add(ZnodePath.ROOT, ZERO, ZnodeTerms.USUAL, 0, 0, EMPTY);
     builtIn.add(SystemPaths.ROOT, ZERO, ZnodeTerms.USUAL, 0, 0, EMPTY);
     builtIn.add(SystemPaths.CONFIG, ZERO, readOnly, 0, 0, EMPTY);

@@ -209,4 +209,26 @@ class ClockJumpTest {
     ensemble.run(latest - now() + 1_000);
     assertThat(exists()).isFalse();
   }
+
+  @Test
+  void startWithAClockThatIsBehind_delaysARenewedZnodeByItsLifetime_notByItsAge() {
+    TestEnsemble single = new TestEnsemble(1, "snapshot.every.commands", 1);
+    single.awaitServing();
+    TestClient owner = TestClient.open(single, single.leader(), 60_000);
+    owner.write(create(CreateMode.PERSISTENT, 0, 0));
+    single.run(30_000);
+    owner.write(new WriteOp.SetExpiry(PATH, 2_000));
+    single.run(1_000);
+
+    single.server(1).crash();
+    single.setWallClocks(-HOUR);
+    single.server(1).restart();
+    single.setWallClocks(HOUR);
+    single.run(3_000);
+
+    TestClient reader = TestClient.open(single, single.leader());
+    long xid = reader.read(new ReadOp.Children("/", "", 100));
+    single.settle();
+    assertThat(((OpResult.ChildNames) reader.result(xid)).names()).containsExactly("zookeeper");
+  }
 }

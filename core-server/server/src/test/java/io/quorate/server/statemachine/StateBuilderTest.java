@@ -28,7 +28,7 @@ class StateBuilderTest {
   }
 
   private static ZnodeTerms terms(List<Acl> acl, long ttl, long expiresAt, boolean container) {
-    return new ZnodeTerms(acl, 0, ttl, expiresAt, container);
+    return new ZnodeTerms(acl, 0, ttl, expiresAt, 0, container);
   }
 
   private void add(String path, int creations, long owner, ZnodeTerms terms) {

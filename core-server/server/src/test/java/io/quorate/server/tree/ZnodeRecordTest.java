@@ -77,11 +77,13 @@ class ZnodeRecordTest {
       String id = "\u00e9".repeat(random.nextInt(200)) + i;
       acl.add(new Acl(1 + random.nextInt(31), new Identity("digest", id)));
     }
+    boolean expires = random.nextBoolean();
     return new ZnodeTerms(
         acl.isEmpty() ? Acl.OPEN : acl,
         random.nextBoolean() ? 0 : random.nextInt(),
         random.nextBoolean() ? 0 : random.nextLong(1L << 40),
-        random.nextBoolean() ? 0 : random.nextLong(Long.MAX_VALUE),
+        expires ? random.nextLong(1, Long.MAX_VALUE) : 0,
+        expires ? random.nextLong(1L << 40) : 0,
         random.nextBoolean());
   }
 

@@ -189,7 +189,7 @@ public final class StateImport {
             0,
             0);
     ZnodeTerms terms =
-        new ZnodeTerms(acl, znode.aversion, znode.ttlMillis(), 0, znode.isContainer());
+        new ZnodeTerms(acl, znode.aversion, znode.ttlMillis(), 0, 0, znode.isContainer());
     state.tree().add(path, stat, terms, znode.creations, znode.creations - children, znode.data);
     count(path, znode, acl);
   }
