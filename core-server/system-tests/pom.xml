@@ -109,6 +109,16 @@
       <artifactId>curator-x-discovery</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -121,6 +131,9 @@
             <ignore>*:json-schema-validator</ignore>
             <!-- The browser runs the script in this jar of axe. -->
             <ignore>*:selenium</ignore>
+            <!-- ZooKeeper's server needs these, but does not declare them. -->
+            <ignore>*:metrics-core</ignore>
+            <ignore>*:snappy-java</ignore>
           </ignoredUnusedDeclaredDependencies>
         </configuration>
       </plugin>

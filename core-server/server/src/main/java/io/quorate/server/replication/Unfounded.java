@@ -192,7 +192,7 @@ final class Unfounded implements Role {
       return false;
     }
     node.halt(
-        "this machine has data of ZooKeeper, but server %d would found an empty ensemble. Stop that server, delete its data directory and import the data there. To begin without the data, move version-2 away. See docs/operations/migrate-from-zookeeper.md"
+        "this machine has data of ZooKeeper, but server %d would found an empty ensemble. Stop all servers, give that server a copy of version-2, and delete its data directory. To begin without the data, move version-2 away. See docs/operations/migrate-from-zookeeper.md"
             .formatted(lowestVoter()));
     return true;
   }

@@ -21,6 +21,8 @@ import io.quorate.server.kubernetes.StatefulSetReconciler;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
 import io.quorate.server.threads.Worker;
+import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
+import io.quorate.server.zookeeper.standby.Standby;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -111,13 +113,29 @@ public final class ServerCommand implements Callable<Integer> {
           new StatefulSetReconciler(pods, new KubernetesApi(context.environment(), pods.name()));
       settings = reconciler.configure(settings);
     }
-    if (found.zooKeeper() != null) {
-      settings =
-          found.zooKeeper().prepare(settings, from.isContainer(), output::info, output::warning);
-    }
     warnAboutHeap();
-    run(settings, found, reconciler);
+    if (untilInputEnds) {
+      stopWhenInputEnds();
+    }
+    context.stop().arm();
+    ServerConfig ready =
+        found.zooKeeper() == null ? settings : standBy(settings, found.zooKeeper(), found);
+    if (ready != null) {
+      run(ready, found, reconciler);
+    }
     return ExitCodes.OK;
+  }
+
+  /** Returns null if the process is to end. */
+  private @Nullable ServerConfig standBy(
+      ServerConfig settings, ZooKeeperVolume volume, ServerSource.Found found)
+      throws IOException, InterruptedException {
+    try {
+      return Standby.await(
+          settings, volume, found.zooKeeperAddresses(), new StandbyHost(context, settings));
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCodes.CONFIG, String.valueOf(e.getMessage()));
+    }
   }
 
   /** Returns the settings of this pod. Its list of servers ends with itself for now. */
@@ -134,10 +152,6 @@ public final class ServerCommand implements Callable<Integer> {
   private void run(
       ServerConfig settings, ServerSource.Found found, @Nullable StatefulSetReconciler reconciler)
       throws InterruptedException {
-    if (untilInputEnds) {
-      stopWhenInputEnds();
-    }
-    context.stop().arm();
     try (QuorateServer server = start(settings, found.needsAdminPort());
         Worker members = new Worker("quorate-" + settings.serverId() + "-members")) {
       ProcessMeters.bindTo(server.options().meters());

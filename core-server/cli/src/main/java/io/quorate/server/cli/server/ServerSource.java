@@ -4,6 +4,7 @@ import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.Environment;
+import io.quorate.server.config.HostPort;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.zookeeper.config.DynamicConfigFile;
 import io.quorate.server.zookeeper.config.ZooCfg;
@@ -33,8 +34,9 @@ final class ServerSource {
       names = "--zoo-cfg",
       paramLabel = "FILE",
       description = {
-        "Configuration file of a ZooKeeper server that this one replaces. Settings without"
-            + " effect are reported. See docs/operations/migrate-from-zookeeper.md."
+        "Configuration file of a ZooKeeper server that this one replaces. The server waits in"
+            + " standby until ZooKeeper has stopped everywhere. See"
+            + " docs/operations/migrate-from-zookeeper.md."
       })
   private @Nullable Path zooCfg;
 
@@ -58,12 +60,9 @@ final class ServerSource {
       ServerConfig config,
       List<String> notes,
       @Nullable ZooKeeperVolume zooKeeper,
+      List<HostPort> zooKeeperAddresses,
       boolean needsAdminPort,
       @Nullable DynamicConfigFile dynamicFile) {}
-
-  boolean isContainer() {
-    return container;
-  }
 
   /**
    * @param defaults further settings by their names, which need Quorate's own format
@@ -83,7 +82,8 @@ final class ServerSource {
           "expected --config FILE, --zoo-cfg FILE, or settings in variables such as"
               + " QUORATE_DATA_DIR");
     }
-    return new Found(ConfigParser.read(config, environment, defaults), List.of(), null, true, null);
+    return new Found(
+        ConfigParser.read(config, environment, defaults), List.of(), null, List.of(), true, null);
   }
 
   private static Found of(ZooCfg.Translated translated) {
@@ -91,6 +91,7 @@ final class ServerSource {
         translated.config(),
         translated.notes(),
         new ZooKeeperVolume(translated.zooKeeperData(), translated.zooKeeperLog()),
+        translated.zooKeeperAddresses(),
         translated.namesAdminPort(),
         translated.dynamicFile());
   }
@@ -114,7 +115,7 @@ final class ServerSource {
     ConfigParser.BINDS.forEach(name -> defaults.put(name, "0.0.0.0"));
     ServerConfig config =
         ConfigParser.read(Files.exists(file) ? file : null, environment, defaults);
-    return new Found(config, List.of(), volumeOf(image), true, null);
+    return new Found(config, List.of(), volumeOf(image), List.of(), true, null);
   }
 
   private static ZooKeeperVolume volumeOf(ZooImage image) throws IOException {

@@ -40,10 +40,9 @@ import picocli.CommandLine.Parameters;
       "Imports the text of an export, or the files of ZooKeeper.",
       "With PATH and FILE, writes an export into a running ensemble. Nothing is written if a"
           + " line is invalid, or if an existing znode differs. Nothing is deleted.",
-      "With --zookeeper-data, creates a data directory from the files of a stopped ZooKeeper"
-          + " server, for the server with the lowest id. The other servers start with empty"
-          + " directories. ZooKeeper's files are not changed. See"
-          + " docs/operations/migrate-from-zookeeper.md.",
+      "With --zookeeper-data, creates a data directory from the files of a stopped standalone"
+          + " ZooKeeper, and does not change them. To replace an ensemble, use quorate server"
+          + " --zoo-cfg. See docs/operations/migrate-from-zookeeper.md.",
       "Exit codes: 0 success; 1 the input is invalid, or existing data is in the way; 69 no"
           + " server answered in time, or a directory cannot be used."
     })
@@ -94,8 +93,8 @@ public final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--accept-gaps",
       description =
-          "Continue if transactions are missing, or if the znodes do not match ZooKeeper's"
-              + " digest.")
+          "Continue if transactions are or may be missing, or if the znodes do not match"
+              + " ZooKeeper's digest.")
   private boolean acceptGaps;
 
   public ImportCommand(QuorateCommand quorate) {

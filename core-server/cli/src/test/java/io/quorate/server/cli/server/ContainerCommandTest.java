@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -67,8 +66,8 @@ class ContainerCommandTest {
     withServer("set", "/a", "changed");
     assertThat(withServer("get", "/a")).isEqualTo("changed");
 
-    Files.writeString(data.resolve("version-2/log.ffffffffff"), "a later log");
-    assertThat(refusal()).contains("ZooKeeper has written", "imported-from-zookeeper");
+    Files.delete(data.resolve("version-2/log.7fffffffffffffff"));
+    assertThat(refusal()).contains("ZooKeeper may have written");
   }
 
   @Test
@@ -94,12 +93,11 @@ class ContainerCommandTest {
     return new Environment(all, "");
   }
 
+  @Tag("slow")
   @Test
-  void secondServer_noticesLaterWritesOfZooKeeper(@TempDir Path first)
-      throws IOException, InterruptedException {
+  void ensemble_comparesItsVolumes(@TempDir Path first) throws IOException, InterruptedException {
     List<Integer> ports = FreePorts.find(4);
-    CommandRun.of(
-        "", "import", "--zookeeper-data", data.toString(), "--data-dir", first + "/quorate");
+    SourceServer.copy(WRITTEN, first);
     CommandRun one = CommandRun.begin(member(1, first, ports), "server", "--container");
     CommandRun two = CommandRun.begin(member(2, data, ports), "server", "--container");
     try {
@@ -109,44 +107,28 @@ class ContainerCommandTest {
       one.stop();
       two.stop();
     }
-
-    Files.writeString(data.resolve("version-2/log.ffffffffff"), "a later log");
-    assertThat(CommandRun.in(member(2, data, ports), "server", "--container").err())
-        .contains("ZooKeeper has written");
+    assertThat(one.out()).contains("server 1 has the newest transaction");
   }
 
-  /** The second server ends its process, so it needs one of its own. */
-  @Tag("slow")
   @Test
-  void secondServer_foundsNoEmptyEnsemble(@TempDir Path empty)
-      throws IOException, InterruptedException {
+  void secondServer_foundsNoEmptyEnsemble(@TempDir Path empty) throws InterruptedException {
     List<Integer> ports = FreePorts.find(4);
     CommandRun one = CommandRun.begin(member(1, empty, ports), "server", "--container");
-    ProcessBuilder builder = CommandRun.process("server", "--container").redirectErrorStream(true);
-    builder.environment().putAll(member(2, data, ports).variables());
-    Process two = builder.redirectOutput(empty.resolve("log").toFile()).start();
     try {
-      assertThat(two.waitFor(60, TimeUnit.SECONDS)).isTrue();
-      assertThat(empty.resolve("log")).content().contains("would found an empty ensemble");
+      assertThat(CommandRun.in(member(2, data, ports), "server", "--container").err())
+          .contains("without comparing their data", "Server 1 needs files of ZooKeeper");
     } finally {
-      two.destroyForcibly();
       one.stop();
     }
   }
 
   @Test
-  void ensemble_explainsTheSteps_inBothFormats() {
+  void ensemble_needsOneFormat_andProtection() {
     variables.put("ZOO_SERVERS", "server.1=n1:2888:3888;2181 server.2=n2:2888:3888;2181");
-    assertThat(refusal()).contains("--dry-run", "--data-dir " + data.resolve("quorate"));
-
     variables.put("QUORATE_ENSEMBLE_SERVERS", "1@n1:2888, 2@n2:2888");
     assertThat(refusal()).contains("but also found ZOO_SERVERS");
 
     variables.remove("ZOO_SERVERS");
     assertThat(refusal()).contains("insecure = yes", "peer.secret");
-
-    variables.putAll(
-        Map.of("QUORATE_INSECURE", "yes", "QUORATE_PEER_SECRET", "sixteen bytes or more"));
-    assertThat(refusal()).contains("--dry-run");
   }
 }

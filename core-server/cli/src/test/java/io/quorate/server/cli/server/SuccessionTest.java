@@ -2,18 +2,23 @@ package io.quorate.server.cli.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.launcher.Directories;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.transport.Await;
 import io.quorate.server.zookeeper.ApachePeer;
 import io.quorate.server.zookeeper.migration.SourceServer;
+import java.io.File;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -26,16 +31,22 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: the commands in docs/operations/migrate-from-zookeeper.md take over ZooKeeper servers.
- * Method: runs them on the {@code dataDir} of a real ZooKeeper, and checks the result with
- * ZooKeeper's client. All servers share one machine and the default admin port, which only one of
- * them can open.
+ * Goal: the steps in docs/operations/migrate-from-zookeeper.md lose no write, in whichever order
+ * the servers stop and start. Method: runs them beside real ZooKeeper servers or on their files,
+ * and checks the result with ZooKeeper's client. All servers share one machine and the default
+ * admin port, which only one of them can open.
  */
 @Tag("slow")
 @ExtendWith(RestoredProperties.class)
@@ -43,164 +54,302 @@ class SuccessionTest {
   /** {@code /a} with "kept", and {@code /e}, which is ephemeral; written by ZooKeeper 3.9.4. */
   private static final Path WRITTEN = Path.of("../zookeeper/src/test/resources/zookeeper");
 
+  private static final String FENCE = "version-2/log.7fffffffffffffff";
+
+  /** Copies of one server's files. Copy N has the znodes {@code /1} to {@code /N}. */
+  @TempDir private static Path histories;
+
   @TempDir private Path directory;
+
+  private final List<Integer> ports = FreePorts.find(9);
+  private final Map<Integer, CommandRun> servers = new TreeMap<>();
+  private final Map<Integer, ApachePeer> old = new TreeMap<>();
+  private final List<ZooKeeper> clients = new ArrayList<>();
+
+  @BeforeAll
+  static void writeHistories() throws Exception {
+    Path source = Files.createDirectories(histories.resolve("source"));
+    try (SourceServer server = new SourceServer(source);
+        ZooKeeper zk = server.client()) {
+      for (int i = 1; i <= 3; i++) {
+        zk.create("/" + i, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        SourceServer.copy(source, histories.resolve("" + i));
+      }
+    }
+  }
+
+  @AfterEach
+  void stopAll() throws InterruptedException {
+    for (ZooKeeper zk : clients) {
+      zk.close();
+    }
+    for (CommandRun server : servers.values()) {
+      server.stop();
+    }
+    old.values().forEach(ApachePeer::close);
+  }
 
   private static CommandRun run(Object... args) {
     return CommandRun.of("", Stream.of(args).map(String::valueOf).toArray(String[]::new));
   }
 
-  /** Returns the contents of ZooKeeper's files. */
-  private static TreeMap<String, String> files(Path dataDir) throws IOException {
-    TreeMap<String, String> found = new TreeMap<>();
-    try (Stream<Path> files = Files.list(dataDir.resolve("version-2"))) {
-      for (Path file : files.toList()) {
-        found.put(file.toString(), Files.size(file) + " " + Files.getLastModifiedTime(file));
-      }
-    }
-    return found;
+  private Path dataDir(int id) {
+    return directory.resolve("zk" + id);
   }
 
-  @Test
-  void threeServers_takeThePlaceOfZooKeepers() throws Exception {
-    List<Integer> ports = FreePorts.find(6);
-    List<Path> configurations = new ArrayList<>();
+  /** Gives each server the files of a stopped ZooKeeper with that many znodes. */
+  private void stoppedWith(int... znodes) throws IOException {
     for (int id = 1; id <= 3; id++) {
-      Path dataDir = directory.resolve("zk" + id);
-      SourceServer.copy(WRITTEN, dataDir);
-      Files.writeString(dataDir.resolve("myid"), List.of("001", "2", "1000").get(id - 1));
-      String[] hosts = {"127.0.0.1", "localhost", "127.0.0.1"};
-      hosts[id - 1] = "0.0.0.0"; // as in files for containers
-      configurations.add(
-          Files.writeString(
-              directory.resolve("zoo" + id + ".cfg"),
-              """
-              tickTime=2000
-              initLimit=10
-              dataDir=%s
-              clientPort=%d
-              clientPortAddress=127.0.0.1
-              admin.serverAddress=127.0.0.1
-              server.1=%s:%d:3888
-              server.2=%s:%d:3888
-              server.1000=%s:%d:3888
-              """
-                  .formatted(
-                      dataDir,
-                      ports.get(id + 2),
-                      hosts[0],
-                      ports.get(0),
-                      hosts[1],
-                      ports.get(1),
-                      hosts[2],
-                      ports.get(2))));
+      SourceServer.copy(histories.resolve("" + znodes[id - 1]), dataDir(id));
+      Files.writeString(dataDir(id).resolve("version-2/currentEpoch"), "1");
     }
-    Path dataDir = directory.resolve("zk1");
-    TreeMap<String, String> before = files(dataDir);
+  }
 
-    CommandRun refused = run("server", "--zoo-cfg", configurations.get(0));
-    assertThat(refused.exitCode()).isEqualTo(ExitCodes.UNAVAILABLE);
-    assertThat(refused.err())
-        .contains("initLimit is not used")
-        .contains(
-            "\n  quorate import --zookeeper-data %s --data-dir %s/quorate\nTo begin"
-                .formatted(dataDir, dataDir));
-    CommandRun imported =
-        run("import", "--zookeeper-data", dataDir, "--data-dir", dataDir.resolve("quorate"));
-    assertThat(imported.messages()).isEmpty();
-    assertThat(imported.err())
-        .containsSubsequence("Reading ", "snapshot.", "Reading ", "log.", "Writing ");
-    assertThat(imported.out()).contains("kept 1 sessions with 1 ephemeral znodes");
-    assertThat(run("check", dataDir.resolve("quorate")).exitCode()).isZero();
+  /** Runs the command of the page. */
+  private void start(int... ids) throws IOException {
+    String page = Files.readString(Path.of("../../docs/operations/migrate-from-zookeeper.md"));
+    String command =
+        page.lines().filter(line -> line.contains("$ quorate ")).findFirst().orElseThrow();
+    for (int id : ids) {
+      String[] words = command.substring(command.indexOf("server")).split(" ", -1);
+      words[words.length - 1] = zooCfg(id).toString();
+      servers.put(id, CommandRun.begin("", words));
+    }
+  }
 
-    List<CommandRun> servers = new ArrayList<>();
-    for (Path configuration : configurations) {
-      servers.add(CommandRun.begin("", "server", "--zoo-cfg", configuration.toString()));
+  private void stop(int... ids) throws InterruptedException {
+    for (int id : ids) {
+      assertThat(servers.remove(id).stop().exitCode()).isZero();
     }
-    try (ZooKeeper zk = new ZooKeeper("127.0.0.1:" + ports.get(5), 30_000, event -> {})) {
-      Await.until("server 3 serves", () -> zk.getState().isConnected());
-      assertThat(zk.getData("/a", false, null)).isEqualTo("kept".getBytes(UTF_8));
-      assertThat(zk.exists("/e", false).getEphemeralOwner()).isNotZero();
-    } finally {
-      for (CommandRun server : servers) {
-        server.stop();
-      }
+  }
+
+  private void awaitOutput(int id, String text) {
+    CommandRun run = servers.get(id);
+    Await.until(
+        () -> "server %d to print %s, but found %s%s".formatted(id, text, run.out(), run.err()),
+        () -> (run.out() + run.err()).contains(text));
+  }
+
+  private List<String> znodes() throws Exception {
+    return connect(3, 30_000).getChildren("/", false);
+  }
+
+  private void assertUntouched(int... ids) {
+    for (int id : ids) {
+      assertThat(dataDir(id).resolve(FENCE)).doesNotExist();
+      assertThat(dataDir(id).resolve("quorate/superblock")).doesNotExist();
     }
-    assertThat(servers).filteredOn(run -> run.out().contains("admin off")).hasSizeBetween(2, 3);
-    assertThat(files(dataDir)).isEqualTo(before);
+  }
+
+  // --- beside running servers --------------------------------------------------------------------
+
+  @Test
+  void runningEnsemble_isReplaced_andItsClientsContinue() throws Exception {
+    for (int id = 1; id <= 3; id++) {
+      old.put(id, ApachePeer.start(zooCfg(id)));
+    }
+    // Each server numbers its own sessions, so each gets a client.
+    for (int id = 1; id <= 3; id++) {
+      ZooKeeper zk = connect(id, 120_000);
+      zk.create(ephemeralOf(zk), null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+    }
+    ZooKeeper first = clients.get(0);
+    ZooKeeper last = clients.get(2);
+    BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    sync(first);
+    first.getData(ephemeralOf(last), event -> record(event, events), null);
+    start(1, 2, 3);
+    for (int id = 1; id <= 3; id++) {
+      awaitOutput(id, "is ready to take over");
+    }
+    assertThat(servers.get(1).out()).contains("kept 3 sessions with 3 ephemeral znodes");
+
+    int leader = old.keySet().stream().filter(id -> old.get(id).isLeader()).findAny().orElseThrow();
+    old.remove(leader).close();
+    awaitOutput(leader, "waits, because ZooKeeper runs at 127.0.0.1");
+    old.put(leader, ApachePeer.start(zooCfg(leader)));
+    clients.forEach(SuccessionTest::sync);
+    assertUntouched(1, 2, 3);
+
+    old.remove(1).close();
+    sync(last);
+    last.create("/late", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+    old.remove(2).close();
+    old.remove(3).close();
+
+    for (ZooKeeper zk : clients) {
+      sync(zk);
+      assertThat(zk.setData(ephemeralOf(zk), null, 0).getEphemeralOwner())
+          .isEqualTo(zk.getSessionId());
+    }
+    assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo("NodeDataChanged");
+    last.close();
+    sync(first);
+    assertThat(first.getChildren("/", false))
+        .containsExactlyInAnyOrder(
+            "zookeeper", "late", "" + first.getSessionId(), "" + clients.get(1).getSessionId());
+    assertThat(servers.get(2).out()).contains("verified the znodes with ZooKeeper's digest");
+    for (int id = 1; id <= 3; id++) {
+      File files = dataDir(id).toFile();
+      assertThatThrownBy(new ZKDatabase(new FileTxnSnapLog(files, files))::loadDataBase)
+          .as("the start of ZooKeeper")
+          .hasMessageContaining("invalid magic number");
+    }
   }
 
   @Test
-  void clientsOfThreeZooKeeperServers_continueTheirSessions() throws Exception {
-    List<Integer> ports = FreePorts.find(9);
-    List<Path> configurations = new ArrayList<>();
-    List<ApachePeer> old = new ArrayList<>();
-    List<ZooKeeper> clients = new ArrayList<>();
-    List<CommandRun> servers = new ArrayList<>();
-    try {
-      for (int id = 1; id <= 3; id++) {
-        configurations.add(zooCfg(id, ports));
-        old.add(ApachePeer.start(configurations.get(id - 1)));
-      }
-      // Each server numbers its own sessions, so each gets a client.
-      for (int port : ports.subList(6, 9)) {
-        ZooKeeper zk = connect(port, 120_000);
-        clients.add(zk);
-        zk.create(ephemeralOf(zk), null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-      }
-      ZooKeeper first = clients.get(0);
-      ZooKeeper last = clients.get(2);
-      BlockingQueue<String> events = new LinkedBlockingQueue<>();
-      sync(first);
-      first.getData(ephemeralOf(last), event -> record(event, events), null);
-      // The leader stops last, so this short session cannot expire in ZooKeeper.
-      ApachePeer leader = old.stream().filter(ApachePeer::isLeader).findFirst().orElseThrow();
-      ZooKeeper crashing = connect(ports.get(6 + old.indexOf(leader)), 4_000);
-      crashing.create("/crashed", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-      sync(first);
+  void oldServerThatRestartsByItself_getsItsPeersBack() throws Exception {
+    stoppedWith(1, 1, 1);
+    start(1, 2);
+    awaitOutput(1, "waits for the servers [3]");
 
-      old.stream().filter(peer -> peer != leader).forEach(ApachePeer::close);
-      leader.close();
-      old.clear();
-      crashing.close(); // no server notices
-      Path dataDir = directory.resolve("zk1");
-      CommandRun imported =
-          run("import", "--zookeeper-data", dataDir, "--data-dir", dataDir.resolve("quorate"));
-      assertThat(imported.out())
-          .contains("verified the znodes with ZooKeeper's digest")
-          .contains("kept 4 sessions with 4 ephemeral znodes");
-      for (Path configuration : configurations) {
-        servers.add(CommandRun.begin("", "server", "--zoo-cfg", configuration.toString()));
-      }
-
-      for (ZooKeeper zk : clients) {
-        sync(zk);
-        assertThat(zk.setData(ephemeralOf(zk), null, 0).getEphemeralOwner())
-            .isEqualTo(zk.getSessionId());
-      }
-      assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo("NodeDataChanged");
-
-      if (first.exists("/crashed", event -> record(event, events)) != null) {
-        assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo("NodeDeleted");
-      }
-      last.close();
-      sync(first);
-      assertThat(first.getChildren("/", false))
-          .containsExactlyInAnyOrder(
-              "zookeeper", "" + first.getSessionId(), "" + clients.get(1).getSessionId());
-    } finally {
-      for (ZooKeeper zk : clients) {
-        zk.close();
-      }
-      for (CommandRun server : servers) {
-        server.stop();
-      }
-      old.forEach(ApachePeer::close);
+    try (ServerSocket elections = new ServerSocket(ports.get(5))) {
+      awaitOutput(1, "waits, because ZooKeeper runs at 127.0.0.1:" + elections.getLocalPort());
+      Await.until("server 1 to release its ports", () -> isFree(ports.get(0), ports.get(6)));
+      assertUntouched(1, 2, 3);
+      SourceServer.copy(histories.resolve("3"), dataDir(2));
     }
+    start(3);
+
+    assertThat(znodes()).contains("3");
+  }
+
+  private static boolean isFree(int peerPort, int clientPort) {
+    try (ServerSocket peers = new ServerSocket(peerPort);
+        ServerSocket clients = new ServerSocket(clientPort)) {
+      return peers.isBound() && clients.isBound();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  // --- beside their files ------------------------------------------------------------------------
+
+  @ParameterizedTest
+  @CsvSource({"3, 2, 1", "2, 3, 1", "1, 2, 3"})
+  void newestHistory_winsWhereverItIs(int first, int second, int third) throws Exception {
+    stoppedWith(first, second, third);
+
+    start(3, 2, 1);
+
+    assertThat(znodes()).contains("1", "2", "3");
+  }
+
+  /** The other servers have elected a leader without it, and clients have not seen its tail. */
+  @Test
+  void longerHistoryOfAnOlderEpoch_loses() throws Exception {
+    stoppedWith(3, 2, 2);
+    Files.writeString(dataDir(2).resolve("version-2/currentEpoch"), "2");
+
+    start(1, 2, 3);
+
+    assertThat(znodes()).contains("2").doesNotContain("3");
+  }
+
+  @Test
+  void forgottenServer_isNamed_andNothingChangesWithoutIt() throws Exception {
+    stoppedWith(2, 2, 3);
+
+    start(1, 2);
+    awaitOutput(1, "waits for the servers [3]");
+    awaitOutput(2, "waits for the servers [3]");
+    stop(1, 2);
+
+    assertUntouched(1, 2, 3);
+  }
+
+  @Test
+  void damagedData_isToleratedOnlyAtAMinority() throws Exception {
+    stoppedWith(3, 3, 3);
+    Path first = damageLog(dataDir(1));
+    damageLog(dataDir(2));
+    start(1, 2, 3);
+    awaitOutput(1, first + " at offset 16");
+    awaitOutput(1, "only the servers [3] have it");
+    assertUntouched(1, 2, 3);
+
+    stop(2);
+    SourceServer.copy(histories.resolve("1"), dataDir(2));
+    start(2);
+
+    assertThat(znodes()).contains("3");
+  }
+
+  private static Path damageLog(Path dataDir) throws IOException {
+    Path log = dataDir.resolve("version-2/log.1");
+    byte[] bytes = Files.readAllBytes(log);
+    bytes[40] ^= 1;
+    return Files.write(log, bytes);
+  }
+
+  /** The files are those that a kill leaves after the first fences, and during the import. */
+  @Test
+  void interruptedTakeover_continues_andSoDoesAWipedServer() throws Exception {
+    stoppedWith(1, 2, 3);
+    for (int id = 1; id <= 2; id++) {
+      Files.writeString(dataDir(id).resolve(FENCE), "Quorate has taken over.");
+    }
+    Files.createFile(Files.createDirectories(dataDir(1).resolve("quorate")).resolve("importing"));
+    start(1, 2, 3);
+    assertThat(znodes()).contains("3");
+    clients.get(0).create("/new", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+    awaitOutput(1, "server 1 of 3");
+    awaitOutput(2, "server 2 of 3");
+
+    stop(1);
+    Directories.delete(dataDir(1).resolve("quorate"));
+    start(1);
+
+    assertThat(connect(1, 30_000).getChildren("/", false)).contains("3", "new");
+  }
+
+  @Test
+  void importOfOneServer_isRefused_andIfForcedNoOtherServerJoinsIt() throws Exception {
+    stoppedWith(1, 3, 3);
+    Path target = dataDir(1).resolve("quorate");
+    assertThat(run("import", "--zookeeper-data", dataDir(1), "--data-dir", target).err())
+        .contains("another one may have newer writes");
+    assertThat(run("import", "--zookeeper-data", dataDir(1), "--data-dir", target, "--accept-gaps"))
+        .returns(0, CommandRun::exitCode);
+    assertThat(run("server", "--zoo-cfg", zooCfg(1)).err()).contains("may have written");
+
+    Files.move(dataDir(1).resolve("version-2"), dataDir(1).resolve("old"));
+    start(1, 2);
+
+    awaitOutput(2, "without comparing their data");
+    assertUntouched(2, 3);
+  }
+
+  @Test
+  void idsAndAddresses_areReadAsZooKeeperReadsThem() throws Exception {
+    for (int id = 1; id <= 3; id++) {
+      SourceServer.copy(WRITTEN, dataDir(id));
+      Path file = zooCfg(id);
+      Files.writeString(dataDir(id).resolve("myid"), List.of("001", "2", "1000").get(id - 1));
+      Files.writeString(
+          file,
+          Files.readString(file)
+              .replace("server.%d=127.0.0.1".formatted(id), "server.%d=0.0.0.0".formatted(id))
+              .replace("server.2=127.0.0.1", "server.2=localhost")
+              .replace("server.3", "server.1000"));
+      servers.put(id, CommandRun.begin("", "server", "--zoo-cfg", file.toString()));
+    }
+
+    ZooKeeper zk = connect(3, 30_000);
+    assertThat(zk.getData("/a", false, null)).isEqualTo("kept".getBytes(UTF_8));
+    assertThat(zk.exists("/e", false).getEphemeralOwner()).isNotZero();
+    assertThat(servers.get(1).err()).contains("initLimit is not used");
+    for (int id = 1; id <= 3; id++) {
+      awaitOutput(id, " of 3 (");
+    }
+    assertThat(servers.values())
+        .filteredOn(run -> run.out().contains("admin off"))
+        .hasSizeBetween(2, 3);
   }
 
   /** Writes the files of a server. The ports are for links, elections and clients, three each. */
-  private Path zooCfg(int id, List<Integer> ports) throws IOException {
-    Path dataDir = Files.createDirectories(directory.resolve("zk" + id));
+  private Path zooCfg(int id) throws IOException {
+    Path dataDir = Files.createDirectories(dataDir(id));
     Files.writeString(dataDir.resolve("myid"), Integer.toString(id));
     StringBuilder text =
         new StringBuilder(
@@ -221,8 +370,9 @@ class SuccessionTest {
     return Files.writeString(directory.resolve("zoo" + id + ".cfg"), text);
   }
 
-  private static ZooKeeper connect(int port, int timeoutMillis) throws IOException {
-    ZooKeeper zk = new ZooKeeper("127.0.0.1:" + port, timeoutMillis, event -> {});
+  private ZooKeeper connect(int id, int timeoutMillis) throws IOException {
+    ZooKeeper zk = new ZooKeeper("127.0.0.1:" + ports.get(id + 5), timeoutMillis, event -> {});
+    clients.add(zk);
     sync(zk);
     return zk;
   }
@@ -264,15 +414,18 @@ class SuccessionTest {
     assertThat(refused.exitCode()).isEqualTo(ExitCodes.FAILED);
     assertThat(refused.err()).contains("contains the data of a server: [superblock]");
 
-    try (Stream<Path> files = Files.list(source.resolve("version-2"))) {
-      Path log = files.filter(file -> file.toString().contains("log.")).findFirst().orElseThrow();
-      byte[] bytes = Files.readAllBytes(log);
-      bytes[40] ^= 1;
-      Files.write(log, bytes);
-      CommandRun damaged = run("import", "--zookeeper-data", source, "--data-dir", to);
-      assertThat(damaged.exitCode()).isEqualTo(ExitCodes.FAILED);
-      assertThat(damaged.err()).contains(log + " at offset 16: expected a record with checksum");
-    }
+    Path written = directory.resolve("written");
+    CommandRun imported = run("import", "--zookeeper-data", source, "--data-dir", written);
+    assertThat(imported.messages()).isEmpty();
+    assertThat(imported.err())
+        .containsSubsequence("Reading ", "snapshot.", "Reading ", "log.", "Writing ");
+    assertThat(imported.out()).contains("kept 1 sessions with 1 ephemeral znodes");
+    assertThat(run("check", written).exitCode()).isZero();
+
+    Path log = damageLog(source);
+    CommandRun damaged = run("import", "--zookeeper-data", source, "--data-dir", to);
+    assertThat(damaged.exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(damaged.err()).contains(log + " at offset 16: expected a record with checksum");
     assertThat(to).doesNotExist();
 
     Path noDirectory = Files.writeString(directory.resolve("file"), "");

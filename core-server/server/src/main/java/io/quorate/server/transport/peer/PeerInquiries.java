@@ -33,7 +33,9 @@ public final class PeerInquiries implements PeerInbox {
   private final Function<byte[], CompletableFuture<byte[]>> responder;
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
   private final Map<Long, CompletableFuture<byte[]>> unanswered = new ConcurrentHashMap<>();
-  private final AtomicLong lastNumber = new AtomicLong();
+
+  /** Begins at random, so that a late answer fits no question of a restarted server. */
+  private final AtomicLong lastNumber;
 
   /**
    * @param responder answers the questions of other servers. It is called on the event loop and
@@ -46,6 +48,7 @@ public final class PeerInquiries implements PeerInbox {
     this.transport = transport;
     this.node = node;
     this.responder = responder;
+    lastNumber = new AtomicLong(transport.random.nextLong());
   }
 
   /** Returns the ids of the connected members. Thread-safe. */

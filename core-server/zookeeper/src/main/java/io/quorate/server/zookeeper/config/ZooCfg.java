@@ -109,6 +109,7 @@ public final class ZooCfg {
    * @param notes one line for each setting that has no effect or a different one
    * @param zooKeeperData the data directory of ZooKeeper
    * @param zooKeeperLog its log directory; null if it is the same
+   * @param zooKeeperAddresses where ZooKeeper's servers listen as long as they run
    * @param namesAdminPort whether the file sets the admin port
    * @param dynamicFile null unless the server has to rewrite one
    */
@@ -117,10 +118,12 @@ public final class ZooCfg {
       List<String> notes,
       Path zooKeeperData,
       @Nullable Path zooKeeperLog,
+      List<HostPort> zooKeeperAddresses,
       boolean namesAdminPort,
       @Nullable DynamicConfigFile dynamicFile) {
     public Translated {
       notes = List.copyOf(notes);
+      zooKeeperAddresses = List.copyOf(zooKeeperAddresses);
     }
   }
 
@@ -182,17 +185,24 @@ public final class ZooCfg {
     readTheRest();
     servers.giveClientAddresses();
     new ZooCfgSecurity(this).translate();
+    String port = given("client.port"); // before Quorate's own settings can replace it
+    String host = given("client.bind");
     readOurs();
     ZooCfgSecurity.refuseMissingProtections(this, authenticatesPeers());
     servers.giveSecret();
     ServerConfig config =
         ConfigParser.of(cfg.file(), List.copyOf(given.values()), problems, environment);
     noteUnused();
+    List<HostPort> addresses = new ArrayList<>(servers.electionAddresses());
+    if (port != null && host != null) {
+      addresses.add(new HostPort(host, HostPort.parsePort(port)));
+    }
     return new Translated(
         config,
         notes,
         dataDir,
         dataLogDir,
+        addresses,
         take("admin.serverPort") != null
             || cfg.get(OURS + "admin.port") != null
             || !environment.get(Environment.variableFor("admin.port")).isEmpty(),

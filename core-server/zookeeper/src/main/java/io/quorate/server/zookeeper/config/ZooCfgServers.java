@@ -208,6 +208,14 @@ final class ZooCfgServers {
     }
   }
 
+  /** Returns the addresses for elections, which a standalone server does not open. */
+  List<HostPort> electionAddresses() {
+    return written.stream()
+        .filter(server -> server.electionPort() != 0)
+        .map(server -> new HostPort(server.peer().address().host(), server.electionPort()))
+        .toList();
+  }
+
   /** Returns the file that the server must rewrite when the members change; null if none. */
   @Nullable DynamicConfigFile dynamicFile(ServerConfig config) {
     String dynamic = cfg.take("dynamicConfigFile");

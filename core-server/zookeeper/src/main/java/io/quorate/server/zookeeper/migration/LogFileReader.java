@@ -40,14 +40,20 @@ final class LogFileReader implements AutoCloseable {
   private static final int SEARCH_WINDOW_BYTES = 32 << 20;
 
   private final Path file;
+  private final boolean grows;
   private final long length;
   private final RecordInput in;
   private final BufferedInputStream stream;
   private @Nullable String tornTail;
 
-  /** Reads the header. */
-  LogFileReader(Path file, Progress progress) throws IOException, DamageException {
+  /**
+   * Reads the header.
+   *
+   * @param grows whether ZooKeeper may be writing the file. An incomplete record is then its end
+   */
+  LogFileReader(Path file, boolean grows, Progress progress) throws IOException, DamageException {
     this.file = file;
+    this.grows = grows;
     length = Files.size(file);
     stream = new BufferedInputStream(MeteredInput.open(file, progress));
     in = new RecordInput(stream);
@@ -81,6 +87,16 @@ final class LogFileReader implements AutoCloseable {
     return tornTail;
   }
 
+  /** Returns the offset of the next record. */
+  long offset() {
+    return in.offset();
+  }
+
+  /** Continues at an earlier {@link #offset}, or ends if the file has become shorter. */
+  void skipTo(long offset) throws IOException {
+    in.skip(Math.max(0, Math.min(offset, length) - in.offset()));
+  }
+
   /** Returns the next record; null after the last. */
   byte @Nullable [] next() throws IOException, DamageException {
     long at = in.offset();
@@ -110,6 +126,9 @@ final class LogFileReader implements AutoCloseable {
 
   private byte @Nullable [] torn(long at, String format, int found)
       throws IOException, DamageException {
+    if (grows) {
+      return null;
+    }
     long complete = completeRecordAfter(at);
     if (complete >= 0) {
       throw new DamageException(

@@ -59,6 +59,12 @@ final class RecordInput {
     return bytes;
   }
 
+  /** Skips bytes, which the checksum then lacks. */
+  void skip(long count) throws IOException {
+    in.skipNBytes(count);
+    offset += count;
+  }
+
   int int32() throws IOException, DamageException {
     return ByteBuffer.wrap(bytes(Integer.BYTES)).getInt();
   }

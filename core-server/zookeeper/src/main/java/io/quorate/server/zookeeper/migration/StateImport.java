@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,6 @@ public final class StateImport {
   private final long zxid;
   private final StateBuilder state = new StateBuilder();
   private final SecretHash secretHash = new SecretHash();
-  private final List<String> problems = new ArrayList<>();
   private final TreeMap<String, Integer> foreignSchemes = new TreeMap<>();
   private int containers;
   private int timesToLive;
@@ -80,7 +80,33 @@ public final class StateImport {
    * @throws ImportException if Quorate does not support some of the data; names the znodes
    */
   public static Result of(ZooKeeperData data, long nowMillis) {
+    requireSupported(data);
     return new StateImport(data).run(nowMillis);
+  }
+
+  /**
+   * Fails unless Quorate supports all znodes.
+   *
+   * @throws ImportException with the first znodes that are in the way
+   */
+  public static void requireSupported(ZooKeeperData data) {
+    List<String> problems = new ArrayList<>();
+    data.tree()
+        .znodes()
+        .forEach(
+            (path, znode) -> {
+              String problem = problemWith(path, znode);
+              if (problem != null) {
+                problems.add(path + ": " + problem);
+              }
+            });
+    if (!problems.isEmpty()) {
+      throw new ImportException(
+          problems.stream()
+              .sorted()
+              .limit(PROBLEMS_SHOWN)
+              .collect(Collectors.joining("; ", "unsupported znodes: ", "")));
+    }
   }
 
   private Result run(long nowMillis) {
@@ -95,9 +121,6 @@ public final class StateImport {
     }
     tree.builtIn(ServerList.PATH).data = new byte[0]; // it contained the servers of ZooKeeper
     add(ZnodePath.ROOT);
-    if (!problems.isEmpty()) {
-      throw new ImportException("unsupported znodes: " + String.join("; ", problems));
-    }
     tree.sessions().forEach(this::addSession);
     StateMachine built = state.finish(StateMachine.VERSION, zxid, nowMillis);
     return new Result(built, remarks(built));
@@ -141,13 +164,7 @@ public final class StateImport {
     if (znode == null) {
       throw new IllegalStateException("a child without a znode: " + path);
     }
-    String problem = problemWith(path, znode);
-    if (problem != null && problems.size() < PROBLEMS_SHOWN) {
-      problems.add(path + ": " + problem);
-    }
-    if (problems.isEmpty()) {
-      build(path, znode);
-    }
+    build(path, znode);
     List<String> names = new ArrayList<>(znode.children);
     names.sort(null);
     for (String name : names) {

@@ -6,28 +6,29 @@ import io.quorate.data.Zxid;
 import io.quorate.server.base.Progress;
 import io.quorate.server.zookeeper.migration.ZooKeeperFiles.Numbered;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The data that a ZooKeeper server would have after a start: the newest undamaged snapshot and the
  * later transactions of the log. ZooKeeper ignores missing transactions and only logs a wrong
  * digest. This class refuses both.
+ *
+ * <p>It can also {@linkplain #catchUp follow} the log of a running server.
  */
 public final class ZooKeeperData {
   private final Path directory;
+  private final Path logDirectory;
   private final boolean acceptsGaps;
   private final Progress progress;
   private final List<String> remarks = new ArrayList<>();
   private SourceTree tree = SourceTree.initial();
   private long lastZxid = Zxid.NONE;
   private long acceptedEpoch;
+  private long currentEpoch;
   private int transactions;
 
   /** The digest that {@link #tree} must have; null if the files contain none. */
@@ -36,33 +37,21 @@ public final class ZooKeeperData {
   /** The snapshot can contain changes up to this transaction. */
   private long snapshotEndZxid = Zxid.NONE;
 
-  private ZooKeeperData(Path directory, boolean acceptsGaps, Progress progress) {
+  /** The last record that was read; null before the first. */
+  private @Nullable Place place;
+
+  private record Place(Path file, long offset, long zxid) {}
+
+  private ZooKeeperData(Path directory, Path logDirectory, boolean acceptsGaps, Progress progress) {
     this.progress = progress;
     this.directory = directory;
+    this.logDirectory = logDirectory;
     this.acceptsGaps = acceptsGaps;
   }
 
   /** Returns whether a directory exists and contains data of ZooKeeper. */
   public static boolean isIn(Path directory) throws IOException {
     return Files.isDirectory(directory) && !ZooKeeperFiles.find(directory, directory).isEmpty();
-  }
-
-  /**
-   * Returns a text that changes whenever ZooKeeper writes to the directory of its log, but not if
-   * that is copied. It is empty without a log.
-   */
-  public static String fingerprint(Path logDirectory) throws IOException {
-    List<Numbered> logs =
-        isIn(logDirectory) ? ZooKeeperFiles.find(logDirectory, logDirectory).logs() : List.of();
-    if (logs.isEmpty()) {
-      return "";
-    }
-    Path newest = logs.get(logs.size() - 1).file();
-    try (CheckedInputStream in =
-        new CheckedInputStream(Files.newInputStream(newest), new CRC32C())) {
-      in.transferTo(OutputStream.nullOutputStream());
-      return newest.getFileName() + " " + Long.toHexString(in.getChecksum().getValue());
-    }
   }
 
   /**
@@ -76,9 +65,13 @@ public final class ZooKeeperData {
   public static ZooKeeperData read(
       Path dataDirectory, @Nullable Path logDirectory, boolean acceptsGaps, Progress progress)
       throws IOException {
-    ZooKeeperData data = new ZooKeeperData(dataDirectory, acceptsGaps, progress);
-    ZooKeeperFiles files =
-        ZooKeeperFiles.find(dataDirectory, logDirectory == null ? dataDirectory : logDirectory);
+    ZooKeeperData data =
+        new ZooKeeperData(
+            dataDirectory,
+            logDirectory == null ? dataDirectory : logDirectory,
+            acceptsGaps,
+            progress);
+    ZooKeeperFiles files = data.files();
     if (files.isEmpty()) {
       throw new ImportException(
           dataDirectory
@@ -92,12 +85,61 @@ public final class ZooKeeperData {
               + " --zookeeper-log with this directory");
     }
     data.readNewestSnapshot(files.snapshots());
-    data.readLogs(files.logs());
-    data.checkLogCoversSnapshot();
-    var unused = progress.begin("Verifying the digest of the znodes", "znodes");
-    data.checkDigest();
-    data.acceptedEpoch = ZooKeeperFiles.acceptedEpoch(dataDirectory);
+    for (Numbered log : data.unreadLogs(files)) {
+      int before = data.transactions;
+      var unused = data.readLog(log.file(), false, List.of());
+      data.remarks.add(
+          "read %s: %d transactions, up to %s"
+              .formatted(log.file(), data.transactions - before, Zxid.format(data.lastZxid)));
+    }
+    data.verify();
     return data;
+  }
+
+  /**
+   * Applies the transactions that ZooKeeper has logged since.
+   *
+   * @param hasStopped whether ZooKeeper no longer writes. Then the result is verified as well
+   * @return false if this object is useless, because the leader has replaced a part of the history
+   * @throws ImportException if the data is damaged. This object is useless then, too
+   */
+  public boolean catchUp(boolean hasStopped) throws IOException {
+    ZooKeeperFiles files = files();
+    List<Numbered> logs = unreadLogs(files);
+    if (place != null && (logs.isEmpty() || !logs.get(0).file().equals(place.file()))) {
+      return false;
+    }
+    for (int i = 0; i < logs.size(); i++) {
+      boolean grows = !hasStopped && i == logs.size() - 1;
+      if (!readLog(logs.get(i).file(), grows, files.snapshots())) {
+        return false;
+      }
+    }
+    if (hasStopped) {
+      if (skipsSnapshot(files.snapshots(), Long.MAX_VALUE)) {
+        return false;
+      }
+      remarks.clear();
+      verify();
+    }
+    return true;
+  }
+
+  private ZooKeeperFiles files() throws IOException {
+    return ZooKeeperFiles.find(directory, logDirectory);
+  }
+
+  private void verify() throws IOException {
+    checkLogCoversSnapshot();
+    var unused = progress.begin("Verifying the digest of the znodes", "znodes");
+    checkDigest();
+    acceptedEpoch = ZooKeeperFiles.epoch(directory, "acceptedEpoch");
+    currentEpoch = ZooKeeperFiles.epoch(directory, "currentEpoch");
+  }
+
+  /** Returns the epoch of the last leader that has synchronized this server; 0 if standalone. */
+  public long currentEpoch() {
+    return currentEpoch;
   }
 
   SourceTree tree() {
@@ -152,32 +194,51 @@ public final class ZooKeeperData {
     }
   }
 
-  private void readLogs(List<Numbered> logs) throws IOException {
+  private List<Numbered> unreadLogs(ZooKeeperFiles files) {
+    List<Numbered> logs = files.logs();
+    long from = place == null ? lastZxid + 1 : place.zxid();
     int first = 0;
     for (int i = 0; i < logs.size(); i++) {
-      first = logs.get(i).zxid() <= lastZxid + 1 ? i : first;
+      first = logs.get(i).zxid() <= from ? i : first;
     }
-    for (Numbered log : logs.subList(Math.min(first, logs.size()), logs.size())) {
-      readLog(log.file());
-    }
+    return logs.subList(first, logs.size());
   }
 
-  private void readLog(Path file) throws IOException {
-    int before = transactions;
+  /** A follower that gets a snapshot from its leader does not log the transactions in it. */
+  private boolean skipsSnapshot(List<Numbered> snapshots, long nextZxid) {
+    return snapshots.stream().anyMatch(one -> one.zxid() > lastZxid && one.zxid() < nextZxid);
+  }
+
+  /** Returns false if the last record has been cut off, or one of the snapshots must be read. */
+  private boolean readLog(Path file, boolean grows, List<Numbered> snapshots) throws IOException {
     Transactions applied = new Transactions(tree);
-    try (LogFileReader reader = new LogFileReader(file, progress)) {
+    try (LogFileReader reader = new LogFileReader(file, grows, progress)) {
+      if (place != null && place.file().equals(file)) {
+        reader.skipTo(place.offset());
+        byte[] again = reader.next();
+        if (again == null || Transactions.zxid(again) != place.zxid()) {
+          return false;
+        }
+      }
+      long offset = reader.offset();
       for (byte[] record = reader.next(); record != null; record = reader.next()) {
         long zxid = Transactions.zxid(record);
         if (zxid > lastZxid) {
+          if (skipsSnapshot(snapshots, zxid)) {
+            return false;
+          }
           checkFollows(file, zxid);
           digest = applied.apply(record, digest);
           lastZxid = zxid;
           transactions++;
         }
+        place = new Place(file, offset, zxid);
+        offset = reader.offset();
       }
-      if (reader.tornTail() != null) {
+      if (reader.tornTail() != null && !grows) {
         remarks.add(file + " " + reader.tornTail());
       }
+      return true;
     } catch (DamageException e) {
       throw new ImportException(
           file
@@ -188,9 +249,6 @@ public final class ZooKeeperData {
               + ". Use the data directory of another server of that ensemble",
           e);
     }
-    remarks.add(
-        "read %s: %d transactions, up to %s"
-            .formatted(file, transactions - before, Zxid.format(lastZxid)));
   }
 
   /** Transactions are numbered without gaps, from 1 in each epoch. */

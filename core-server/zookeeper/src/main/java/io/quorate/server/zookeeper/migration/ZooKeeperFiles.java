@@ -18,7 +18,10 @@ import java.util.stream.Stream;
  * @param logs oldest first, with the zxid of their first record
  */
 record ZooKeeperFiles(List<Numbered> snapshots, List<Numbered> logs) {
-  private static final String VERSION_DIRECTORY = "version-2";
+  /** See {@link ZooKeeperVolume#fence}. */
+  static final String FENCE = "log.7fffffffffffffff";
+
+  static final String VERSION_DIRECTORY = "version-2";
   private static final String SNAPSHOT = "snapshot.";
   private static final String LOG = "log.";
 
@@ -37,9 +40,9 @@ record ZooKeeperFiles(List<Numbered> snapshots, List<Numbered> logs) {
     return new ZooKeeperFiles(snapshots, numbered(logDirectory, LOG));
   }
 
-  /** Returns the newest epoch that the server has accepted; 0 for a standalone server. */
-  static long acceptedEpoch(Path dataDirectory) throws IOException {
-    Path file = versionDirectory(dataDirectory).resolve("acceptedEpoch");
+  /** Returns the epoch in the file with that name; 0 for a standalone server. */
+  static long epoch(Path dataDirectory, String name) throws IOException {
+    Path file = versionDirectory(dataDirectory).resolve(name);
     String text = Files.exists(file) ? Files.readString(file, ISO_8859_1).strip() : "0";
     if (!text.matches("[0-9]{1,9}")) {
       throw new ImportException(file + ": expected the number of an epoch, found \"" + text + "\"");
@@ -57,7 +60,7 @@ record ZooKeeperFiles(List<Numbered> snapshots, List<Numbered> logs) {
       for (Path file : files.toList()) {
         String name = String.valueOf(file.getFileName());
         String zxid = name.startsWith(prefix) ? name.substring(prefix.length()) : "";
-        if (zxid.matches("[0-9a-f]{1,16}(\\.(gz|snappy))?")) {
+        if (zxid.matches("[0-9a-f]{1,16}(\\.(gz|snappy))?") && !name.equals(FENCE)) {
           long number = Long.parseUnsignedLong(zxid.replaceFirst("\\..*", ""), 16);
           found.put(number, new Numbered(number, file));
         }
@@ -66,7 +69,7 @@ record ZooKeeperFiles(List<Numbered> snapshots, List<Numbered> logs) {
     return new ArrayList<>(found.values());
   }
 
-  private static Path versionDirectory(Path directory) {
+  static Path versionDirectory(Path directory) {
     Path below = directory.resolve(VERSION_DIRECTORY);
     return Files.isDirectory(below) ? below : directory;
   }

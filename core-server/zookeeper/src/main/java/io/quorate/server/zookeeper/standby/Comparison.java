@@ -1,0 +1,221 @@
+package io.quorate.server.zookeeper.standby;
+
+import io.quorate.data.Zxid;
+import io.quorate.server.backup.NewEnsemble;
+import io.quorate.server.base.Invariant;
+import io.quorate.server.base.Progress;
+import io.quorate.server.codec.SnapshotCodec;
+import io.quorate.server.codec.SnapshotLoader;
+import io.quorate.server.config.PeerAddress;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.StateView;
+import io.quorate.server.zookeeper.migration.ImportRequiredException;
+import io.quorate.server.zookeeper.migration.StateImport;
+import io.quorate.server.zookeeper.migration.ZooKeeperData;
+import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
+import io.quorate.server.zookeeper.standby.Peers.State;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the newest history among the stopped ZooKeeper servers, and imports it at the founder. That
+ * is the voter with the lowest id.
+ *
+ * <p>The founder begins when all voters are there. Each of them fences its ZooKeeper before it
+ * tells its position, so no position can grow afterwards. A voter joins the new ensemble only if it
+ * has been asked. Each step can be repeated after a crash.
+ */
+final class Comparison implements AutoCloseable {
+  private static final byte POSITION = 1;
+  private static final byte FIRST_BLOCK = 2;
+  private static final byte NEXT_BLOCK = 3;
+
+  /** The order of ZooKeeper's elections. The founder wins a tie, so that nothing is copied. */
+  private static final Comparator<Position> NEWER =
+      Comparator.comparingLong(Position::epoch)
+          .thenComparingLong(Position::zxid)
+          .thenComparingInt(position -> -position.server());
+
+  /** The end of a history; -1 twice if the data cannot be read. */
+  private record Position(int server, long epoch, long zxid) {}
+
+  private final ServerConfig config;
+  private final ZooKeeperVolume volume;
+  private final Peers peers;
+  private final Consumer<String> info;
+  private final List<Integer> voters;
+  private final Position own;
+
+  /** Null if it cannot be read, and after it has been converted or outdone. */
+  private @Nullable ZooKeeperData data;
+
+  private @Nullable StateMachine converted;
+  private @Nullable StateView view;
+  private Iterator<ByteBuffer> blocks = Collections.emptyIterator();
+
+  /**
+   * @param data of the stopped server; null if it cannot be read
+   */
+  Comparison(
+      ServerConfig config,
+      ZooKeeperVolume volume,
+      @Nullable ZooKeeperData data,
+      Peers peers,
+      Consumer<String> info) {
+    this.config = config;
+    this.volume = volume;
+    this.data = data;
+    this.peers = peers;
+    this.info = info;
+    voters = votersOf(config);
+    int id = config.serverId();
+    own =
+        data == null
+            ? new Position(id, -1, -1)
+            : new Position(id, data.currentEpoch(), data.lastZxid());
+  }
+
+  static List<Integer> votersOf(ServerConfig config) {
+    return config.ensemble().servers().stream()
+        .filter(server -> !server.observer())
+        .map(PeerAddress::id)
+        .toList();
+  }
+
+  /** Does what is possible now. Returns what it waits for; null if the server can start. */
+  @Nullable String advance() throws IOException, InterruptedException {
+    for (Peers.Question next = peers.nextQuestion(); next != null; next = peers.nextQuestion()) {
+      next.answer().complete(answer(next.bytes()[0]));
+    }
+    TreeMap<Integer, State> states = new TreeMap<>();
+    for (int id : voters) {
+      State ownState = own.zxid() < 0 ? State.DAMAGED : State.READY;
+      states.put(id, id == own.server() ? ownState : peers.stateOf(id));
+    }
+    int founder = voters.get(0);
+    if (states.containsValue(State.FOUNDED) || states.get(founder) == State.UNFOUNDED) {
+      join();
+      return null;
+    }
+    List<Integer> absent = those(states, State.ABSENT);
+    if (!absent.isEmpty()) {
+      return "waits for the servers %s. Stop ZooKeeper and start Quorate there".formatted(absent);
+    }
+    List<Integer> ready = those(states, State.READY);
+    // Each acknowledged write is on a majority, so any other majority has it too.
+    if (ready.size() <= voters.size() / 2) {
+      return "waits for a majority with readable data of ZooKeeper, but only the servers %s have it. See the logs of the others"
+          .formatted(ready);
+    }
+    if (founder != own.server()) {
+      return "waits for server %d to import the newest data".formatted(founder);
+    }
+    try {
+      found(states);
+      return null;
+    } catch (Peers.LostException e) {
+      return "has lost a link during the comparison, and begins again";
+    }
+  }
+
+  private static List<Integer> those(TreeMap<Integer, State> states, State state) {
+    return states.keySet().stream().filter(id -> states.get(id) == state).toList();
+  }
+
+  private void join() throws IOException {
+    if (!volume.isFenced() && voters.contains(own.server())) {
+      throw new ImportRequiredException(
+          """
+          Other servers have started without comparing their data with %s, which may have newer writes.
+          If no client has used them yet, stop them and move their directory "quorate" away. Server %d needs files of ZooKeeper too.
+          To join them and lose these writes, move %1$s away.\
+          """
+              .formatted(volume.snapshots(), voters.get(0)));
+    }
+    fence();
+  }
+
+  private void fence() throws IOException {
+    if (!volume.isFenced()) {
+      volume.fence();
+      info.accept("ZooKeeper can no longer start here, because of " + volume.fenceFile());
+    }
+  }
+
+  // --- the founder -------------------------------------------------------------------------------
+
+  private void found(TreeMap<Integer, State> states) throws IOException, InterruptedException {
+    fence();
+    Position newest = own;
+    for (int id : voters) {
+      if (id != own.server() && states.get(id) != State.UNFOUNDED) {
+        ByteBuffer answer = ByteBuffer.wrap(peers.ask(id, new byte[] {POSITION}));
+        Position position = new Position(id, answer.getLong(), answer.getLong());
+        newest = NEWER.compare(position, newest) > 0 ? position : newest;
+      }
+    }
+    info.accept(
+        "server %d has the newest transaction, %s"
+            .formatted(newest.server(), Zxid.format(newest.zxid())));
+    StateMachine state = newest.equals(own) ? convert() : fetch(newest.server());
+    NewEnsemble.write(state, false, config.dataDir(), Progress.NONE);
+  }
+
+  private StateMachine fetch(int server) throws IOException, InterruptedException {
+    data = null; // the heap may not hold both
+    SnapshotLoader loader = new SnapshotLoader();
+    byte[] block = peers.ask(server, new byte[] {FIRST_BLOCK});
+    while (block.length > 0) {
+      loader.accept(ByteBuffer.wrap(block));
+      block = peers.ask(server, new byte[] {NEXT_BLOCK});
+    }
+    return loader.finish();
+  }
+
+  private StateMachine convert() throws IOException {
+    if (converted == null) {
+      StateImport.Result result =
+          StateImport.of(data == null ? volume.read() : data, System.currentTimeMillis());
+      data = null;
+      result.remarks().forEach(info);
+      converted = result.state();
+    }
+    return converted;
+  }
+
+  // --- the other voters --------------------------------------------------------------------------
+
+  private byte[] answer(byte question) throws IOException {
+    if (question == POSITION) {
+      fence();
+      return ByteBuffer.allocate(2 * Long.BYTES).putLong(own.epoch()).putLong(own.zxid()).array();
+    }
+    Invariant.check(
+        question == FIRST_BLOCK || question == NEXT_BLOCK, "unknown question %d", question);
+    if (question == FIRST_BLOCK) {
+      close();
+      view = convert().view();
+      blocks = SnapshotCodec.blocks(view);
+    }
+    ByteBuffer block = blocks.hasNext() ? blocks.next() : ByteBuffer.allocate(0);
+    byte[] bytes = new byte[block.remaining()];
+    block.get(bytes);
+    return bytes;
+  }
+
+  @Override
+  public void close() {
+    if (view != null) {
+      view.close();
+      view = null;
+    }
+  }
+}
