@@ -8,6 +8,7 @@ import io.quorate.server.codec.SnapshotMeter;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.LogEntry;
+import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
@@ -26,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -39,15 +41,24 @@ public final class SavedState {
   /** The newest entry that is applied completely. */
   private EpochBoundary last;
 
+  /** The members after that entry. */
+  private Membership membership;
+
   /** Creates the state before the first entry of an ensemble. */
   SavedState(long clusterId) {
-    this(clusterId, new StateMachine(), new EpochBoundary(Zxid.NONE, 0));
+    this(
+        clusterId,
+        new StateMachine(),
+        new EpochBoundary(Zxid.NONE, 0),
+        new Membership(Zxid.NONE, List.of()));
   }
 
-  private SavedState(long clusterId, StateMachine state, EpochBoundary last) {
+  private SavedState(
+      long clusterId, StateMachine state, EpochBoundary last, Membership membership) {
     this.clusterId = clusterId;
     this.state = state;
     this.last = last;
+    this.membership = membership;
   }
 
   /**
@@ -65,7 +76,10 @@ public final class SavedState {
       }
       SnapshotMeta meta = reader.meta();
       return new SavedState(
-          meta.clusterId(), loader.finish(), new EpochBoundary(meta.zxid(), meta.chainHash()));
+          meta.clusterId(),
+          loader.finish(),
+          new EpochBoundary(meta.zxid(), meta.chainHash()),
+          meta.membership());
     } catch (IllegalArgumentException e) {
       throw unreadable(name, e);
     }
@@ -106,6 +120,10 @@ public final class SavedState {
 
   public StateMachine state() {
     return state;
+  }
+
+  Membership membership() {
+    return membership;
   }
 
   /**
@@ -234,6 +252,7 @@ public final class SavedState {
       }
     } else if (target.includes(entry.zxid(), entry.timeMillis())) {
       state.advance(entry.zxid(), entry.timeMillis());
+      membership = Objects.requireNonNullElse(entry.membership(), membership);
     } else {
       return false;
     }

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The newest state that the data directories of stopped servers of one ensemble contain. */
 public final class Survivors {
@@ -58,8 +59,13 @@ public final class Survivors {
   /** Loads the state at a moment, and ignores later snapshots and entries. */
   public Survivors(List<Path> directories, List<Path> archives, Moment target, Progress progress)
       throws IOException {
+    this(directories.stream().map(Survivors::requireStopped), archives, target, progress);
+  }
+
+  private Survivors(Stream<Path> directories, List<Path> archives, Moment target, Progress progress)
+      throws IOException {
     servers =
-        directories.stream()
+        directories
             .map(directory -> inspect(directory, progress))
             .sorted(Comparator.comparingLong(Server::lastZxid).reversed())
             .toList();
@@ -72,15 +78,38 @@ public final class Survivors {
     if (saved.state().appliedZxid() == Zxid.NONE) {
       throw new BackupException(
           "Expected an intact snapshot or the beginning of the log in %s, found neither."
-              .formatted(directories));
+              .formatted(servers.stream().map(Server::directory).toList()));
     }
     endsAtGap = !endsAtTarget && saved.isContinuedIn(logs);
   }
 
-  private static Server inspect(Path directory, Progress progress) {
+  /**
+   * Reads the whole history of one server. The result is reliable only if the caller has locked the
+   * directory.
+   *
+   * @throws BackupException if the directory has no data
+   */
+  public static ServerHistory historyIn(Path directory, Progress progress) throws IOException {
+    Survivors alone = new Survivors(Stream.of(directory), List.of(), Moment.END, progress);
+    Server server = alone.servers.get(0);
+    Membership logged = alone.saved.membership();
+    Membership committed = server.hardState().membership();
+    return new ServerHistory(
+        server.id(),
+        alone.saved.state(),
+        server.hardState(),
+        committed != null && committed.zxid() > logged.zxid() ? committed : logged,
+        !alone.isIncomplete() && alone.saved.state().appliedZxid() >= server.lastZxid());
+  }
+
+  private static Path requireStopped(Path directory) {
     if (RealDisk.isInUse(directory)) {
       throw new BackupException(directory + " is in use by a running server. Stop it first.");
     }
+    return directory;
+  }
+
+  private static Server inspect(Path directory, Progress progress) {
     var unused = progress.begin("Verifying the files in " + directory, Progress.BYTES);
     CheckReport report = StoreChecker.check(directory);
     if (report.otherVersion().isPresent()) {

@@ -3,6 +3,7 @@ package io.quorate.server.replication;
 import io.quorate.data.Zxid;
 import io.quorate.server.base.XxHash64;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One entry of the replicated log.
@@ -34,6 +35,18 @@ public record LogEntry(long zxid, long chainHash, long timeMillis, EntryKind kin
   /** Whether the chain hash is what it must be after {@code previousHash}. */
   public boolean follows(long previousHash) {
     return chainHash == chainHash(previousHash, zxid, timeMillis, kind, payload);
+  }
+
+  /** Returns the membership that this entry brings into force, or null. */
+  public @Nullable Membership membership() {
+    if (kind == EntryKind.MEMBERSHIP) {
+      return Membership.decode(ByteBuffer.wrap(payload)).at(zxid);
+    }
+    if (kind == EntryKind.EPOCH) {
+      Membership founding = EpochRecord.decode(payload).founding();
+      return founding == null ? null : founding.at(zxid);
+    }
+    return null;
   }
 
   /** Length of the stored body. */

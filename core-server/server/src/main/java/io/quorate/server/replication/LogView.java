@@ -2,7 +2,6 @@ package io.quorate.server.replication;
 
 import io.quorate.data.Zxid;
 import io.quorate.server.base.Invariant;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -217,7 +216,7 @@ final class LogView {
 
   private void note(LogEntry entry) {
     timeMillisMax = Math.max(timeMillisMax, entry.timeMillis());
-    Membership membership = membershipOf(entry);
+    Membership membership = entry.membership();
     if (membership != null) {
       memberships.add(membership);
       memberships.sort(Comparator.comparingLong(Membership::zxid)); // a repaired one may be older
@@ -261,18 +260,6 @@ final class LogView {
           deliveredZxid);
       deliveredZxid = entry.zxid();
     }
-  }
-
-  /** The membership that an entry brings into force, or null. */
-  private static @Nullable Membership membershipOf(LogEntry entry) {
-    if (entry.kind() == EntryKind.MEMBERSHIP) {
-      return Membership.decode(ByteBuffer.wrap(entry.payload())).at(entry.zxid());
-    }
-    if (entry.kind() == EntryKind.EPOCH) {
-      Membership founding = EpochRecord.decode(entry.payload()).founding();
-      return founding == null ? null : founding.at(entry.zxid());
-    }
-    return null;
   }
 
   /** The membership in force after that entry; null if the log does not say. */
