@@ -30,6 +30,7 @@ import io.quorate.server.cli.security.QuotaCommand;
 import io.quorate.server.cli.security.TenantCommand;
 import io.quorate.server.cli.security.UserCommand;
 import io.quorate.server.cli.security.WhoamiCommand;
+import io.quorate.server.cli.server.HandBackCommand;
 import io.quorate.server.cli.server.ServerCommand;
 import io.quorate.server.cli.shell.Shell;
 import io.quorate.server.cli.transfer.ExportCommand;
@@ -97,6 +98,7 @@ final class Commands {
         RecoverCommand.class,
         DiffCommand.class,
         CheckCommand.class,
+        HandBackCommand.class,
         WhoamiCommand.class,
         UserCommand.class,
         CertificateCommand.class,

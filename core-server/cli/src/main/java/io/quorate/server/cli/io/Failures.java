@@ -9,6 +9,7 @@ import io.quorate.recipes.config.DocumentSyntaxException;
 import io.quorate.server.backup.BackupException;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.storage.StorageException;
+import io.quorate.server.zookeeper.migration.HandBackException;
 import io.quorate.server.zookeeper.migration.ImportException;
 import io.quorate.server.zookeeper.migration.ImportRequiredException;
 import java.io.IOException;
@@ -42,6 +43,7 @@ public final class Failures {
         || failure instanceof DocumentSyntaxException
         || failure.getCause() instanceof RequestTooLargeException
         || failure instanceof ImportException
+        || failure instanceof HandBackException
         || failure instanceof BackupException) {
       return ExitCodes.FAILED;
     }

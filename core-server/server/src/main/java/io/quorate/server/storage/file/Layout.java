@@ -18,6 +18,9 @@ final class Layout {
   /** Exists until an import is complete. */
   static final String IMPORTING = "importing";
 
+  /** Exists after the data was handed back to ZooKeeper. It contains a text for the operator. */
+  static final String RETIRED = "retired";
+
   /** In an archive: a {@link EndMark} with the zxid of the newest entry. */
   static final String END = "end";
 

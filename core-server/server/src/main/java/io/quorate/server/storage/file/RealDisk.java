@@ -111,6 +111,11 @@ public final class RealDisk implements Disk, AutoCloseable {
     return Files.exists(directory.resolve(Layout.IMPORTING));
   }
 
+  /** Returns the file that keeps every server from starting with the directory, if it exists. */
+  public static Path retiredFile(Path directory) {
+    return directory.resolve(Layout.RETIRED);
+  }
+
   /** Whether the directory has a log or a snapshot. A server that has only waited has neither. */
   public static boolean hasHistory(Path directory) {
     return logBytes(directory) + snapshotBytes(directory) > 0;

@@ -44,6 +44,11 @@ final class Recovery {
       throw new StorageException(
           "an import into this data directory, or a restore, was cut off; run it again");
     }
+    if (disk.list(Layout.ROOT).contains(Layout.RETIRED)) {
+      throw new StorageException(
+          "this data directory was handed back to ZooKeeper, so no server may start with it. The"
+              + " file \"retired\" in it explains how to undo that");
+    }
     // First, because a directory of another version must stay untouched.
     SuperblockFile found =
         SuperblockFile.open(disk, damage -> report.accept("superblock " + damage));

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class ZooCfg {
   static final String OURS = "quorate.";
   private static final String PROPERTY = "zookeeper.";
+  private static final String TIMES_TO_LIVE = "extendedTypesEnabled";
   private static final String READ_ONLY_MODE = "readonlymode.enabled";
 
   private static final String CHECK_INTERVAL = "znode.container.checkIntervalMs";
@@ -112,6 +113,8 @@ public final class ZooCfg {
    * @param zooKeeperAddresses where ZooKeeper's servers listen as long as they run
    * @param namesAdminPort whether the file sets the admin port
    * @param dynamicFile null unless the server has to rewrite one
+   * @param allowsTimesToLive whether ZooKeeper would support znodes with a time to live
+   * @param needsMajority false if groups or an oracle would give ZooKeeper other quorums
    */
   public record Translated(
       ServerConfig config,
@@ -120,7 +123,9 @@ public final class ZooCfg {
       @Nullable Path zooKeeperLog,
       List<HostPort> zooKeeperAddresses,
       boolean namesAdminPort,
-      @Nullable DynamicConfigFile dynamicFile) {
+      @Nullable DynamicConfigFile dynamicFile,
+      boolean allowsTimesToLive,
+      boolean needsMajority) {
     public Translated {
       notes = List.copyOf(notes);
       zooKeeperAddresses = List.copyOf(zooKeeperAddresses);
@@ -206,7 +211,10 @@ public final class ZooCfg {
         take("admin.serverPort") != null
             || cfg.get(OURS + "admin.port") != null
             || !environment.get(Environment.variableFor("admin.port")).isEmpty(),
-        servers.dynamicFile(config));
+        servers.dynamicFile(config),
+        Boolean.parseBoolean(
+            cfg.values().getOrDefault(TIMES_TO_LIVE, properties.get(TIMES_TO_LIVE))),
+        cfg.values().keySet().stream().noneMatch(key -> key.matches("group\\..*|oraclePath")));
   }
 
   private boolean authenticatesPeers() {

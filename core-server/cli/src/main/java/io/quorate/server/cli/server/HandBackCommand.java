@@ -1,0 +1,99 @@
+package io.quorate.server.cli.server;
+
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
+import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.ProgressLine;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.zookeeper.config.ZooCfg;
+import io.quorate.server.zookeeper.config.ZooImage;
+import io.quorate.server.zookeeper.migration.HandBack;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code quorate hand-back}. */
+@Command(
+    name = "hand-back",
+    header = "Return the data of a server to ZooKeeper",
+    footer = {
+      "quorate hand-back --zoo-cfg zoo.cfg --dry-run",
+      "quorate hand-back --zoo-cfg zoo.cfg"
+    },
+    description = {
+      "Writes the data of a stopped server as files from which ZooKeeper starts, and names what"
+          + " ZooKeeper cannot represent. Run it on every host. The server cannot start afterwards."
+          + " See docs/operations/return-to-zookeeper.md.",
+      "Exit codes: 0 ZooKeeper can start; 1 refused, and nothing was changed; 69 a directory is in"
+          + " use or cannot be written; 78 the configuration is invalid."
+    })
+@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.NONE)
+public final class HandBackCommand implements Callable<Integer> {
+  private final CliContext context;
+
+  @Option(
+      names = "--zoo-cfg",
+      paramLabel = "FILE",
+      description = "The configuration file with which ZooKeeper will start on this host.")
+  private @Nullable Path zooCfg;
+
+  @Option(
+      names = "--container",
+      description = "Use the files and variables of ZooKeeper's image instead of --zoo-cfg.")
+  private boolean container;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "The data directory of the Quorate server. Default: quorate in dataDir.")
+  private @Nullable Path dataDir;
+
+  @Option(
+      names = "--dry-run",
+      description = "Only check and report. This also works while the server runs.")
+  private boolean dryRun;
+
+  public HandBackCommand(QuorateCommand quorate) {
+    this.context = quorate.context();
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (container == (zooCfg != null)) {
+      throw new IllegalArgumentException("expected either --zoo-cfg FILE or --container");
+    }
+    ZooCfg.Translated cfg =
+        zooCfg == null
+            ? ZooCfg.read(new ZooImage(context.environment()))
+            : ZooCfg.read(zooCfg, context.environment());
+    ServerConfig config = cfg.config();
+    HandBack.Target target =
+        new HandBack.Target(
+            cfg.zooKeeperData(),
+            Objects.requireNonNullElse(cfg.zooKeeperLog(), cfg.zooKeeperData()),
+            config.serverId(),
+            config.ensemble().servers(),
+            cfg.needsMajority(),
+            cfg.allowsTimesToLive());
+    Path source = Objects.requireNonNullElse(dataDir, config.dataDir());
+    List<String> remarks = new ArrayList<>();
+    try (ProgressLine progress = new ProgressLine(context)) {
+      HandBack handBack = new HandBack(source, target, remarks::add, progress);
+      if (dryRun) {
+        handBack.rehearse();
+      } else {
+        handBack.run();
+      }
+    } finally {
+      remarks.forEach(context.out()::println);
+    }
+    return ExitCodes.OK;
+  }
+}
