@@ -26,8 +26,10 @@ COPY --from=build /root/opt /opt
 COPY image/zkServer.sh image/nc /usr/local/bin/
 COPY image/docker-entrypoint.sh /
 # The user has the id of ZooKeeper's image. Group 0 lets OpenShift choose any other id.
+# A new volume gets the mode of its directory, and a server refuses a volume that it cannot read.
 RUN echo 'quorate:x:1000:0::/data:/usr/sbin/nologin' >>/etc/passwd \
- && install -d -o 1000 -g 0 -m 770 /conf /data /datalog /logs
+ && install -d -o 1000 -g 0 -m 775 /conf /data /datalog /logs /bitnami/zookeeper /bitnami/zookeeper/data \
+      /var/lib/zookeeper/data /var/lib/zookeeper/log /zookeeper/data /zookeeper/txns /opt/zookeeper-3.4.13/data
 ENV JAVA_HOME=/opt/java \
     PATH=/opt/quorate/bin:/opt/java/bin:/usr/local/bin:/usr/bin:/bin \
     LD_LIBRARY_PATH=/opt/native \
@@ -36,7 +38,10 @@ ENV JAVA_HOME=/opt/java \
 USER 1000:0
 WORKDIR /data
 # Compose passes an anonymous volume on to a new container only if its image declares the path.
-VOLUME ["/data", "/datalog"]
+# These are the paths of the official image, and of those of Confluent, Debezium and wurstmeister.
+# Bitnami's image declares none, and a volume at its path would hide one at /bitnami.
+VOLUME ["/data", "/datalog", "/var/lib/zookeeper/data", "/var/lib/zookeeper/log", \
+        "/zookeeper/data", "/zookeeper/txns", "/opt/zookeeper-3.4.13/data"]
 EXPOSE 2181 2888 8080 9181
 HEALTHCHECK --interval=5s --timeout=5s --start-period=60s CMD ["zkServer.sh", "status"]
 ENTRYPOINT ["/docker-entrypoint.sh"]

@@ -194,6 +194,21 @@ class ImageTest {
     assertThat(shell.fail("podman start --attach server")).contains("ZooKeeper has written");
   }
 
+  /** Bitnami's image runs as user 1001, and its Compose file mounts the directory above. */
+  @Test
+  void volumeOfBitnami_isImported_byItsOwner() throws Exception {
+    writeWithZooKeeper(shell.directory.resolve("bitnami/zookeeper"), "/a");
+    shell.run("chown -R 1001:0 bitnami");
+    String options = "-v $PWD/bitnami:/bitnami -e ALLOW_ANONYMOUS_LOGIN=yes quorate:local";
+    assertThat(shell.fail(RUN + "--rm " + options)).contains("cannot write to", "user: \"1001\"");
+    shell.run("chmod 700 bitnami/zookeeper");
+    assertThat(shell.fail(RUN + "--rm " + options)).contains("cannot read", "user: \"1001\"");
+
+    start("--user 1001:0 " + options);
+    assertThat(inside("quorate get /a")).isEqualTo("kept");
+    assertThat(shell.directory.resolve("bitnami/zookeeper/data/quorate")).isDirectory();
+  }
+
   /** 118: each server has 0.0.0.0 as its own address, and clients failed after an election. */
   @Test
   void composeFileOfZooKeeper_changesOneLine() throws Exception {

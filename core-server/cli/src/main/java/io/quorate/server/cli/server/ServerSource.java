@@ -9,6 +9,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.zookeeper.config.DynamicConfigFile;
 import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.config.ZooImage;
+import io.quorate.server.zookeeper.migration.ContainerVolumes;
 import io.quorate.server.zookeeper.migration.ZooKeeperData;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,6 +26,8 @@ import picocli.CommandLine.Option;
  * The options of {@code quorate server} that say where its configuration is. At most one is set.
  */
 final class ServerSource {
+  private static final Path ROOT = Path.of("/");
+
   @Option(
       names = "--config",
       paramLabel = "FILE",
@@ -102,7 +106,7 @@ final class ServerSource {
     Path file = image.configDirectory().resolve("quorate.conf");
     String servers = Environment.variableFor("ensemble.servers");
     if (given.isEmpty() && !Files.exists(file) && environment.get(servers).isEmpty()) {
-      return of(ZooCfg.read(image));
+      return image.hasFile() ? readContainerFile(image) : readContainerVariables(image);
     }
     if (!image.sources().isEmpty()) {
       throw new CommandFailure(
@@ -110,18 +114,42 @@ final class ServerSource {
           "expected either Quorate's configuration (%s, %s) or that of ZooKeeper, but also found %s"
               .formatted(file, servers, String.join(", ", image.sources())));
     }
+    ContainerVolumes.Found volumes = search(image);
     Map<String, String> defaults = new HashMap<>(given);
-    defaults.put("data.dir", image.dataDirectory().resolve("quorate").toString());
+    defaults.put("data.dir", volumes.dataDir().toString());
     ConfigParser.BINDS.forEach(name -> defaults.put(name, "0.0.0.0"));
     ServerConfig config =
         ConfigParser.read(Files.exists(file) ? file : null, environment, defaults);
-    return new Found(config, List.of(), volumeOf(image), List.of(), true, null);
+    volumes.requireOneHistory(config.dataDir());
+    ContainerVolumes.requireAccess(volumes.data(), volumes.log());
+    ZooKeeperVolume volume = new ZooKeeperVolume(volumes.data(), volumes.log());
+    return new Found(config, List.of(), volume, List.of(), true, null);
   }
 
-  private static ZooKeeperVolume volumeOf(ZooImage image) throws IOException {
-    Path ofBitnami = image.dataDirectory().resolve("data");
-    Path data = ZooKeeperData.isIn(ofBitnami) ? ofBitnami : image.dataDirectory();
-    return new ZooKeeperVolume(
-        data, ZooKeeperData.isIn(image.logDirectory()) ? image.logDirectory() : null);
+  private static Found readContainerVariables(ZooImage image) throws IOException {
+    ContainerVolumes.Found volumes = search(image);
+    ContainerVolumes.requireAccess(volumes.data(), volumes.log());
+    ZooCfg.Translated read = ZooCfg.read(image, volumes.data(), volumes.log(), volumes.dataDir());
+    volumes.requireOneHistory(read.config().dataDir());
+    // Another image may have had its list of servers in a file or in variables that we do not read.
+    if (image.dataDirectory() == null && !image.listsServers()) {
+      volumes.requireStandalone(read.config().dataDir());
+    }
+    return of(read);
+  }
+
+  private static Found readContainerFile(ZooImage image) throws IOException {
+    ZooCfg.Translated read = ZooCfg.read(image);
+    Path data = read.zooKeeperData();
+    Path log = Objects.requireNonNullElse(read.zooKeeperLog(), data);
+    ContainerVolumes.requireAccess(data, log);
+    if (!ZooKeeperData.isIn(data) && !ZooKeeperData.isIn(log) && image.dataDirectory() == null) {
+      ContainerVolumes.requireNoData(ROOT, data, read.config().dataDir());
+    }
+    return of(read);
+  }
+
+  private static ContainerVolumes.Found search(ZooImage image) throws IOException {
+    return ContainerVolumes.search(ROOT, image.dataDirectory(), image.logDirectory());
   }
 }

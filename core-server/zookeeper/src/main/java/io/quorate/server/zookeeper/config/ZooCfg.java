@@ -145,17 +145,24 @@ public final class ZooCfg {
     return new ZooCfg(fileAt(file), properties, environment, "").translate();
   }
 
-  /**
-   * Reads the configuration like ZooKeeper's official image: its {@code zoo.cfg} if that exists,
-   * and otherwise its variables. Parameters and errors are those of {@link #read}.
-   */
+  /** Reads the {@code zoo.cfg} of a container. Errors are those of {@link #read}. */
   public static Translated read(ZooImage image) {
-    return read(image, systemProperties());
+    return read(image, fileAt(image.file()));
   }
 
-  static Translated read(ZooImage image, Map<String, String> properties) {
-    ZooCfgFile cfg = image.hasFile() ? fileAt(image.file()) : image.variablesAsFile();
-    ZooCfg translation = new ZooCfg(cfg, properties, image.environment(), image.id());
+  /**
+   * Reads the variables of a container without a {@code zoo.cfg}.
+   *
+   * @param data ZooKeeper's {@code dataDir}
+   * @param log ZooKeeper's {@code dataLogDir}
+   * @param ourData the default of {@code data.dir}
+   */
+  public static Translated read(ZooImage image, Path data, Path log, Path ourData) {
+    return read(image, image.variablesAsFile(data, log, ourData));
+  }
+
+  private static Translated read(ZooImage image, ZooCfgFile cfg) {
+    ZooCfg translation = new ZooCfg(cfg, systemProperties(), image.environment(), image.id());
     image.checkVariables(translation.problems, translation.notes);
     return translation.translate();
   }

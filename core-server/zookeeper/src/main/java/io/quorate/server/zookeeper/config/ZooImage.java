@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The variables and the paths of ZooKeeper's official container image, as of version 3.9.4. */
 public record ZooImage(Environment environment) {
   private static final Path SOURCE = Path.of("ZOO_ variables");
+  private static final Path FILE_OF_BITNAMI = Path.of("/opt/bitnami/zookeeper/conf/zoo.cfg");
   private static final String SERVERS = "ZOO_SERVERS";
   private static final String EXTRA = "ZOO_CFG_EXTRA";
 
@@ -58,20 +60,34 @@ public record ZooImage(Environment environment) {
     return Path.of(get("ZOO_CONF_DIR", "/conf"));
   }
 
-  public Path dataDirectory() {
-    return Path.of(get("ZOO_DATA_DIR", "/data"));
+  /** Returns the value of {@code ZOO_DATA_DIR}; null if it is not set. */
+  public @Nullable Path dataDirectory() {
+    return directory("ZOO_DATA_DIR");
   }
 
-  public Path logDirectory() {
-    return Path.of(get("ZOO_DATA_LOG_DIR", "/datalog"));
+  /** Returns the value of {@code ZOO_DATA_LOG_DIR}; null if it is not set. */
+  public @Nullable Path logDirectory() {
+    return directory("ZOO_DATA_LOG_DIR");
+  }
+
+  private @Nullable Path directory(String variable) {
+    String value = environment.get(variable);
+    return value.isEmpty() ? null : Path.of(value).toAbsolutePath().normalize();
   }
 
   Path file() {
-    return configDirectory().resolve("zoo.cfg");
+    Path usual = configDirectory().resolve("zoo.cfg");
+    return !Files.exists(usual) && Files.exists(FILE_OF_BITNAMI) ? FILE_OF_BITNAMI : usual;
   }
 
-  boolean hasFile() {
+  /** Returns whether a {@code zoo.cfg} replaces the variables. */
+  public boolean hasFile() {
     return Files.exists(file());
+  }
+
+  /** Returns whether the variables name the servers of an ensemble. */
+  public boolean listsServers() {
+    return (environment.get(SERVERS) + environment.get(EXTRA)).contains("server.");
   }
 
   String id() {
@@ -99,10 +115,13 @@ public record ZooImage(Environment environment) {
         && !List.of("", "no", "false").contains(environment.get(variable));
   }
 
-  ZooCfgFile variablesAsFile() {
+  ZooCfgFile variablesAsFile(Path data, Path log, Path ourData) {
     List<String> lines = new ArrayList<>();
-    lines.add("dataDir=" + escaped(dataDirectory()));
-    lines.add("dataLogDir=" + escaped(logDirectory()));
+    lines.add("dataDir=" + escaped(data));
+    lines.add("dataLogDir=" + escaped(log));
+    if (!ourData.startsWith(data)) {
+      lines.add(ZooCfg.OURS + "data.dir=" + escaped(ourData));
+    }
     // The image has other defaults than ZooKeeper itself. A later line replaces an earlier one.
     lines.add("tickTime=2000");
     lines.add("maxClientCnxns=60");

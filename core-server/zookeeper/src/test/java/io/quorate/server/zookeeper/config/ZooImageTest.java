@@ -29,11 +29,13 @@ class ZooImageTest {
   private ZooCfg.Translated read(String... variables) {
     Map<String, String> all = new HashMap<>();
     all.put("ZOO_CONF_DIR", directory.toString());
-    all.put("ZOO_DATA_DIR", directory.toString());
     for (String variable : variables) {
       all.put(variable.split("=", 2)[0], variable.split("=", 2)[1]);
     }
-    return ZooCfg.read(new ZooImage(new Environment(all, "container")), Map.of());
+    ZooImage image = new ZooImage(new Environment(all, "container"));
+    return image.hasFile()
+        ? ZooCfg.read(image)
+        : ZooCfg.read(image, directory, directory.resolve("log"), directory.resolve("quorate"));
   }
 
   @Test
@@ -41,7 +43,6 @@ class ZooImageTest {
     ZooCfg.Translated found = read();
 
     assertThat(found.notes()).isEmpty();
-    assertThat(found.zooKeeperLog()).isEqualTo(Path.of("/datalog").toAbsolutePath());
     assertThat(found.config().dataDir()).isEqualTo(directory.resolve("quorate"));
     assertThat(found.config().toText().lines())
         .contains(
@@ -54,10 +55,13 @@ class ZooImageTest {
   void backslashInADirectory_isNoEscape() {
     Path path = directory.resolve("all\\users");
 
-    ZooCfg.Translated found = read("ZOO_DATA_DIR=" + path, "ZOO_DATA_LOG_DIR=" + path + "-log");
+    ZooCfg.Translated found =
+        ZooCfg.read(
+            new ZooImage(Environment.EMPTY), path, Path.of(path + "-log"), Path.of(path + "-ours"));
 
     assertThat(found.zooKeeperData()).isEqualTo(path);
     assertThat(found.zooKeeperLog()).isEqualTo(Path.of(path + "-log"));
+    assertThat(found.config().dataDir()).isEqualTo(Path.of(path + "-ours"));
   }
 
   /** Curator would leave a forwarded port for the published address. */
