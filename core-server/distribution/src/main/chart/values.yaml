@@ -1,5 +1,5 @@
 # See docs/operations/kubernetes.md for common tasks. Values that Bitnami's ZooKeeper chart also has
-# keep their names.
+# keep their names. files/value-rules.yaml lists further ones.
 
 # Number of servers: 3 or 5 in production. The members follow it, also after "kubectl scale".
 replicaCount: 3
@@ -41,6 +41,10 @@ persistence:
   size: 8Gi
   annotations: {}
 
+# Lets an init container that runs as root change the owner of the volumes, if the storage ignores fsGroup.
+volumePermissions:
+  enabled: false
+
 backup:
   enabled: false
   schedule: "17 2 * * *"
@@ -73,6 +77,17 @@ metrics:
   # The sidecar of Grafana's chart finds the dashboard by these labels.
   dashboardLabels: { grafana_dashboard: "1" }
 
+# Publishes the console. Its users must sign in.
+ingress:
+  enabled: false
+  hostname: ""
+  ingressClassName: ""
+  annotations: {}
+  # Turn it off only if a load balancer in front of the controller adds TLS.
+  tls: true
+  # The certificate for the host name. The default is FULLNAME-console-tls, which cert-manager can create.
+  existingSecret: ""
+
 networkPolicy:
   enabled: true
   # If false, only pods with the label "FULLNAME-client: true" can connect. Admit Prometheus in extraIngress.
@@ -87,6 +102,11 @@ service:
   annotations: {}
   ports:
     client: 2181
+
+serviceAccount:
+  create: true
+  name: ""
+  annotations: {}
 
 containerPorts:
   client: 2181
@@ -123,12 +143,12 @@ podSecurityContext:
 containerSecurityContext:
   enabled: true
 
-# Each replaces fields of the chart's probe, such as failureThreshold.
+# Each replaces fields of the chart's probe, such as failureThreshold. A start may always take an hour.
 startupProbe: {}
 livenessProbe: {}
 readinessProbe: {}
 
-# The pods run no server, so that you can repair or import their data with "kubectl exec".
+# The pods run no server, so that you can repair their data with "kubectl exec".
 diagnosticMode:
   enabled: false
 

@@ -16,7 +16,7 @@
   {{- $_ := set $all "insecure" true }}
 {{- end }}
 {{- /* Without viewers, a server with plain text shows its metrics to everybody. */}}
-{{- if or $values.auth.required (include "quorate.tlsSecret" .) (hasKey $values.settings "auth.viewers") }}
+{{- if or $values.auth.required (include "quorate.tlsSecret" .) $values.ingress.enabled (hasKey $values.settings "auth.viewers") }}
   {{- $_ := set $all "auth.viewers" "user:monitoring" }}
 {{- end }}
 {{- if $values.metrics.enabled }}
@@ -29,11 +29,11 @@
   {{- $_ := set $all "session.timeout.min" (printf "%dms" (max 3000 (mul . 2))) }}
   {{- $_ := set $all "session.timeout.max" (printf "%dms" (max 3000 (mul . 20))) }}
 {{- end }}
-{{- with int $values.maxSessionTimeout }}{{ $_ := set $all "session.timeout.max" (printf "%dms" .) }}{{ end }}
+{{- with max 0 $values.maxSessionTimeout }}{{ $_ := set $all "session.timeout.max" (printf "%dms" .) }}{{ end }}
 {{- with $values.snapCount }}{{ $_ := set $all "snapshot.every.commands" . }}{{ end }}
-{{- with ($values.autopurge).snapRetainCount }}{{ $_ := set $all "snapshots.kept" . }}{{ end }}
+{{- with $values.autopurge.snapRetainCount }}{{ $_ := set $all "snapshots.kept" (min 100 .) }}{{ end }}
 {{- if hasKey $values "maxClientCnxns" }}
-  {{- $_ := set $all "client.connections.per.address.max" ($values.maxClientCnxns | default 1000000) }}
+  {{- $_ := set $all "client.connections.per.address.max" ($values.maxClientCnxns | default 1000000 | min 1000000) }}
 {{- end }}
 
 {{- /* The chart needs its own users, so further identities are added to them. */}}
@@ -42,10 +42,10 @@
   {{- $_ := set $all $name (ternary (printf "%v; %v" (get $all $name) $value) $value $isRole) }}
 {{- end }}
 {{- /* NAME.NAMESPACE is left out, because namespaces such as shop or cloud are public domains too. */}}
-{{- $hosts := printf "*.%s-headless, *.svc.%s" (include "quorate.fullname" .) $values.clusterDomain }}
-{{- $_ := set $all "http.hosts" (join ", " (compact (list $hosts (get $all "http.hosts")))) }}
+{{- $hosts := printf "*.%s, *.svc.%s" (include "quorate.headless" .) $values.clusterDomain }}
+{{- $_ := set $all "http.hosts" (join ", " (compact (list $hosts (ternary $values.ingress.hostname "" $values.ingress.enabled) (get $all "http.hosts")))) }}
 {{- range $name, $value := $all }}
-{{ $name }} = {{ if kindIs "bool" $value }}{{ ternary "on" "off" $value }}{{ else if kindIs "float64" $value }}{{ int64 $value }}{{ else }}{{ $value }}{{ end }}
+{{ $name }} = {{ if kindIs "bool" $value }}{{ ternary "on" "off" $value }}{{ else }}{{ $value }}{{ end }}
 {{- end }}
 {{- end }}
 

@@ -19,9 +19,23 @@
 {{- default .Release.Namespace .Values.namespaceOverride }}
 {{- end }}
 
+{{- define "quorate.headless" -}}
+{{- .Values.service.headless.servicenameOverride | default (printf "%s-headless" (include "quorate.fullname" .)) }}
+{{- end }}
+
+{{/* Empty if the chart creates the account. It does so without a name too, so that "default" gets no role. */}}
+{{- define "quorate.existingAccount" -}}
+{{- $account := .Values.serviceAccount }}
+{{- if or (not $account.create) (eq $account.name "default") }}{{ $account.name }}{{ end }}
+{{- end }}
+
+{{- define "quorate.account" -}}
+{{- .Values.serviceAccount.name | default (include "quorate.fullname" .) }}
+{{- end }}
+
 {{/* The host name of a pod is its name followed by this domain. */}}
 {{- define "quorate.domain" -}}
-{{ include "quorate.fullname" . }}-headless.{{ include "quorate.namespace" . }}.svc.{{ .Values.clusterDomain }}
+{{ include "quorate.headless" . }}.{{ include "quorate.namespace" . }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
 {{- define "quorate.firstServer" -}}
@@ -51,7 +65,7 @@
 
 {{- define "quorate.image" -}}
 {{- $image := .Values.image }}
-{{- with dig "imageRegistry" "" (.Values.global | default dict) | default $image.registry }}{{ . }}/{{ end }}
+{{- with .Values.global.imageRegistry | default $image.registry }}{{ . }}/{{ end }}
 {{- $image.repository }}
 {{- if $image.digest }}@{{ $image.digest }}{{ else }}:{{ $image.tag | default .Chart.AppVersion }}{{ end }}
 {{- end }}
@@ -63,15 +77,15 @@ app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
 app.kubernetes.io/component: {{ last . }}
 {{- end }}
 
-{{/* Takes a dict with root and name, and optionally component, labels and annotations. */}}
+{{/* Takes a dict with root and name, and optionally namespace, component, labels and annotations. */}}
 {{- define "quorate.metadata" -}}
 {{- $root := .root }}
 {{- $labels := include "quorate.selector" (list $root (.component | default "server")) | fromYaml }}
 {{- $_ := set $labels "app.kubernetes.io/version" $root.Chart.AppVersion }}
 {{- $_ := set $labels "app.kubernetes.io/managed-by" $root.Release.Service -}}
 metadata:
-  name: {{ .name }}
-  namespace: {{ include "quorate.namespace" $root | quote }}
+  name: {{ quote .name }}
+  namespace: {{ .namespace | default (include "quorate.namespace" $root) | quote }}
   labels: {{- merge $labels (.labels | default dict) $root.Values.commonLabels | toYaml | nindent 4 }}
   {{- with merge dict (.annotations | default dict) $root.Values.commonAnnotations }}
   annotations: {{- toYaml . | nindent 4 }}

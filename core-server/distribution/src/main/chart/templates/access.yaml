@@ -1,15 +1,19 @@
+{{- include "quorate.readValues" . }}
 {{- $name := include "quorate.fullname" . }}
-{{- $namespace := include "quorate.namespace" . -}}
+{{- $namespace := include "quorate.namespace" . }}
+{{- $account := include "quorate.account" . }}
+{{- if not (include "quorate.existingAccount" .) }}
 apiVersion: v1
 kind: ServiceAccount
-{{ include "quorate.metadata" (dict "root" . "name" $name) }}
+{{ include "quorate.metadata" (dict "root" . "name" $account "annotations" .Values.serviceAccount.annotations) }}
+{{- end }}
 ---
 # The servers read the number of replicas. An empty one also asks whether a stopped pod has a volume.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 {{ include "quorate.metadata" (dict "root" . "name" $name) }}
 rules:
-  - { apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [{{ $name }}], verbs: [get] }
+  - { apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [{{ quote $name }}], verbs: [get] }
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     resourceNames: [{{ range $i := until 9 }}{{ if $i }}, {{ end }}data-{{ $name }}-{{ $i }}{{ end }}]
@@ -18,9 +22,9 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 {{ include "quorate.metadata" (dict "root" . "name" $name) }}
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote $name }} }
 subjects:
-  - { kind: ServiceAccount, name: {{ $name }}, namespace: {{ quote $namespace }} }
+  - { kind: ServiceAccount, name: {{ quote $account }}, namespace: {{ quote $namespace }} }
 {{- if not .Values.auth.existingSecret }}
 {{- $secret := include "quorate.credentialsSecret" . }}
 {{- $data := (lookup "v1" "Secret" $namespace $secret).data }}
@@ -50,14 +54,14 @@ kind: Certificate
 spec:
   secretName: {{ include "quorate.tlsSecret" $ }}
   issuerRef: {{ toJson . }}
-  duration: {{ $.Values.tls.certManager.duration }}
+  duration: {{ quote $.Values.tls.certManager.duration }}
   commonName: server
   subject: { organizationalUnits: [Quorate] }
   privateKey: { algorithm: ECDSA, size: 256, encoding: PKCS8 }
   usages: [digital signature, server auth, client auth]
   dnsNames:
     - localhost
-    {{- range list $name (printf "%s-headless" $name) (printf "*.%s-headless" $name) }}
+    {{- range list $name (include "quorate.headless" $) (print "*." (include "quorate.headless" $)) }}
     - "{{ . }}"
     - "{{ . }}.{{ $namespace }}"
     - "{{ . }}.{{ $namespace }}.svc"

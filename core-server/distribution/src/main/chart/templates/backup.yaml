@@ -1,3 +1,4 @@
+{{- include "quorate.readValues" . }}
 {{- define "quorate.backupJob" -}}
 {{- $urls := list }}
 {{- range until (max 1 (min 3 .Values.replicaCount) | int) }}
@@ -26,7 +27,7 @@ template:
           - { name: backups, mountPath: /backups }
           - { name: secrets, mountPath: /secrets }
     volumes:
-      - { name: backups, persistentVolumeClaim: { claimName: {{ include "quorate.backupClaim" . }} } }
+      - { name: backups, persistentVolumeClaim: { claimName: {{ include "quorate.backupClaim" . | quote }} } }
       - {{ include "quorate.secretsVolume" (list . (list "backup.token") (list "ca.crt")) | indent 8 | trim }}
 {{- end }}
 

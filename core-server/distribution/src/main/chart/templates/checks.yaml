@@ -1,3 +1,4 @@
+{{- include "quorate.readValues" . }}
 {{- /* Refuses values that would fail later, or silently. */}}
 {{- $name := include "quorate.fullname" . }}
 {{- $namespace := include "quorate.namespace" . }}
@@ -6,18 +7,25 @@
 {{- if gt (len $name) 52 }}
   {{- fail (printf "The name %s has more than 52 characters, so Kubernetes could not create its pods. Set fullnameOverride." $name) }}
 {{- end }}
-{{- if regexMatch "(^|/)zookeeper$" .Values.image.repository }}
-  {{- fail (printf "image.repository: expected an image of Quorate, found %s." .Values.image.repository) }}
+{{- if not (or .Values.allowAnonymousLogin .Values.auth.required) }}
+  {{- fail (printf "allowAnonymousLogin=false needs auth.required. %s" $see) }}
 {{- end }}
-{{- range $section := list "auth" "tls" }}
-  {{- range $port := list "client" "quorum" }}
-    {{- if dig $port "enabled" false (get $.Values $section) }}
-      {{- fail (printf "%s.%s.enabled of Bitnami's chart is not supported. Use tls.existingSecret and auth.required. %s" $section $port $see) }}
-    {{- end }}
-  {{- end }}
+{{- $persistence := .Values.persistence }}
+{{- if and $persistence.enabled (or $persistence.existingClaim $persistence.dataLogDir.existingClaim) (gt .Values.replicaCount 1) }}
+  {{- fail (printf "An existingClaim in persistence needs replicaCount=1, found %d. Servers cannot share a volume." .Values.replicaCount) }}
 {{- end }}
-{{- if contains "-Dzookeeper." (.Values.jvmFlags | default "") }}
-  {{- fail "jvmFlags: properties -Dzookeeper.* have no effect here. Use settings instead." }}
+{{- if and .Values.networkPolicy.enabled (not .Values.networkPolicy.allowExternalEgress) (not .Values.networkPolicy.extraEgress) }}
+  {{- fail "networkPolicy.allowExternalEgress=false needs a rule for the Kubernetes API in networkPolicy.extraEgress. The servers read the number of replicas there." }}
+{{- end }}
+{{- if and .Values.ingress.enabled (not .Values.ingress.hostname) }}
+  {{- fail "ingress.enabled needs ingress.hostname." }}
+{{- end }}
+{{- $ports := values .Values.containerPorts }}
+{{- if ne (len $ports) (len (uniq $ports)) }}
+  {{- include "quorate.wrongValue" (list "containerPorts" "different ports" .Values.containerPorts) }}
+{{- end }}
+{{- range $setting, $value := .Values.settings }}
+  {{- if regexMatch "[\r\n]" (print $setting $value) }}{{ include "quorate.wrongValue" (list (print "settings." $setting) "one line" $value) }}{{ end }}
 {{- end }}
 {{- if and .Values.tls.existingSecret .Values.tls.certManager.issuerRef }}
   {{- fail "Expected either tls.existingSecret or tls.certManager.issuerRef, found both." }}
@@ -46,6 +54,15 @@
   {{- end }}
 {{- end }}
 
+{{- /* The servers would not see the newest writes of ZooKeeper. */}}
+{{- if and $persistence.enabled (not $existing) (not .Values.restore.from) }}
+  {{- range $claim, $value := dict "data-log" (.Values.dataLogDir | default $persistence.dataLogDir.existingClaim) "datalog" $persistence.datalog.size }}
+    {{- if and (not $value) (lookup "v1" "PersistentVolumeClaim" $namespace (printf "%s-%s-0" $claim $name)) }}
+      {{- fail (printf "The claim %s-%s-0 may contain the log of ZooKeeper. Set %s as before, or delete the claim." $claim $name (ternary "dataLogDir" "persistence.datalog.size" (eq $claim "data-log"))) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
 {{- /* The servers would found an empty ensemble. */}}
 {{- $restore := lookup "batch/v1" "Job" $namespace (printf "%s-restore" (include "quorate.shortname" .)) }}
 {{- if and $restore (le .Release.Revision 2) (not (dig "status" "succeeded" 0 $restore)) }}
@@ -56,8 +73,8 @@
   {{- if .Release.IsUpgrade }}
     {{- fail (printf "restore.from works only with helm install. To start the restored servers, set it to an empty text. %s" $see) }}
   {{- end }}
-  {{- if not .Values.persistence.enabled }}
-    {{- fail "restore.from needs persistence.enabled." }}
+  {{- if or (not $persistence.enabled) $persistence.existingClaim }}
+    {{- fail "restore.from needs persistence.enabled, and no persistence.existingClaim." }}
   {{- end }}
   {{- range until 9 }}
     {{- if lookup "v1" "PersistentVolumeClaim" $namespace (printf "data-%s-%d" $name .) }}

@@ -1,3 +1,4 @@
+{{- include "quorate.readValues" . }}
 {{- /*
 A restore is an installation of its own, without servers. An init container would restore again when
 pod 0 loses its volume, and all pods would need the volume of the backups.
@@ -31,6 +32,6 @@ spec:
             - { name: data, mountPath: /data }
       volumes:
         - name: backups
-          persistentVolumeClaim: { claimName: {{ $.Values.restore.existingClaim | default (include "quorate.backupClaim" $) }} }
+          persistentVolumeClaim: { claimName: {{ $.Values.restore.existingClaim | default (include "quorate.backupClaim" $) | quote }} }
         - { name: data, persistentVolumeClaim: { claimName: {{ $claim }} } }
 {{- end }}

@@ -1,11 +1,32 @@
+{{- include "quorate.readValues" . }}
 {{- $name := include "quorate.fullname" . }}
 {{- $domain := include "quorate.domain" . }}
 {{- $selector := include "quorate.selector" (list . "server") | fromYaml }}
 {{- $ports := .Values.containerPorts }}
-{{- $runs := not .Values.diagnosticMode.enabled -}}
+{{- $runs := not .Values.diagnosticMode.enabled }}
+{{- $persistence := .Values.persistence }}
+{{- /* The volumes by their names. Bitnami's and Pinot's charts can have a second one for ZooKeeper's log. */}}
+{{- $volumes := dict "data" $persistence }}
+{{- $shared := pick $persistence "storageClass" "accessModes" }}
+{{- if not $persistence.enabled }}
+{{- else if or .Values.dataLogDir $persistence.dataLogDir.existingClaim }}
+  {{- $_ := set $volumes "data-log" (merge dict $persistence.dataLogDir $shared) }}
+{{- else if $persistence.datalog.size }}
+  {{- $_ := set $volumes "datalog" (merge dict $persistence.datalog $shared) }}
+{{- end }}
+{{- $mounts := list }}
+{{- $claims := dict }}
+{{- range $volume, $spec := $volumes }}
+  {{- $mounts = append $mounts (dict "name" $volume "mountPath" (ternary "/data" "/datalog" (eq $volume "data"))) }}
+  {{- if and $persistence.enabled (not $spec.existingClaim) }}{{ $_ := set $claims $volume $spec }}{{ end }}
+{{- end }}
+{{- /* Helm shows no notes of a dependency. */}}
+{{- $remarks := dict }}
+{{- with .Unused }}{{ $_ := set $remarks "quorate.io/values-without-effect" (join ", " .) }}{{ end }}
+{{- with .Warnings }}{{ $_ := set $remarks "quorate.io/warnings" (join " " .) }}{{ end }}
 apiVersion: v1
 kind: ConfigMap
-{{ include "quorate.metadata" (dict "root" . "name" $name) }}
+{{ include "quorate.metadata" (dict "root" . "name" $name "annotations" $remarks) }}
 data:
   quorate.conf: | {{- include "quorate.config" . | trim | nindent 4 }}
 ---
@@ -14,7 +35,13 @@ kind: StatefulSet
 {{ include "quorate.metadata" (dict "root" . "name" $name "annotations" (dict "quorate.io/first-server" (include "quorate.firstServer" .) "quorate.io/secrets" (include "quorate.secrets" .))) }}
 spec:
   replicas: {{ if .Values.restore.from }}0{{ else }}{{ int .Values.replicaCount }}{{ end }}
-  serviceName: {{ $name }}-headless
+  serviceName: {{ include "quorate.headless" . | quote }}
+  revisionHistoryLimit: {{ .Values.revisionHistoryLimit }}
+  updateStrategy:
+    type: {{ .Values.updateStrategy.type }}
+    {{- if eq .Values.updateStrategy.type "RollingUpdate" }}
+    rollingUpdate: {{ toJson .Values.updateStrategy.rollingUpdate }}
+    {{- end }}
   # A new ensemble needs all its servers before one of them is ready.
   podManagementPolicy: Parallel
   # A server that has lost its volume serves a moment before it votes again.
@@ -28,26 +55,35 @@ spec:
         {{- $annotations := dict "checksum/config" (include "quorate.config" . | sha256sum) "kubectl.kubernetes.io/default-container" "quorate" }}
         {{- merge $annotations .Values.podAnnotations | toYaml | nindent 8 }}
     spec:
-      serviceAccountName: {{ $name }}
+      serviceAccountName: {{ include "quorate.account" . | quote }}
+      automountServiceAccountToken: true
       # A restart takes seconds. When the StatefulSet shrinks, a pod waits up to four minutes for its removal.
       terminationGracePeriodSeconds: {{ ternary 300 1 $runs }}
       {{- include "quorate.podFields" . | nindent 6 }}
-      {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $selector) }}
-      {{- if .Values.affinity }}
-      affinity: {{ toJson .Values.affinity }}
-      {{- else if eq .Values.podAntiAffinityPreset "hard" }}
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution: [{{ toJson $term }}]
-      {{- else if .Values.podAntiAffinityPreset }}
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: {{ toJson $term }} }]
-      {{- end }}
-      {{- $zones := dict "topologyKey" "topology.kubernetes.io/zone" "maxSkew" 1 "whenUnsatisfiable" "ScheduleAnyway" "labelSelector" $term.labelSelector }}
+      affinity: {{ include "quorate.affinity" . }}
+      {{- $zones := dict "topologyKey" "topology.kubernetes.io/zone" "maxSkew" 1 "whenUnsatisfiable" "ScheduleAnyway" "labelSelector" (dict "matchLabels" $selector) }}
       topologySpreadConstraints: {{ .Values.topologySpreadConstraints | default (list $zones) | toJson }}
-      {{- with .Values.initContainers }}
-      initContainers: {{- toYaml . | nindent 8 }}
+      {{- if or .Values.volumePermissions.enabled .Values.initContainers }}
+      initContainers:
+        {{- if .Values.volumePermissions.enabled }}
+        {{- $ids := merge dict .Values.containerSecurityContext .Values.podSecurityContext }}
+        # For storage that ignores fsGroup.
+        - name: volume-permissions
+          image: {{ include "quorate.image" . | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          securityContext:
+            runAsUser: 0
+            runAsNonRoot: false
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL], add: [CHOWN, DAC_OVERRIDE] }
+          resources: {{ include "quorate.resources" . }}
+          args: [find, {{ range $mounts }}{{ .mountPath }}, {{ end }}-name, .snapshot, -prune, -o, -exec, chown, -h, "{{ dig "runAsUser" 1000 $ids }}:{{ dig "fsGroup" 0 $ids }}", "{}", +]
+          volumeMounts: {{ toJson $mounts }}
+        {{- end }}
+        {{- with .Values.initContainers }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       {{- end }}
       containers:
         - name: quorate
@@ -55,8 +91,8 @@ spec:
           resources: {{ include "quorate.resources" . }}
           {{- if $runs }}
           args: [quorate, server, --container, --stateful-set, {{ include "quorate.firstServer" . | quote }}]
-          {{- /* The admin port answers only after the server has read its log, which can take minutes. */}}
-          {{- include "quorate.probe" (list . "startupProbe" "/live" (dict "periodSeconds" 2 "failureThreshold" 300)) | nindent 10 }}
+          {{- /* The admin port answers only after the server has read its log, or has taken over from ZooKeeper. */}}
+          {{- include "quorate.probe" (list . "startupProbe" "/live" dict) | nindent 10 }}
           {{- include "quorate.probe" (list . "livenessProbe" "/live" (dict "periodSeconds" 10 "failureThreshold" 6)) | nindent 10 }}
           {{- include "quorate.probe" (list . "readinessProbe" "/ready" (dict "periodSeconds" 2 "failureThreshold" 3)) | nindent 10 }}
           lifecycle:
@@ -83,6 +119,15 @@ spec:
             {{- with .Values.extraEnvVars }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+          {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}
+          envFrom:
+            {{- with .Values.extraEnvVarsCM }}
+            - configMapRef: { name: {{ quote . }} }
+            {{- end }}
+            {{- with .Values.extraEnvVarsSecret }}
+            - secretRef: { name: {{ quote . }} }
+            {{- end }}
+          {{- end }}
           ports:
             - { name: client, containerPort: {{ $ports.client }} }
             - { name: follower, containerPort: {{ $ports.follower }} }
@@ -91,7 +136,7 @@ spec:
             - { name: metrics, containerPort: {{ $ports.metrics }} }
             {{- end }}
           volumeMounts:
-            - { name: data, mountPath: /data }
+            {{- toYaml $mounts | nindent 12 }}
             - { name: config, mountPath: /conf }
             - { name: secrets, mountPath: /secrets }
             - { name: tmp, mountPath: /tmp }
@@ -102,24 +147,32 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       volumes:
-        - { name: config, configMap: { name: {{ $name }} } }
+        - { name: config, configMap: { name: {{ quote $name }} } }
         - {{ include "quorate.secretsVolume" (list . (list "peer.secret" "users" "admin.token") (list "ca.crt" "tls.crt" "tls.key")) | indent 10 | trim }}
         - { name: tmp, emptyDir: {} }
-        {{- if not .Values.persistence.enabled }}
-        - { name: data, emptyDir: {} }
+        {{- range $volume, $spec := $volumes }}
+        {{- if not $persistence.enabled }}
+        - { name: {{ $volume }}, emptyDir: {} }
+        {{- else if $spec.existingClaim }}
+        - { name: {{ $volume }}, persistentVolumeClaim: { claimName: {{ quote $spec.existingClaim }} } }
+        {{- end }}
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-  {{- if .Values.persistence.enabled }}
+  {{- if $claims }}
   # The claims stay when the StatefulSet shrinks. Deleting them would erase all data at zero replicas.
   volumeClaimTemplates:
+    {{- range $volume, $spec := $claims }}
     - metadata:
-        name: data
-        {{- with .Values.persistence.annotations }}
-        annotations: {{- toYaml . | nindent 10 }}
+        name: {{ $volume }}
+        {{- range $field := list "annotations" "labels" }}
+        {{- with get $persistence $field }}
+        {{ $field }}: {{ toJson . }}
         {{- end }}
-      spec: {{- include "quorate.claimSpec" (list . .Values.persistence) | nindent 8 }}
+        {{- end }}
+      spec: {{- include "quorate.claimSpec" (list $ $spec) | nindent 8 }}
+    {{- end }}
   {{- end }}
 {{- if .Values.pdb.create }}
 ---
@@ -127,7 +180,10 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 {{ include "quorate.metadata" (dict "root" . "name" $name) }}
 spec:
-  maxUnavailable: 1
+  {{- /* A budget can forbid all evictions, but never allows two at a time. */}}
+  {{- $pdb := .Values.pdb }}
+  {{- $wantsAll := or (eq $pdb.minAvailable "100%") (ge (atoi $pdb.minAvailable) (max 1 .Values.replicaCount)) }}
+  maxUnavailable: {{ ternary 0 1 (or $wantsAll (has $pdb.maxUnavailable (list "0" "0%"))) }}
   selector:
     matchLabels: {{- toYaml $selector | nindent 6 }}
 {{- end }}

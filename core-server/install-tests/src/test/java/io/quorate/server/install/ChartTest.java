@@ -3,14 +3,23 @@ package io.quorate.server.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code helm template} makes of the chart. Comments name faults of other charts. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -20,15 +29,18 @@ class ChartTest {
           + " backup.enabled=true,metrics.enabled=true,auth.existingSecret=s,tls.certManager.issuerRef.name=ca"
           + " --api-versions monitoring.coreos.com/v1 ";
 
+  private static final Path VALUES = Path.of("src/test/resources/values").toAbsolutePath();
+  private static final YAMLMapper YAML = new YAMLMapper();
+
   private final Shell shell = new Shell("chart");
 
   /** Returns the resources by {@code KIND/NAME}. */
   private Map<String, JsonNode> render(String arguments) throws IOException {
     Map<String, JsonNode> resources = new HashMap<>();
     for (JsonNode each :
-        new YAMLMapper()
-            .readerFor(JsonNode.class)
-            .<JsonNode>readValues(shell.run("helm template " + arguments))
+        YAML.readerFor(JsonNode.class)
+            .<JsonNode>readValues(
+                shell.run("helm template " + arguments + " 2>errors || { cat errors; false; }"))
             .readAll()) {
       resources.put(each.path("kind").asText() + "/" + each.at("/metadata/name").asText(), each);
     }
@@ -167,8 +179,9 @@ class ChartTest {
     assertThat(
             shell
                 .run(
-                    "ZOO_CONF_DIR=config QUORATE_SERVER_ID=1 QUORATE_ENSEMBLE_SERVERS=1@n1:2888"
-                        + " quorate server --container --check-config")
+                    "ZOO_DATA_DIR=data ZOO_CONF_DIR=config QUORATE_SERVER_ID=1"
+                        + " QUORATE_ENSEMBLE_SERVERS=1@n1:2888 quorate server --container"
+                        + " --check-config")
                 .lines())
         .contains(
             "session.timeout.max = 40s",
@@ -203,19 +216,187 @@ class ChartTest {
       delimiter = '|',
       textBlock =
           """
-          --set replicas=5                                  | replicas
-          --set podManagementPolicy=OrderedReady            | Parallel
-          --set persistence.size=256Mi                      | /persistence/size
-          --set persistence.existingClaim=old               | existingClaim
-          --set pdb.maxUnavailable=2                        | maxUnavailable
-          --set auth.client.enabled=true                    | auth.client.enabled
-          --set tls.quorum.enabled=true                     | tls.quorum.enabled
-          --set image.repository=bitnamilegacy/zookeeper    | expected an image of Quorate
+          --set replicas=5                                  | Use replicaCount
+          --set persistence.size=256Mi                      | persistence.size: expected at least 1G
+          --set persistence.existingClaim=old               | needs replicaCount=1
+          --set auth.enabled=true                           | auth.enabled is not supported
+          --set auth.client.enabled=true                    | auth.client.enabled is not supported
+          --set auth.requierd=true                          | Check its spelling
+          --set sasl.enabled=true                           | may be unsafe
+          --set allowAnonymousLogin=false                   | needs auth.required
+          --set tls.quorum.enabled=true                     | tls.quorum.enabled is not supported
+          --set configuration=clientPort=1                  | Write its settings
+          --set networkPolicy.allowExternalEgress=false     | Kubernetes API
+          --set ingress.enabled=true                        | needs ingress.hostname
           --set jvmFlags=-Dzookeeper.skipACL=yes            | Use settings instead
           --set-json 'settings={"server.id":1}'             | server.id
           --set restore.from=latest --is-upgrade            | only with helm install
+          --set 'extraEnvVars[0].name=ZOO_ENABLE_AUTH,extraEnvVars[0].value=yes' | ZOO_ENABLE_AUTH
+          --set-json 'podLabels={"a":"{{ .Values.b.c }}"}'  | cannot evaluate
+          --set auth=false                                  | auth: expected a mapping
+          --set replicaCount=three                          | expected a whole number from 0 to 9
+          --set metrics.enabled.a=b                         | expected true or false
+          --set 'clusterDomain={a}'                         | expected a text
+          --set 'metrics.selector=a: b'                     | expected label matchers
+          --set logLevel=7                                  | expected one of
+          --set 'resources={a}'                             | resources: expected a mapping
+          --set podLabels.a.b=c                             | podLabels.a: expected a text
+          --set sidecars=7                                  | expected a list of mappings
           """)
   void valueThatWouldNotWork_isRefused(String arguments, String message) {
-    assertThat(shell.fail("helm template q chart " + arguments)).contains(message);
+    assertThat(shell.fail("helm template q chart " + arguments))
+        .contains("execution error at", message);
+  }
+
+  static List<Path> valuesOfOtherCharts() throws IOException {
+    try (Stream<Path> files = Files.list(VALUES)) {
+      return files.sorted().toList();
+    }
+  }
+
+  /** The chart is a dependency here, as it is in these charts. */
+  @ParameterizedTest
+  @MethodSource("valuesOfOtherCharts")
+  void valuesOfAnotherChart_areAccepted(Path file) throws IOException {
+    ObjectNode values = (ObjectNode) YAML.readTree(file.toFile());
+    shell.write("parent/values.yaml", "zookeeper: " + values);
+    shell.write(
+        "parent/Chart.yaml",
+        """
+        { apiVersion: v2, name: a, version: 1.0.0,
+          dependencies: [{ name: quorate, alias: zookeeper, version: "*" }] }
+        """);
+    shell.run("mkdir -p parent/charts; cp -r chart parent/charts");
+
+    Map<String, JsonNode> resources = render("a parent --set zookeeper.metrics.enabled=true");
+
+    String name = values.path("nameOverride").asText();
+    JsonNode spec =
+        resources.get("StatefulSet/a-" + (name.isEmpty() ? "zookeeper" : name)).path("spec");
+    JsonNode server = spec.at("/template/spec/containers/0");
+    assertThat(spec.path("replicas").asInt()).isEqualTo(values.path("replicaCount").asInt(3));
+    assertThat(spec.at("/template/spec/automountServiceAccountToken").asBoolean()).isTrue();
+    assertThat(server.path("image").asText()).startsWith("quorate:");
+    assertThat(server.at("/startupProbe/failureThreshold").asInt()).isEqualTo(1800);
+    assertThat(resources.values())
+        .filteredOn(each -> each.path("kind").asText().equals("Service"))
+        .noneMatch(each -> each.toString().contains("{{"));
+  }
+
+  /** Replaces each rule of {@code value-rules.yaml}, or each value, by the result of a function. */
+  private static JsonNode replace(JsonNode section, UnaryOperator<JsonNode> function) {
+    if (!section.isObject()) {
+      return function.apply(section);
+    }
+    ObjectNode result = YAML.createObjectNode();
+    section
+        .properties()
+        .forEach(each -> result.set(each.getKey(), replace(each.getValue(), function)));
+    return result;
+  }
+
+  private Map<String, JsonNode> renderWith(JsonNode values) throws IOException {
+    shell.write("given.json", values.toString());
+    return render(
+        "q chart -f given.json "
+            + ALL
+            + "--set"
+            + " podAntiAffinityPreset=soft,podSecurityContext.runAsUser=1000,podSecurityContext.fsGroup=1000,podSecurityContext.fsGroupChangePolicy=OnRootMismatch");
+  }
+
+  /** This also keeps the defaults of the rules equal to those of {@code values.yaml}. */
+  @ParameterizedTest
+  @ValueSource(strings = {"null", "''", "{}", "[]"})
+  void emptyValues_getTheirDefaults(String text) throws IOException {
+    JsonNode empty = YAML.readTree(text);
+    // Jackson does not resolve the aliases of that file, so they count as single values.
+    JsonNode rules =
+        YAML.readTree(shell.directory.resolve("chart/files/value-rules.yaml").toFile());
+    ObjectNode sections = YAML.createObjectNode();
+    rules.path("rules").fieldNames().forEachRemaining(name -> sections.set(name, empty));
+    // Helm cannot add the values of renderWith to anything but a mapping.
+    sections.remove(List.of("backup", "metrics", "auth", "tls", "podSecurityContext", "global"));
+    ObjectNode values = (ObjectNode) replace(rules.path("rules"), rule -> empty);
+    values.remove("podSecurityContext");
+    values.withObject("/tls/certManager").remove("issuerRef");
+    Map<String, JsonNode> usual = renderWith(YAML.createObjectNode());
+
+    assertThat(renderWith(values)).isEqualTo(usual);
+    assertThat(renderWith(sections)).isEqualTo(usual);
+  }
+
+  @Test
+  void numbersAndSwitches_mayBeTexts() throws IOException {
+    JsonNode values = YAML.readTree(shell.directory.resolve("chart/values.yaml").toFile());
+
+    assertThat(
+            renderWith(
+                replace(
+                    values, each -> each.isValueNode() ? TextNode.valueOf(each.asText()) : each)))
+        .isEqualTo(renderWith(values));
+  }
+
+  @Test
+  void valuesOfBitnami_haveTheirEffect_orAreNamed() throws IOException {
+    shell.write(
+        "given.yaml",
+        """
+        fullnameOverride: q
+        image: { repository: localhost/quorate }
+        dataLogDir: /bitnami/zookeeper/log
+        volumePermissions: { enabled: true }
+        serviceAccount: { create: false, name: ours }
+        service: { port: 2182, type: LoadBalancer, loadBalancerSourceRanges: [10.0.0.0/8] }
+        pdb: { maxUnavailable: 2 }
+        podManagementPolicy: OrderedReady
+        podLabels: { of: '{{ include "common.names.fullname" . }}-{{ .Release.Name }}', size: 1000000 }
+        tolerations: "- { key: a }"
+        extraEnvVars: [{ name: ZOO_TICK_TIME, value: "5" }]
+        """);
+    Map<String, JsonNode> resources =
+        render("a chart -f %s/bitnami-zookeeper-13.yaml -f given.yaml".formatted(VALUES));
+    JsonNode set = resources.get("StatefulSet/q").path("spec");
+    JsonNode pod = set.at("/template/spec");
+
+    assertThat(pod.at("/containers/0/image").asText()).startsWith("localhost/quorate:0.");
+    assertThat(set.path("volumeClaimTemplates").findValuesAsText("name"))
+        .containsExactly("data", "data-log");
+    assertThat(pod.at("/containers/0/volumeMounts").findValuesAsText("mountPath"))
+        .contains("/datalog");
+    assertThat(pod.at("/initContainers/0/args"))
+        .map(JsonNode::asText)
+        .contains("/datalog", "1001:1001");
+    assertThat(resources.keySet()).noneMatch(key -> key.startsWith("ServiceAccount/"));
+    assertThat(resources.get("RoleBinding/q").at("/subjects/0/name").asText())
+        .isEqualTo(pod.path("serviceAccountName").asText())
+        .isEqualTo("ours");
+    assertThat(resources.get("Service/q")).asString().contains("2182", "10.0.0.0/8");
+    assertThat(resources.get("PodDisruptionBudget/q").at("/spec/maxUnavailable").asInt())
+        .isEqualTo(1);
+    assertThat(set.path("podManagementPolicy").asText()).isEqualTo("Parallel");
+    assertThat(set.at("/template/metadata/labels")).asString().contains("\"q-a\"", "\"1000000\"");
+    assertThat(pod.at("/tolerations/0/key").asText()).isEqualTo("a");
+    assertThat(pod).asString().doesNotContain("ZOO_TICK_TIME");
+    assertThat(resources.get("ConfigMap/q").at("/metadata/annotations"))
+        .asString()
+        .contains("podManagementPolicy", "ZOO_TICK_TIME", "image.tag");
+  }
+
+  @Test
+  void ingress_publishesOnlyTheConsoleOfOneServer_withTls() throws IOException {
+    assertThat(render("q chart")).doesNotContainKey("Ingress/q-quorate-console");
+    Map<String, JsonNode> resources =
+        render("q chart --set ingress.enabled=true,ingress.hostname=q.example.com");
+    JsonNode ingress = resources.get("Ingress/q-quorate-console").path("spec");
+
+    assertThat(ingress.findValuesAsText("path")).containsExactly("/", "/console");
+    assertThat(ingress.findValuesAsText("pathType")).containsExactly("Exact", "Prefix");
+    assertThat(ingress.at("/tls/0/hosts/0").asText()).isEqualTo("q.example.com");
+    assertThat(resources.get("Service/q-quorate-console").at("/spec/selector"))
+        .asString()
+        .contains("q-quorate-0");
+    assertThat(resources.get("ConfigMap/q-quorate"))
+        .asString()
+        .contains("q.example.com", "auth.viewers");
   }
 }

@@ -1,0 +1,5 @@
+{{- include "quorate.readValues" . }}
+{{- range .Values.extraDeploy }}
+---
+{{ toYaml . }}
+{{- end }}
