@@ -60,9 +60,10 @@ public record QuorateProperties(
   /**
    * Settings of the lock registry.
    *
-   * @param path Path that contains the locks of the LockRegistry.
+   * @param path Path that contains the locks of the LockRegistry. The default is /NAME/locks with
+   *     the application name, or /locks without one.
    */
-  public record Locks(@DefaultValue("/locks") String path) {}
+  public record Locks(@Nullable String path) {}
 
   /**
    * Settings of the leader election.
