@@ -79,7 +79,9 @@ class ReadmeTest {
       assertThat(calls).containsExactly("charged", "refused");
 
       type.getMethod("others", Quorate.class).invoke(readme, Quorate.on(client));
-      Quorate.on(client).config("/config/limits", Json.of(Map.class)).set(Map.of("max", 200));
+      Quorate.on(client)
+          .config("/config/billing/limits", Json.of(Map.class))
+          .set(Map.of("max", 200));
       List<String> expected = List.of("elected", "max 200", "http://10.0.0.7:8080");
       ensemble.await(
           "the calls " + expected, Duration.ofMinutes(1), () -> calls.containsAll(expected));

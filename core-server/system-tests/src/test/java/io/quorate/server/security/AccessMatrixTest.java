@@ -512,9 +512,10 @@ class AccessMatrixTest {
 
   /** Attacks a znode with the plain client, which ignores the rules of its recipe. */
   private void assertProtected(String znode) throws Exception {
+    String root = znode.startsWith("/services/") ? "/services/billing" : "/billing";
     assertThat(owner.client().getAcl(znode).acl())
         .as(znode)
-        .isEqualTo(owner.client().getAcl("/billing").acl());
+        .isEqualTo(owner.client().getAcl(root).acl());
     for (Actor actor : EnumSet.of(Actor.READER, Actor.NEIGHBOUR, Actor.VIEWER)) {
       QuorateClient client = clients.get(actor).client();
       List<Future<?>> attacks =

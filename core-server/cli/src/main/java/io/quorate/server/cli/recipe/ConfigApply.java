@@ -11,6 +11,7 @@ import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.StoredValue;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
+import io.quorate.server.cli.znode.TenantConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -109,6 +110,9 @@ final class ConfigApply {
         next.remove(key);
       } else {
         draft.put(key, data);
+        if (differs) {
+          TenantConfig.warnIfShared(quorate, releases.pathOf(key));
+        }
         next.put(key, differs || value == null ? LastApply.NOW : value.stat().mzxid());
       }
       if (differs && !last.matches(key, value)) {

@@ -15,6 +15,7 @@ import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
+import io.quorate.server.cli.znode.TenantConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -128,6 +129,7 @@ public record ConfigCommand(QuorateCommand quorate) {
       throws IOException, InterruptedException {
     byte[] data = input.required(quorate.context());
     Releases releases = releases(input.path());
+    TenantConfig.warnIfShared(quorate, releases.root());
     return options.run(quorate, releases, releases.draft().put("", data));
   }
 

@@ -3,15 +3,9 @@ package io.quorate.server.cli.security;
 import static io.quorate.server.statemachine.QuotaLimits.NONE;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.quorate.client.CreateOptions;
-import io.quorate.client.NoNodeException;
-import io.quorate.client.NodeExistsException;
-import io.quorate.client.NotEmptyException;
-import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
-import io.quorate.data.Mirror;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.access.Access;
 import io.quorate.server.access.AclRules;
@@ -21,7 +15,6 @@ import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
-import io.quorate.server.cli.znode.Subtree;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.Quantity;
 import io.quorate.server.statemachine.QuotaLimits;
@@ -35,23 +28,29 @@ import picocli.CommandLine.Parameters;
 
 /**
  * {@code quorate tenant}. A tenant is a znode right below the root that has a quota. Its access
- * control list names its owners and readers, so nothing else is stored.
+ * control list names its owners and readers. {@link TenantZnodes} has its other subtrees.
  */
 @Command(
     name = "tenant",
-    header = "Give an application a subtree of its own",
+    header = "Give an application its locks, configuration and service",
     footer = "quorate tenant add billing --owner user:billing",
     description = {
-      "Gives each application a subtree of its own, with owners, readers and a quota.",
+      "Gives each application a subtree with a quota, private configuration and a service name.",
       "These commands need the role admin."
     })
 @Traits(group = Traits.Group.SECURITY)
 public record TenantCommand(QuorateCommand quorate) {
+  private static final int ZNODES = 100_000;
+  private static final int MIB = 16;
+  private static final QuotaLimits DEFAULT_LIMITS =
+      new QuotaLimits(NONE, NONE, ZNODES, (long) MIB << 20);
   private static final String JSON = "Print a JSON object for each tenant.";
 
   /** A limit of -1 is no limit. {@code others} has the entries of neither owners nor readers. */
   record Tenant(
       String name,
+      String config,
+      String service,
       List<String> owners,
       List<String> readers,
       List<String> others,
@@ -62,10 +61,14 @@ public record TenantCommand(QuorateCommand quorate) {
 
   @Command(
       name = "add",
-      header = "Create a tenant",
+      header = "Create a tenant, or add owners and readers",
       footer = "quorate tenant add billing --owner user:billing --reader user:reports",
       description = {
-        "Creates the znode /NAME with its access control list and its quota, in one transaction.",
+        "The owners get /NAME for locks, elections and data. They can read /config/NAME, and"
+            + " register the service NAME. Every client can read the rest of /config, and find"
+            + " services.",
+        "For an existing tenant, the command adds the owners and readers, also to existing znodes."
+            + " It is safe to repeat.",
         "An identity is SCHEME:ID, for example user:billing or x509:CN=billing."
       })
   void add(
@@ -74,50 +77,48 @@ public record TenantCommand(QuorateCommand quorate) {
               names = "--owner",
               paramLabel = "IDENTITY",
               required = true,
-              description = "Gets all permissions. Repeat the option for several owners.")
+              description = "A login of the application. Repeat the option for several owners.")
           List<String> owners,
       @Option(
               names = "--reader",
               paramLabel = "IDENTITY",
-              description = "May read and watch. Repeat the option for several readers.")
+              description = "May read and watch /NAME. Repeat the option for several readers.")
           @Nullable List<String> readers,
       @Option(
               names = "--znodes",
               paramLabel = "N",
-              defaultValue = "100000",
-              description = "Maximum number of znodes; default ${DEFAULT-VALUE}.")
-          String znodes,
+              description = "Maximum number of znodes; default " + ZNODES + " for a new tenant.")
+          @Nullable String znodes,
       @Option(
               names = "--bytes",
               paramLabel = "SIZE",
-              defaultValue = "16MiB",
-              description = "Maximum size of all data; default ${DEFAULT-VALUE}.")
-          String bytes)
+              description = "Maximum size of all data; default " + MIB + "MiB for a new tenant.")
+          @Nullable String bytes)
       throws InterruptedException {
-    String path = pathOf(name);
-    List<Acl> acl = new ArrayList<>();
-    owners.forEach(owner -> acl.add(new Acl(Acl.ALL, identity("--owner", owner))));
-    if (readers != null) {
-      readers.forEach(reader -> acl.add(new Acl(Acl.READ, identity("--reader", reader))));
-    }
-    Quantity unit = bytes.matches("[0-9_]+") ? Quantity.NUMBER : Quantity.SIZE;
-    QuotaLimits limits =
-        new QuotaLimits(
-            NONE, NONE, limit("--znodes", Quantity.NUMBER, znodes), limit("--bytes", unit, bytes));
-    QuorateClient client = connectAsAdmin();
-    List<Op> ops = QuotaCommand.changes(client, SystemPaths.QUOTAS + path, limits);
-    ops.add(Op.create(path, null, CreateOptions.DEFAULT.withAcl(acl)));
-    try {
-      client.multi(ops);
-    } catch (NodeExistsException e) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          path
-              + " exists already, and nothing was changed. Choose another name, or change it with"
-              + " quorate set-acl and quorate quota set");
-    }
-    print(read(client, path));
-    warnIfRootIsOpen(client);
+    String tenantName = nameOf(name);
+    List<Identity> ownerIds = owners.stream().map(it -> identity("--owner", it)).toList();
+    List<Identity> readerIds =
+        readers == null ? List.of() : readers.stream().map(it -> identity("--reader", it)).toList();
+    long znodesMax = znodes == null ? NONE : limit("--znodes", Quantity.NUMBER, znodes);
+    long bytesMax =
+        bytes == null
+            ? NONE
+            : limit("--bytes", bytes.matches("[0-9_]+") ? Quantity.NUMBER : Quantity.SIZE, bytes);
+    TenantZnodes tenant = new TenantZnodes(connectAsAdmin(), tenantName);
+    tenant.add(
+        ownerIds,
+        readerIds,
+        old -> {
+          QuotaLimits base = old.equals(QuotaLimits.parse(null)) ? DEFAULT_LIMITS : old;
+          return new QuotaLimits(
+              base.count(),
+              base.bytes(),
+              znodesMax == NONE ? base.countHard() : znodesMax,
+              bytesMax == NONE ? base.bytesHard() : bytesMax);
+        },
+        this::warn);
+    print(read(tenant));
+    warnAboutOpenFolders(tenant.client());
   }
 
   @Command(
@@ -130,8 +131,9 @@ public record TenantCommand(QuorateCommand quorate) {
     QuorateClient client = connectAsAdmin();
     List<Tenant> tenants = new ArrayList<>();
     for (String name : client.children(SystemPaths.QUOTAS).names()) {
-      if (isTenant(client, "/" + name)) {
-        tenants.add(read(client, "/" + name));
+      TenantZnodes tenant = new TenantZnodes(client, name);
+      if (TenantZnodes.isValidName(name) && tenant.exists()) {
+        tenants.add(read(tenant));
       }
     }
     if (json) {
@@ -150,7 +152,7 @@ public record TenantCommand(QuorateCommand quorate) {
                       tenant.owners().isEmpty() ? "-" : String.join("; ", tenant.owners())))
           .forEach(quorate::print);
     }
-    warnIfRootIsOpen(client);
+    warnAboutOpenFolders(client);
   }
 
   @Command(
@@ -162,15 +164,15 @@ public record TenantCommand(QuorateCommand quorate) {
       @Parameters(paramLabel = "NAME") String name,
       @Option(names = "--json", description = JSON) boolean json)
       throws InterruptedException {
-    String path = pathOf(name);
-    QuorateClient client = connectAsAdmin();
-    if (!isTenant(client, path)) {
-      throw unknown(path);
+    String tenantName = nameOf(name);
+    TenantZnodes tenant = new TenantZnodes(connectAsAdmin(), tenantName);
+    if (!tenant.exists()) {
+      throw unknown(tenant.path());
     }
     if (json) {
-      printJson(read(client, path));
+      printJson(read(tenant));
     } else {
-      print(read(client, path));
+      print(read(tenant));
     }
   }
 
@@ -178,7 +180,9 @@ public record TenantCommand(QuorateCommand quorate) {
       name = "remove",
       header = "Delete a tenant",
       footer = "quorate tenant remove billing",
-      description = "Deletes the znode of a tenant, its policies and its quotas.")
+      description =
+          "Deletes the znode and the service of a tenant, with their policies and quotas. Its"
+              + " configuration stays, but its owners can no longer read it.")
   void remove(
       @Parameters(paramLabel = "NAME") String name,
       @Option(
@@ -186,36 +190,12 @@ public record TenantCommand(QuorateCommand quorate) {
               description = "Also delete its data. After an error, repeat the command.")
           boolean recursive)
       throws InterruptedException {
-    String path = pathOf(name);
-    QuorateClient client = connectAsAdmin();
-    if (client.exists(SystemPaths.QUOTAS + path + SystemPaths.LIMITS).isEmpty()) {
-      throw unknown(path);
+    String tenantName = nameOf(name);
+    TenantZnodes tenant = new TenantZnodes(connectAsAdmin(), tenantName);
+    if (!tenant.hasQuota(tenant.path())) {
+      throw unknown(tenant.path());
     }
-    // The quota goes last: it limits the owners until the end, and lets a second attempt continue.
-    try {
-      if (recursive) {
-        client.setAcl(path, Acl.CLOSED); // running applications must not create their znodes again
-        deletePolicies(client, path);
-        new Subtree(client, path).delete();
-      } else {
-        client.delete(path);
-      }
-    } catch (NotEmptyException e) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          path + " has data, and nothing was changed. Use --recursive to delete it");
-    } catch (NoNodeException e) {
-      // An earlier attempt has deleted it.
-    }
-    deletePolicies(client, path);
-    new Subtree(client, SystemPaths.QUOTAS + path).delete();
-  }
-
-  private static void deletePolicies(QuorateClient client, String tenant)
-      throws InterruptedException {
-    for (String subject : new Subtree(client, tenant).policies()) {
-      client.delete(Mirror.policyOf(subject));
-    }
+    tenant.remove(recursive);
   }
 
   private QuorateClient connectAsAdmin() throws InterruptedException {
@@ -230,28 +210,37 @@ public record TenantCommand(QuorateCommand quorate) {
     return client;
   }
 
-  private void warnIfRootIsOpen(QuorateClient client) throws InterruptedException {
+  private void warnAboutOpenFolders(QuorateClient client) throws InterruptedException {
     if (Access.isOpenToChanges(client.getAcl(ZnodePath.ROOT).acl())) {
-      quorate
-          .context()
-          .err()
-          .println(
-              "warning: every client can change /, and can store data there without a quota."
-                  + " Close it with: quorate set-acl / world:anyone:");
+      warn(
+          "every client can change /, and can store data there without a quota."
+              + " Close it with: quorate set-acl / world:anyone:");
+    }
+    for (String folder : TenantZnodes.SHARED) {
+      if (client.exists(folder).isPresent()
+          && Access.isOpenToChanges(client.getAcl(folder).acl())) {
+        warn(
+            ("every client can change %s, and can take the names of tenants there."
+                    + " Close it with: quorate set-acl %s world:anyone:r")
+                .formatted(folder, folder));
+      }
     }
   }
 
-  private static boolean isTenant(QuorateClient client, String path) throws InterruptedException {
-    return client.exists(SystemPaths.QUOTAS + path + SystemPaths.LIMITS).isPresent()
-        && client.exists(path).isPresent();
+  private void warn(String text) {
+    quorate.context().err().println("warning: " + text);
   }
 
-  private static Tenant read(QuorateClient client, String path) throws InterruptedException {
+  private static Tenant read(TenantZnodes tenant) throws InterruptedException {
+    QuorateClient client = tenant.client();
+    String path = tenant.path();
     List<Acl> acl = Access.masked(client.getAcl(path).acl());
-    QuotaLimits limits = QuotaCommand.read(client, SystemPaths.QUOTAS + path + SystemPaths.LIMITS);
+    QuotaLimits limits = tenant.limitsOf(path);
     QuotaLimits used = QuotaCommand.read(client, SystemPaths.QUOTAS + path + SystemPaths.USAGE);
     return new Tenant(
-        ZnodePath.name(path),
+        tenant.name(),
+        tenant.config(),
+        tenant.service(),
         identities(acl, Acl.ALL),
         identities(acl, Acl.READ),
         acl.stream()
@@ -274,6 +263,8 @@ public record TenantCommand(QuorateCommand quorate) {
   private void print(Tenant tenant) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("path", "/" + tenant.name()));
+    rows.add(List.of("config", tenant.config()));
+    rows.add(List.of("service", tenant.service()));
     tenant.owners().forEach(owner -> rows.add(List.of("owner", owner)));
     tenant.readers().forEach(reader -> rows.add(List.of("reader", reader)));
     tenant.others().forEach(other -> rows.add(List.of("other", other)));
@@ -290,16 +281,16 @@ public record TenantCommand(QuorateCommand quorate) {
     quorate.print(new JsonMapper().valueToTree(tenant).toString());
   }
 
-  private static String pathOf(String name) {
-    String path = name.startsWith("/") ? name : "/" + name;
-    if (!ZnodePath.isValid(path)
-        || path.lastIndexOf('/') > 0
-        || List.of(ZnodePath.ROOT, SystemPaths.ROOT, SystemPaths.LIMITS, SystemPaths.USAGE)
-            .contains(path)) {
+  private static String nameOf(String argument) {
+    String name = argument.startsWith("/") ? argument.substring(1) : argument;
+    if (!TenantZnodes.isValidName(name)) {
       throw new IllegalArgumentException(
-          "NAME: expected a free name for a znode right below /, found '" + name + "'");
+          "NAME: expected the name of an application, found '"
+              + argument
+              + "'. Slashes, commas, file names and the names application, config, services and"
+              + " zookeeper are reserved");
     }
-    return path;
+    return name;
   }
 
   private static Identity identity(String option, String text) {

@@ -358,7 +358,7 @@ class TenantTest {
     String add = "tenant add billing --owner user:ann --reader user:reader --znodes 4 --bytes 1KiB";
     assertThat(run("ann", add).err()).contains("expected an identity from auth.admins");
     assertThat(run("admin", add).exitCode()).isZero();
-    assertThat(run("admin", add.replace("ann", "bob")).err()).contains("/billing exists already");
+    assertThat(run("admin", "tenant add billing --owner user:ann").exitCode()).isZero();
 
     QuorateClient ann = client("ann", "/billing");
     ann.create("/a", new byte[5]);
@@ -368,11 +368,13 @@ class TenantTest {
     assertThat(run("ann", "quota rm /billing").err()).contains("not permitted");
     assertThat(run("admin", "tenant show billing").out().lines())
         .containsExactly(
-            "path    /billing",
-            "owner   user:ann",
-            "reader  user:reader",
-            "znodes  2 of 4",
-            "bytes   5 of 1024");
+            "path     /billing",
+            "config   /config/billing",
+            "service  /services/billing",
+            "owner    user:ann",
+            "reader   user:reader",
+            "znodes   2 of 4",
+            "bytes    5 of 1024");
     assertThat(run("admin", "tenant list").out())
         .containsPattern("billing +2 +4 +5 +1024 +user:ann");
     assertThat(run("admin", "tenant list --json").out()).contains("\"owners\":[\"user:ann\"]");
@@ -392,6 +394,11 @@ class TenantTest {
       strings = {
         "a/b --owner user:ann",
         "zookeeper --owner user:ann",
+        "config --owner user:ann",
+        "services --owner user:ann",
+        "application --owner user:ann",
+        "shop.yml --owner user:ann",
+        "shop,prod --owner user:ann",
         "a --owner ann",
         "a --owner user:ann,user:bob",
         "a --owner user:ann --znodes 0",

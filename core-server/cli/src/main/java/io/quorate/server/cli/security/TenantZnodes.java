@@ -1,0 +1,298 @@
+package io.quorate.server.cli.security;
+
+import static io.quorate.server.cli.security.AclEdits.with;
+import static io.quorate.server.cli.security.AclEdits.withoutAnyone;
+
+import io.quorate.client.CreateOptions;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.NotEmptyException;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.RolloutRequiredException;
+import io.quorate.data.Acl;
+import io.quorate.data.ConfigZnodes;
+import io.quorate.data.Identity;
+import io.quorate.data.Mirror;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.config.ConfigLayout;
+import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.server.access.Access;
+import io.quorate.server.cli.io.CommandFailure;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.znode.Subtree;
+import io.quorate.server.cli.znode.TenantConfig;
+import io.quorate.server.statemachine.QuotaLimits;
+import io.quorate.server.tree.SystemPaths;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * The three subtrees of a tenant: its own, its service and its configuration. See ADR 0026.
+ *
+ * <p>A repeated call completes one that was interrupted.
+ */
+record TenantZnodes(QuorateClient client, String name) {
+  /** Every client may read these folders, and only admins create their children. */
+  static final List<String> SHARED = List.of(ConfigZnodes.DEFAULT_ROOT, ServiceZnodes.ROOT);
+
+  /** Without ADMIN, an owner cannot let another application register under its name. */
+  private static final int REGISTER = Acl.ALL & ~Acl.ADMIN;
+
+  /** Spring reads the documents and the folder of this name in every application. */
+  private static final String EVERY_APPLICATION = "application";
+
+  /** Returns whether a name is free of any other meaning at all three places. */
+  static boolean isValidName(String name) {
+    String path = "/" + name;
+    return ZnodePath.isValid(path)
+        && !name.matches("|\\..*|.*[/,].*")
+        && !name.equals(EVERY_APPLICATION)
+        && ConfigLayout.documentName(name).isEmpty()
+        && !SHARED.contains(path)
+        && !List.of(SystemPaths.ROOT, SystemPaths.LIMITS, SystemPaths.USAGE).contains(path);
+  }
+
+  String path() {
+    return "/" + name;
+  }
+
+  String service() {
+    return ZnodePath.child(ServiceZnodes.ROOT, name);
+  }
+
+  String config() {
+    return TenantConfig.folderOf(name);
+  }
+
+  boolean exists() throws InterruptedException {
+    return hasQuota(path()) && exists(path());
+  }
+
+  boolean hasQuota(String path) throws InterruptedException {
+    return exists(SystemPaths.QUOTAS + path + SystemPaths.LIMITS);
+  }
+
+  private boolean exists(String path) throws InterruptedException {
+    return client.exists(path).isPresent();
+  }
+
+  /**
+   * Creates the tenant, or adds owners and readers to it.
+   *
+   * @param limits gets the limits of a subtree, and returns the new ones
+   */
+  void add(
+      List<Identity> owners,
+      List<Identity> readers,
+      UnaryOperator<QuotaLimits> limits,
+      Consumer<String> warnings)
+      throws InterruptedException {
+    boolean isNew = !exists();
+    if (isNew && exists(path())) {
+      throw refused(path() + " exists already and is not a tenant", "Choose another name");
+    }
+    // A container ends with its last instance, and the owner could not create it again.
+    if (exists(service()) && client.getLifetime(service()).container()) {
+      try {
+        client.delete(service());
+      } catch (NotEmptyException e) {
+        throw refused(service() + " is a container with instances", "Stop them first");
+      }
+    }
+    for (String folder : SHARED) {
+      share(folder, isNew, warnings);
+    }
+    addConfig(grants(Acl.READ, owners), isNew);
+    addService(grants(REGISTER, owners), isNew, limits);
+    if (isNew) { // last, because it marks the other steps as complete
+      create(
+          path(),
+          with(with(List.of(), grants(Acl.ALL, owners)), grants(Acl.READ, readers)),
+          limits);
+    } else {
+      addToOwnSubtree(grants(Acl.ALL, owners), grants(Acl.READ, readers));
+      limit(path(), limits);
+    }
+  }
+
+  /** An existing folder can contain secrets, so its children get no new readers by accident. */
+  private void share(String folder, boolean isNew, Consumer<String> warnings)
+      throws InterruptedException {
+    if (!exists(folder)) {
+      List<Acl> acl = with(client.getAcl(ZnodePath.ROOT).acl(), Acl.READ_ONLY);
+      client.create(folder, null, CreateOptions.DEFAULT.withAcl(acl));
+      return;
+    }
+    List<Acl> old = client.getAcl(folder).acl();
+    if (!isNew || Access.allows(old, Acl.READ, List.of())) {
+      return;
+    }
+    List<Acl> shared = with(old, Acl.READ_ONLY);
+    List<String> closed = new ArrayList<>();
+    for (String child : client.children(folder).names()) {
+      String path = ZnodePath.child(folder, child);
+      if (folder.equals(ConfigZnodes.DEFAULT_ROOT) && isForEveryApplication(child)) {
+        new AclEdits(client).subtree(path, acl -> acl.equals(old) ? shared : acl);
+      } else if (!child.startsWith(".") && !TenantConfig.belongsTo(name, child)) {
+        closed.add(path);
+      }
+    }
+    client.setAcl(folder, shared);
+    warnings.accept("every client can now read " + folder + " and its new children.");
+    if (!closed.isEmpty()) {
+      warnings.accept(
+          "%d existing children keep their readers, such as %s. Share one with quorate set-acl."
+              .formatted(closed.size(), closed.get(0)));
+    }
+  }
+
+  private static boolean isForEveryApplication(String child) {
+    return TenantConfig.belongsTo(EVERY_APPLICATION, child)
+        || ConfigLayout.documentName(child).startsWith(EVERY_APPLICATION + "-");
+  }
+
+  private void addConfig(List<Acl> grants, boolean isNew) throws InterruptedException {
+    UnaryOperator<List<Acl>> hide = acl -> with(withoutAnyone(acl), grants);
+    if (!exists(config())) {
+      List<Acl> acl = hide.apply(client.getAcl(ConfigZnodes.DEFAULT_ROOT).acl());
+      client.create(config(), null, CreateOptions.DEFAULT.withAcl(acl));
+    }
+    boolean isMarked = exists(TenantConfig.markerOf(name));
+    for (String path : configuration()) {
+      // An admin can have shared single values in the folder since.
+      boolean isPrivate = !isNew && isMarked && path.equals(config());
+      new AclEdits(client).subtree(path, isPrivate ? acl -> with(acl, grants) : hide);
+    }
+    if (!isMarked) {
+      client.create(TenantConfig.markerOf(name), null);
+    }
+  }
+
+  private List<String> configuration() throws InterruptedException {
+    return children(ConfigZnodes.DEFAULT_ROOT).stream()
+        .filter(child -> TenantConfig.belongsTo(name, child))
+        .map(child -> ZnodePath.child(ConfigZnodes.DEFAULT_ROOT, child))
+        .toList();
+  }
+
+  private void addService(List<Acl> grants, boolean isNew, UnaryOperator<QuotaLimits> limits)
+      throws InterruptedException {
+    List<Acl> fresh = with(Acl.READ_ONLY, grants);
+    if (exists(service())) {
+      // A client that has taken the name earlier loses it.
+      new AclEdits(client).subtree(service(), acl -> isNew ? fresh : with(acl, grants));
+      limit(service(), limits);
+    } else {
+      create(service(), fresh, limits);
+    }
+  }
+
+  private void addToOwnSubtree(List<Acl> owners, List<Acl> readers) throws InterruptedException {
+    // A known reader does not get back the znodes that an owner has hidden from it.
+    List<Acl> top = client.getAcl(path()).acl();
+    List<Acl> added = readers.stream().filter(it -> !with(top, List.of(it)).equals(top)).toList();
+    UnaryOperator<List<Acl>> edit = acl -> with(with(acl, owners), added);
+    if (!added.isEmpty()) {
+      // A reader must not count as known before it has the existing znodes.
+      new AclEdits(client).descendants(path(), edit);
+    }
+    new AclEdits(client).subtree(path(), edit);
+  }
+
+  private static List<Acl> grants(int permissions, List<Identity> identities) {
+    return identities.stream().map(identity -> new Acl(permissions, identity)).toList();
+  }
+
+  private void create(String path, List<Acl> acl, UnaryOperator<QuotaLimits> limits)
+      throws InterruptedException {
+    List<Op> ops =
+        QuotaCommand.changes(client, SystemPaths.QUOTAS + path, limits.apply(limitsOf(path)));
+    ops.add(Op.create(path, null, CreateOptions.DEFAULT.withAcl(acl)));
+    client.multi(ops);
+  }
+
+  private void limit(String path, UnaryOperator<QuotaLimits> limits) throws InterruptedException {
+    QuotaLimits old = limitsOf(path);
+    QuotaLimits wanted = limits.apply(old);
+    if (!wanted.equals(old)) {
+      client.multi(QuotaCommand.changes(client, SystemPaths.QUOTAS + path, wanted));
+    }
+  }
+
+  QuotaLimits limitsOf(String path) throws InterruptedException {
+    return QuotaCommand.read(client, SystemPaths.QUOTAS + path + SystemPaths.LIMITS);
+  }
+
+  /** Deletes the tenant and its service. Its configuration stays, without its readers. */
+  void remove(boolean recursive) throws InterruptedException {
+    List<String> subtrees = List.of(service(), path());
+    for (String path : subtrees) {
+      if (!recursive && !children(path).stream().allMatch(ZnodePath::isHidden)) {
+        throw refused(path + " has data", "Use --recursive to delete it");
+      }
+    }
+    for (String path : subtrees) {
+      delete(path, recursive);
+    }
+    removeConfig();
+    // The quotas go last: they limit the owners until the end, and let a second attempt continue.
+    for (String path : subtrees) {
+      if (exists(SystemPaths.QUOTAS + path)) {
+        new Subtree(client, SystemPaths.QUOTAS + path).delete();
+      }
+    }
+    deleteIfEmpty(SystemPaths.QUOTAS + ServiceZnodes.ROOT);
+  }
+
+  private void delete(String path, boolean recursive) throws InterruptedException {
+    try {
+      if (recursive) {
+        client.setAcl(path, Acl.CLOSED); // running applications must not create their znodes again
+        deletePolicies(path);
+        new Subtree(client, path).delete();
+      } else {
+        client.delete(path);
+      }
+    } catch (NoNodeException e) {
+      // An earlier attempt has deleted it.
+    }
+    deletePolicies(path);
+  }
+
+  private void deletePolicies(String root) throws InterruptedException {
+    for (String subject : new Subtree(client, root).policies()) {
+      client.delete(Mirror.policyOf(subject));
+    }
+  }
+
+  private void removeConfig() throws InterruptedException {
+    for (String path : configuration()) {
+      List<Acl> inherited = client.getAcl(ConfigZnodes.DEFAULT_ROOT).acl();
+      new AclEdits(client)
+          .subtree(path, acl -> withoutAnyone(acl.stream().filter(inherited::contains).toList()));
+    }
+    deleteIfEmpty(TenantConfig.markerOf(name));
+    deleteIfEmpty(config());
+  }
+
+  private void deleteIfEmpty(String path) throws InterruptedException {
+    try {
+      if (client.get(path).data() == null) {
+        client.delete(path);
+      }
+    } catch (NoNodeException | NotEmptyException | RolloutRequiredException e) {
+      // It is gone, still in use, or kept by a policy.
+    }
+  }
+
+  private List<String> children(String path) throws InterruptedException {
+    return client.join(Futures.names(client.childrenAsync(path)));
+  }
+
+  private static CommandFailure refused(String reason, String remedy) {
+    return new CommandFailure(ExitCodes.FAILED, reason + ", and nothing was changed. " + remedy);
+  }
+}
