@@ -190,8 +190,9 @@ class ImageTest {
     assertThat(inside("quorate get /a --timeout 60s")).isEqualTo("changed");
 
     shell.run("podman stop server");
+    shell.run("rm single/datalog/version-2/log.7fffffffffffffff");
     writeWithZooKeeper(volumes, "/after-a-rollback");
-    assertThat(shell.fail("podman start --attach server")).contains("ZooKeeper has written");
+    assertThat(shell.fail("podman start --attach server")).contains("ZooKeeper may have written");
   }
 
   /** Bitnami's image runs as user 1001, and its Compose file mounts the directory above. */
@@ -233,13 +234,6 @@ class ImageTest {
     }
     shell.write("zoo/compose.yaml", file.toString());
     shell.run("cd zoo; docker compose up --detach");
-    String advice = shell.await("podman logs zoo-zoo1-1 2>&1 | grep -e --data-dir");
-    assertThat(shell.await("podman logs zoo-zoo2-1 2>&1 | grep ignores")).contains("lowest id");
-    assertThat(shell.fail("podman exec zoo-zoo2-1 zkServer.sh status"))
-        .contains("Error contacting service");
-
-    shell.run(
-        "cd zoo; docker compose run --rm zoo1 " + advice.strip() + "; docker compose up --detach");
     String modes =
         shell.await("for n in 1 2 3; do podman exec zoo-zoo$n-1 zkServer.sh status; done");
     assertThat(modes.lines())

@@ -71,7 +71,7 @@ public final class HandBackCommand implements Callable<Integer> {
     }
     ZooCfg.Translated cfg =
         zooCfg == null
-            ? ZooCfg.read(new ZooImage(context.environment()))
+            ? ServerSource.zooCfgOf(new ZooImage(context.environment()))
             : ZooCfg.read(zooCfg, context.environment());
     ServerConfig config = cfg.config();
     HandBack.Target target =

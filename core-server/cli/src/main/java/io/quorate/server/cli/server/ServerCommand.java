@@ -58,6 +58,8 @@ public final class ServerCommand implements Callable<Integer> {
 
   private static final Duration ROLE_POLL = Duration.ofMillis(20);
 
+  private static final Duration ZOOKEEPER_CHECK_INTERVAL = Duration.ofSeconds(1);
+
   /** The memory of a server outside its heap, from docs/operations/sizing.md. */
   private static final long OUTSIDE_HEAP_BYTES = 150 << 20;
 
@@ -132,7 +134,7 @@ public final class ServerCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     try {
       return Standby.await(
-          settings, volume, found.zooKeeperAddresses(), new StandbyHost(context, settings));
+          settings, volume, found.zooKeeperAddresses(), new StandbyHost(context));
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCodes.CONFIG, String.valueOf(e.getMessage()));
     }
@@ -159,6 +161,12 @@ public final class ServerCommand implements Callable<Integer> {
           () -> server.status().toServerStatus(server.options().clock());
       if (found.dynamicFile() != null) {
         found.dynamicFile().follow(members, read -> server.post(node -> read.accept(node.view())));
+      }
+      if (found.zooKeeper() != null && settings.ensemble().needsImport()) {
+        members.every(
+            ZOOKEEPER_CHECK_INTERVAL,
+            Standby.watch(
+                found.zooKeeper(), settings.dataDir(), cause -> stopped("the takeover", cause)));
       }
       if (reconciler != null) {
         Identity admin = StatefulSetReconciler.adminOf(settings);

@@ -106,7 +106,7 @@ final class ServerSource {
     Path file = image.configDirectory().resolve("quorate.conf");
     String servers = Environment.variableFor("ensemble.servers");
     if (given.isEmpty() && !Files.exists(file) && environment.get(servers).isEmpty()) {
-      return image.hasFile() ? readContainerFile(image) : readContainerVariables(image);
+      return of(zooCfgOf(image));
     }
     if (!image.sources().isEmpty()) {
       throw new CommandFailure(
@@ -126,7 +126,12 @@ final class ServerSource {
     return new Found(config, List.of(), volume, List.of(), true, null);
   }
 
-  private static Found readContainerVariables(ZooImage image) throws IOException {
+  /** Returns ZooKeeper's configuration of a container, with the directories in its volumes. */
+  static ZooCfg.Translated zooCfgOf(ZooImage image) throws IOException {
+    return image.hasFile() ? readContainerFile(image) : readContainerVariables(image);
+  }
+
+  private static ZooCfg.Translated readContainerVariables(ZooImage image) throws IOException {
     ContainerVolumes.Found volumes = search(image);
     ContainerVolumes.requireAccess(volumes.data(), volumes.log());
     ZooCfg.Translated read = ZooCfg.read(image, volumes.data(), volumes.log(), volumes.dataDir());
@@ -135,10 +140,10 @@ final class ServerSource {
     if (image.dataDirectory() == null && !image.listsServers()) {
       volumes.requireStandalone(read.config().dataDir());
     }
-    return of(read);
+    return read;
   }
 
-  private static Found readContainerFile(ZooImage image) throws IOException {
+  private static ZooCfg.Translated readContainerFile(ZooImage image) throws IOException {
     ZooCfg.Translated read = ZooCfg.read(image);
     Path data = read.zooKeeperData();
     Path log = Objects.requireNonNullElse(read.zooKeeperLog(), data);
@@ -146,7 +151,7 @@ final class ServerSource {
     if (!ZooKeeperData.isIn(data) && !ZooKeeperData.isIn(log) && image.dataDirectory() == null) {
       ContainerVolumes.requireNoData(ROOT, data, read.config().dataDir());
     }
-    return of(read);
+    return read;
   }
 
   private static ContainerVolumes.Found search(ZooImage image) throws IOException {

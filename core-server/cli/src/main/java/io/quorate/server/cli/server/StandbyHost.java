@@ -1,11 +1,26 @@
 package io.quorate.server.cli.server;
 
+import io.quorate.client.QuorateException;
+import io.quorate.client.QuorateClient;
+import io.quorate.server.config.PeerAddress;
+import io.quorate.server.config.HostPort;
+import io.quorate.server.cli.launcher.Directories;
+import io.quorate.server.TerminatingFaultHandler;
+import io.quorate.server.ServerOptions;
+import io.quorate.server.QuorateServer;
+import java.util.List;
+import java.time.Duration;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.IOException;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.zookeeper.standby.Standby;
 
 /** Connects a {@link Standby} with the process of {@code quorate server}. */
-record StandbyHost(CliContext context, ServerConfig config) implements Standby.Host {
+record StandbyHost(CliContext context) implements Standby.Host {
+  private static final Duration SERVING_TIMEOUT = Duration.ofSeconds(10);
+
   @Override
   public void info(String text) {
     new ServerOutput(context).info(text);
@@ -21,6 +36,33 @@ record StandbyHost(CliContext context, ServerConfig config) implements Standby.H
     return context.stop().isRequested();
   }
 
+  /** Loading the classes of a server takes longer than the rest of a takeover. */
   @Override
-  public void warmUp() {}
+  public void warmUp(Path directory) throws IOException, InterruptedException {
+    info("rehearsal: starts and stops an empty server on loopback, to make the real start faster");
+    if (Files.exists(directory)) {
+      Directories.delete(directory);
+    }
+    ServerConfig empty =
+        ServerConfig.of(
+            "data.dir", directory,
+            "ensemble.servers", List.of(new PeerAddress(1, new HostPort("127.0.0.1", 0))),
+            "ensemble.founding.delay", Duration.ZERO,
+            "storage.disk.reserve", 0,
+            "peer.port", 0,
+            "client.port", 0,
+            "admin.port", 0);
+    try (QuorateServer server =
+            QuorateServer.start(
+                empty, ServerOptions.of(new TerminatingFaultHandler(), ProcessMeters.registry()));
+        QuorateClient client =
+            QuorateClient.builder("127.0.0.1:" + server.clientAddress().getPort())
+                .requestTimeout(SERVING_TIMEOUT)
+                .build()) {
+      client.create("/rehearsal", null);
+    } catch (QuorateException e) {
+      warning("rehearsal: the empty server has not answered: " + e.getMessage());
+    }
+    Directories.delete(directory);
+  }
 }

@@ -1,5 +1,8 @@
 package io.quorate.server.cli.server;
 
+import java.util.concurrent.TimeUnit;
+import io.quorate.server.transport.Await;
+import org.apache.zookeeper.ZooKeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.CommandRun;
@@ -68,6 +71,44 @@ class ContainerCommandTest {
 
     Files.delete(data.resolve("version-2/log.7fffffffffffffff"));
     assertThat(refusal()).contains("ZooKeeper may have written");
+  }
+
+  /** The server ends its process, so it needs one of its own. */
+  @Tag("slow")
+  @Test
+  void zooKeeperThatStillRunsInAnotherContainer_stopsTheServer() throws Exception {
+    ProcessBuilder builder = CommandRun.process("server", "--container").redirectErrorStream(true);
+    builder.environment().putAll(variables);
+    Path output = data.resolve("output");
+    try (SourceServer running = new SourceServer(data);
+        ZooKeeper zk = running.client()) {
+      assertThat(zk.exists("/a", false)).isNotNull();
+      Process server = builder.redirectOutput(output.toFile()).start();
+      try {
+        assertThat(CommandRun.of("127.0.0.1:" + port, "get", "/a", "--timeout", "60s").out())
+            .startsWith("kept");
+        zk.setData("/a", null, -1);
+
+        assertThat(server.waitFor(60, TimeUnit.SECONDS)).isTrue();
+      } finally {
+        server.destroyForcibly();
+      }
+    }
+    assertThat(output).content().contains("ZooKeeper may have written");
+    assertThat(refusal()).contains("ZooKeeper may have written");
+  }
+
+  @Test
+  void lostDataDirectory_isNotReplacedByTheOldImport() throws IOException, InterruptedException {
+    withServer("set", "/a", "changed");
+    Files.move(data.resolve("quorate"), data.resolve("unmounted"));
+
+    CommandRun server = CommandRun.begin(new Environment(variables, "n1"), "server", "--container");
+    try {
+      Await.until(server::out, () -> server.out().contains("has imported this data before"));
+    } finally {
+      server.stop();
+    }
   }
 
   @Test

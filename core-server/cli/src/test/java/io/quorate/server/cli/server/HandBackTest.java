@@ -1,5 +1,6 @@
 package io.quorate.server.cli.server;
 
+import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
@@ -103,7 +104,6 @@ class HandBackTest {
     stopQuorate(2);
     Files.move(data(2).resolve("quorate"), directory.resolve("later"));
     Files.move(directory.resolve("earlier"), data(2).resolve("quorate"));
-    restoreOutdatedFiles(3);
 
     String text = Files.readString(zooCfg(2));
     Files.writeString(zooCfg(2), text.replaceAll("server.1=.*", ""));
@@ -139,6 +139,14 @@ class HandBackTest {
           .as("after a restart")
           .containsExactlyInAnyOrder("zookeeper", "acknowledged", "next");
     }
+
+    for (int id = 1; id <= 3; id++) {
+      assertThat(CommandRun.of("", "server", "--zoo-cfg", zooCfg(id).toString()).err())
+          .contains("To replace ZooKeeper again");
+      Files.move(data(id).resolve("quorate"), data(id).resolve("retired"));
+    }
+    takeOver(3);
+    assertThat(tree(connect(3))).as("a second takeover").containsOnlyKeys("/acknowledged", "/next");
   }
 
   @Test
@@ -179,7 +187,6 @@ class HandBackTest {
         .containsPattern("1 policies .*: /config\n");
     assertThat(handBack(ExitCodes.UNAVAILABLE, 1).err()).contains("in use");
     stopQuorate(1);
-    restoreOutdatedFiles(1);
     handBack(ExitCodes.OK, 1);
     startStandalone();
 
@@ -306,24 +313,8 @@ class HandBackTest {
     Files.writeString(zooCfg(id), text);
   }
 
-  /** Starts Quorate with the data of the stopped ZooKeeper server 1. */
-  private void takeOver(int servers) throws IOException {
-    String target = data(1).resolve("quorate").toString();
-    CommandRun imported =
-        CommandRun.of("", "import", "--zookeeper-data", data(1).toString(), "--data-dir", target);
-    assertThat(imported.exitCode()).as(imported.err()).isZero();
-    for (int id = 1; id <= servers; id++) {
-      Files.move(data(id).resolve("version-2"), data(id).resolve("outdated"));
-      startQuorate(id);
-    }
-  }
-
-  /** Leaves ZooKeeper's files as they are after a takeover. */
-  private void restoreOutdatedFiles(int servers) throws IOException {
-    for (int id = 1; id <= servers; id++) {
-      Path files = Files.move(data(id).resolve("outdated"), data(id).resolve("version-2"));
-      Files.writeString(files.resolve(FENCE), "Quorate has taken over this data.\n");
-    }
+  private void takeOver(int servers) {
+    IntStream.rangeClosed(1, servers).forEach(this::startQuorate);
   }
 
   private void startQuorate(int id) {

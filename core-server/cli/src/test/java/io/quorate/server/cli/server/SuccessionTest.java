@@ -246,6 +246,16 @@ class SuccessionTest {
     assertThat(znodes()).contains("2").doesNotContain("3");
   }
 
+  /** Bitnami's chart has one server by default, and ours three. */
+  @Test
+  void standaloneServer_becomesAnEnsemble() throws Exception {
+    SourceServer.copy(histories.resolve("3"), dataDir(1));
+
+    start(2, 3, 1);
+
+    assertThat(znodes()).contains("3");
+  }
+
   @Test
   void forgottenServer_isNamed_andNothingChangesWithoutIt() throws Exception {
     stoppedWith(2, 2, 3);

@@ -34,7 +34,7 @@ public final class ContainerVolumes {
           "zookeeper/data",
           "opt/zookeeper-3.4.13/data");
 
-  private static final String VERSION = "version-2";
+  private static final String VERSION = ZooKeeperFiles.VERSION_DIRECTORY;
   private static final String OURS = "quorate";
 
   /** How far below a mount a data directory can be. */
@@ -89,7 +89,7 @@ public final class ContainerVolumes {
 
     /** Refuses to turn each member of an ensemble into a single server with its own copy. */
     public void requireStandalone(Path configured) throws IOException {
-      if (ZooKeeperFiles.acceptedEpoch(data) > 0 && !RealDisk.hasHistory(configured)) {
+      if (ZooKeeperFiles.epoch(data, ZooKeeperFiles.ACCEPTED_EPOCH) > 0 && !RealDisk.hasHistory(configured)) {
         throw new ImportRequiredException(
             """
             %s contains the data of a member of an ensemble, but no other servers are configured.

@@ -25,7 +25,7 @@ public final class HandBack {
 
   private final Path source;
   private final Target target;
-  private final HandBackFiles files;
+  private final ZooKeeperDirectories files;
   private final Consumer<String> remarks;
   private final Progress progress;
 
@@ -58,7 +58,7 @@ public final class HandBack {
     this.target = target;
     this.remarks = remarks;
     this.progress = progress;
-    files = new HandBackFiles(target.data(), target.log());
+    files = new ZooKeeperDirectories(target.data(), target.log());
   }
 
   /**

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * record is damage only if complete records follow it.
  */
 final class LogFileReader implements AutoCloseable {
-  private static final int MAGIC = 0x5A4B_4C47; // "ZKLG"
-  private static final int VERSION = 2;
-  private static final int HEADER_BYTES = 16;
+  static final int MAGIC = 0x5A4B_4C47; // "ZKLG"
+  static final int VERSION = 2;
+  static final int HEADER_BYTES = 16;
   private static final int RECORD_HEADER_BYTES = 12;
   private static final byte RECORD_END = 'B';
 

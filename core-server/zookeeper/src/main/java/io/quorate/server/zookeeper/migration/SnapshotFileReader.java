@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class SnapshotFileReader {
-  private static final int MAGIC = 0x5A4B_534E; // "ZKSN"
-  private static final int VERSION = 2;
+  static final int MAGIC = 0x5A4B_534E; // "ZKSN"
+  static final int VERSION = 2;
   private static final long OPEN_KEY = -1;
   private static final int SEAL_BYTES = 13;
   private static final int DIGEST_BYTES = Long.BYTES + SourceDigest.BYTES;
   private static final int LAST_ZXID_BYTES = 8;
   private static final int BUFFER_BYTES = 1 << 16;
-  private static final String END = "/";
+  static final String END = "/";
 
   private final RecordInput in;
   private final Map<Long, List<Acl>> lists = new HashMap<>();

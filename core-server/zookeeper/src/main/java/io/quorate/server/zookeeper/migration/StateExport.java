@@ -41,24 +41,13 @@ import org.jspecify.annotations.Nullable;
  * is false.
  */
 final class StateExport {
-  private static final int MAGIC = 0x5A4B_534E; // "ZKSN"
-  private static final int VERSION = 2;
   private static final long DATABASE = -1;
-  private static final String END = "/";
   private static final int BUFFER_BYTES = 1 << 16;
-
-  /** ZooKeeper seeds the password of a session with its id and this constant. */
-  private static final long PASSWORD_SEED = 0xB341_5C00L;
-
-  private static final int PASSWORD_BYTES = 16;
 
   /** The default of {@code jute.maxbuffer}, without the header, length and stat of a reply. */
   private static final int REPLY_BYTES_MAX = 0xF_FFFF - 88;
 
   private static final int PATHS_SHOWN = 10;
-
-  private static final Set<String> KNOWN_SCHEMES =
-      Set.of(Identity.WORLD, Identity.DIGEST, Identity.IP, Identity.X509, Identity.SASL);
 
   /** A kind of znodes that ZooKeeper treats differently. */
   private enum Difference {
@@ -137,7 +126,7 @@ final class StateExport {
   }
 
   private static boolean isKnown(Identity identity) {
-    return KNOWN_SCHEMES.contains(identity.scheme())
+    return StateImport.KNOWN_SCHEMES.contains(identity.scheme())
         && !(identity.scheme().equals(Identity.IP) && identity.id().contains(":"));
   }
 
@@ -167,7 +156,7 @@ final class StateExport {
     SecretHash hash = new SecretHash();
     long opened =
         sessions.stream()
-            .filter(it -> !Arrays.equals(it.secretHash(), hash.of(passwordOf(it.id()))))
+            .filter(it -> !Arrays.equals(it.secretHash(), hash.of(StateImport.passwordOf(it.id()))))
             .count();
     if (opened > 0) {
       remarks.add(
@@ -190,18 +179,12 @@ final class StateExport {
     return remarks;
   }
 
-  private static byte[] passwordOf(long sessionId) {
-    byte[] password = new byte[PASSWORD_BYTES];
-    new Random(sessionId ^ PASSWORD_SEED).nextBytes(password);
-    return password;
-  }
-
   /** Writes the snapshot, and leaves the stream open. */
   void writeTo(OutputStream file) throws IOException {
     CheckedOutputStream checked = new CheckedOutputStream(file, new Adler32());
     DataOutputStream out = new DataOutputStream(new BufferedOutputStream(checked, BUFFER_BYTES));
-    out.writeInt(MAGIC);
-    out.writeInt(VERSION);
+    out.writeInt(SnapshotFileReader.MAGIC);
+    out.writeInt(SnapshotFileReader.VERSION);
     out.writeLong(DATABASE);
     out.writeInt(sessions.size());
     for (SessionInfo session : sessions) {
@@ -215,10 +198,10 @@ final class StateExport {
         writeZnode(out, path, cursor.znode());
       }
     }
-    writeString(out, END);
+    writeString(out, SnapshotFileReader.END);
     out.flush();
     out.writeLong(checked.getChecksum().getValue());
-    writeString(out, END);
+    writeString(out, SnapshotFileReader.END);
     out.flush();
   }
 

@@ -42,7 +42,7 @@ public final class StateImport {
   private static final long SESSION_ID_MIN = Zxid.of(1, 0);
 
   /** Schemes of identities that clients can have here. */
-  private static final Set<String> KNOWN_SCHEMES =
+  static final Set<String> KNOWN_SCHEMES =
       Set.of(Identity.WORLD, Identity.DIGEST, Identity.IP, Identity.X509, Identity.SASL);
 
   private final SourceTree tree;
@@ -148,13 +148,18 @@ public final class StateImport {
     }
   }
 
-  private void addSession(long id, int timeoutMillis) {
+  /** Returns the password that ZooKeeper gives to a session. */
+  static byte[] passwordOf(long sessionId) {
     byte[] password = new byte[PASSWORD_BYTES];
-    new Random(id ^ PASSWORD_SEED).nextBytes(password);
+    new Random(sessionId ^ PASSWORD_SEED).nextBytes(password);
+    return password;
+  }
+
+  private void addSession(long id, int timeoutMillis) {
     long timeout = Math.min(timeoutMillis, SessionLimits.TIMEOUT_MILLIS_MAX);
     SessionInfo info =
         new SessionInfo(
-            id, timeout, secretHash.of(password), "imported from ZooKeeper", zxid, 0, 0);
+            id, timeout, secretHash.of(passwordOf(id)), "imported from ZooKeeper", zxid, 0, 0);
     state.addSession(new SessionImage(info, List.of()));
   }
 

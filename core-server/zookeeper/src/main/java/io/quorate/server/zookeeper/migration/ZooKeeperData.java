@@ -133,8 +133,8 @@ public final class ZooKeeperData {
     checkLogCoversSnapshot();
     var unused = progress.begin("Verifying the digest of the znodes", "znodes");
     checkDigest();
-    acceptedEpoch = ZooKeeperFiles.epoch(directory, "acceptedEpoch");
-    currentEpoch = ZooKeeperFiles.epoch(directory, "currentEpoch");
+    acceptedEpoch = ZooKeeperFiles.epoch(directory, ZooKeeperFiles.ACCEPTED_EPOCH);
+    currentEpoch = ZooKeeperFiles.epoch(directory, ZooKeeperFiles.CURRENT_EPOCH);
   }
 
   /** Returns the epoch of the last leader that has synchronized this server; 0 if standalone. */

@@ -21,6 +21,8 @@ record ZooKeeperFiles(List<Numbered> snapshots, List<Numbered> logs) {
   /** See {@link ZooKeeperVolume#fence}. */
   static final String FENCE = "log.7fffffffffffffff";
 
+  static final String ACCEPTED_EPOCH = "acceptedEpoch";
+  static final String CURRENT_EPOCH = "currentEpoch";
   static final String VERSION_DIRECTORY = "version-2";
   private static final String SNAPSHOT = "snapshot.";
   private static final String LOG = "log.";

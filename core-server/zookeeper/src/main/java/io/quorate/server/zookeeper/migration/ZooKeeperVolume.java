@@ -21,20 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param log ZooKeeper's {@code dataLogDir}; null if it has none
  */
 public record ZooKeeperVolume(Path data, @Nullable Path log) {
-  private static final String FENCE_TEXT =
-      """
-      Quorate has taken over the data in this directory.
-      This file keeps ZooKeeper from starting with its outdated copy.
-      See docs/operations/migrate-from-zookeeper.md before you delete it.
-      """;
-
   private Path logDirectory() {
     return log == null ? data : log;
-  }
-
-  /** Returns whether ZooKeeper has left a snapshot or a log. */
-  public boolean hasData() throws IOException {
-    return ZooKeeperData.isIn(data) || ZooKeeperData.isIn(logDirectory());
   }
 
   /** Returns whether there is a log. It may be on a volume that is not mounted. */
@@ -62,38 +50,9 @@ public record ZooKeeperVolume(Path data, @Nullable Path log) {
     return ZooKeeperData.read(data, logDirectory(), false, Progress.NONE);
   }
 
-  // --- the fence ---------------------------------------------------------------------------------
-
-  /** Returns the file that {@link #fence} writes. */
-  public Path fenceFile() {
-    return logDirectory().resolve(ZooKeeperFiles.VERSION_DIRECTORY).resolve(ZooKeeperFiles.FENCE);
-  }
-
-  public boolean isFenced() {
-    return Files.exists(fenceFile());
-  }
-
-  /** Fails unless {@link #fence} can write its file. */
-  public void requireWritable() throws ImportRequiredException {
-    Path directory = fenceFile().resolveSibling("");
-    if (Files.exists(directory) && !Files.isWritable(directory)) {
-      throw new ImportRequiredException(
-          "This process may not write %s, so it could not keep ZooKeeper from starting again. Run it as the owner of that directory."
-              .formatted(directory));
-    }
-  }
-
-  /**
-   * Durably keeps ZooKeeper from starting. It reads the fence as its newest log, and refuses a log
-   * with a wrong header. Moving the data away instead would let it start empty.
-   */
-  public void fence() throws IOException {
-    Path directory = Files.createDirectories(fenceFile().resolveSibling(""));
-    // ZooKeeper deletes a log that is shorter than a header.
-    Path draft = directory.resolve("fence.tmp");
-    Files.writeString(draft, FENCE_TEXT, UTF_8, CREATE, TRUNCATE_EXISTING, SYNC);
-    Files.move(draft, fenceFile(), ATOMIC_MOVE);
-    RealDisk.syncNames(directory);
+  /** Returns the directories for writing. */
+  public ZooKeeperDirectories directories() {
+    return new ZooKeeperDirectories(data, logDirectory());
   }
 
   // --- quorate import ----------------------------------------------------------------------------

@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper.standby;
 
+import io.quorate.server.zookeeper.migration.ZooKeeperDirectories;
 import io.quorate.data.Zxid;
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.base.Invariant;
@@ -49,6 +50,7 @@ final class Comparison implements AutoCloseable {
 
   private final ServerConfig config;
   private final ZooKeeperVolume volume;
+  private final ZooKeeperDirectories files;
   private final Peers peers;
   private final Consumer<String> info;
   private final List<Integer> voters;
@@ -72,6 +74,7 @@ final class Comparison implements AutoCloseable {
       Consumer<String> info) {
     this.config = config;
     this.volume = volume;
+    files = volume.directories();
     this.data = data;
     this.peers = peers;
     this.info = info;
@@ -105,13 +108,17 @@ final class Comparison implements AutoCloseable {
       join();
       return null;
     }
+    if (files.isImported() && founder == own.server()) {
+      return "has imported this data before, so it only joins a running ensemble. Restore %s, or delete %s to import the outdated data again"
+          .formatted(config.dataDir(), files.fenceFile());
+    }
     List<Integer> absent = those(states, State.ABSENT);
     if (!absent.isEmpty()) {
       return "waits for the servers %s. Stop ZooKeeper and start Quorate there".formatted(absent);
     }
     List<Integer> ready = those(states, State.READY);
     // Each acknowledged write is on a majority, so any other majority has it too.
-    if (ready.size() <= voters.size() / 2) {
+    if (ready.size() <= voters.size() / 2 && !growsFromStandalone(states)) {
       return "waits for a majority with readable data of ZooKeeper, but only the servers %s have it. See the logs of the others"
           .formatted(ready);
     }
@@ -126,12 +133,17 @@ final class Comparison implements AutoCloseable {
     }
   }
 
+  /** A standalone ZooKeeper has all its writes, so empty servers can join it. */
+  private boolean growsFromStandalone(TreeMap<Integer, State> states) {
+    return own.epoch() == 0 && those(states, State.UNFOUNDED).size() == voters.size() - 1;
+  }
+
   private static List<Integer> those(TreeMap<Integer, State> states, State state) {
     return states.keySet().stream().filter(id -> states.get(id) == state).toList();
   }
 
   private void join() throws IOException {
-    if (!volume.isFenced() && voters.contains(own.server())) {
+    if (!files.isFenced() && voters.contains(own.server())) {
       throw new ImportRequiredException(
           """
           Other servers have started without comparing their data with %s, which may have newer writes.
@@ -144,9 +156,9 @@ final class Comparison implements AutoCloseable {
   }
 
   private void fence() throws IOException {
-    if (!volume.isFenced()) {
-      volume.fence();
-      info.accept("ZooKeeper can no longer start here, because of " + volume.fenceFile());
+    if (!files.isFenced()) {
+      files.fence();
+      info.accept("ZooKeeper can no longer start here, because of " + files.fenceFile());
     }
   }
 
@@ -167,6 +179,7 @@ final class Comparison implements AutoCloseable {
             .formatted(newest.server(), Zxid.format(newest.zxid())));
     StateMachine state = newest.equals(own) ? convert() : fetch(newest.server());
     NewEnsemble.write(state, false, config.dataDir(), Progress.NONE);
+    files.markImported();
   }
 
   private StateMachine fetch(int server) throws IOException, InterruptedException {

@@ -1,5 +1,10 @@
 package io.quorate.server.zookeeper.standby;
 
+import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.Callable;
+import io.quorate.server.zookeeper.migration.ZooKeeperDirectories;
+import java.nio.file.Files;
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.ServerConfig;
@@ -22,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  * What a server does before it starts beside the data of ZooKeeper.
  *
  * <ol>
- *   <li>While ZooKeeper runs anywhere, it follows the log of the local server, and opens no port.
+ *   <li>While ZooKeeper runs anywhere, it follows the log of the local server, and leaves its ports alone.
  *   <li>Then it holds the client ports, reads the rest, and calls the other servers.
  *   <li>When all voters are there, they make their {@link Comparison}.
  * </ol>
  *
- * <p>Until the third step it changes no file, so ZooKeeper can return.
+ * <p>Until the third step it changes no file of ZooKeeper, so ZooKeeper can return.
  */
 public final class Standby {
   private static final Duration PAUSE_MIN = Duration.ofMillis(50);
@@ -45,12 +50,17 @@ public final class Standby {
     /** Whether the process has been asked to end. */
     boolean stops();
 
-    /** Uses the time in which ZooKeeper still runs to shorten the start of the server. */
-    void warmUp() throws IOException, InterruptedException;
+    /**
+     * Uses the time in which ZooKeeper still runs to shorten the start of the server.
+     *
+     * @param directory for temporary files
+     */
+    void warmUp(Path directory) throws IOException, InterruptedException;
   }
 
   private final ServerConfig config;
   private final ZooKeeperVolume volume;
+  private final ZooKeeperDirectories files;
   private final ZooKeeperPorts ports;
   private final Host host;
 
@@ -65,6 +75,7 @@ public final class Standby {
   private Standby(ServerConfig config, ZooKeeperVolume volume, ZooKeeperPorts ports, Host host) {
     this.config = config;
     this.volume = volume;
+    files = volume.directories();
     this.ports = ports;
     this.host = host;
   }
@@ -79,17 +90,24 @@ public final class Standby {
   public static @Nullable ServerConfig await(
       ServerConfig config, ZooKeeperVolume volume, List<HostPort> addresses, Host host)
       throws IOException, InterruptedException {
-    if (!volume.hasData()) {
+    Path target = config.dataDir();
+    if (Files.exists(RealDisk.retiredFile(target))) {
+      throw new ImportRequiredException(
+          "%s was handed back to ZooKeeper. To replace ZooKeeper again, move it away on every server."
+              .formatted(target));
+    }
+    ZooKeeperDirectories files = volume.directories();
+    if (!files.hasData()) {
       return config;
     }
     ServerConfig importing = config.with("ensemble.founding.needs.import", true);
-    Path target = config.dataDir();
     if (RealDisk.hasHistory(target) && !RealDisk.isBeingImported(target)) {
       requireFence(volume, target);
+      files.markImported();
       return importing;
     }
-    boolean isRepeated = volume.isFenced();
-    volume.requireWritable();
+    boolean isRepeated = files.isFenced();
+    files.requireWritable();
     if (config.founds() && !isRepeated) {
       NewEnsemble.requireEmpty(target);
     }
@@ -103,15 +121,38 @@ public final class Standby {
     return isRepeated ? importing : importing.with("ensemble.founding.delay", "0s");
   }
 
+  /**
+   * Returns a check for a running server. A standby cannot see the ports of a ZooKeeper in another
+   * container, so that may still run.
+   *
+   * @param stop gets the reason if ZooKeeper has written since the takeover
+   */
+  public static Runnable watch(ZooKeeperVolume volume, Path target, Consumer<IOException> stop) {
+    AtomicLong seen = new AtomicLong();
+    return () -> {
+      try {
+        long modified = volume.directories().lastModified();
+        if (seen.getAndSet(modified) != modified) {
+          requireFence(volume, target);
+        }
+      } catch (ImportRequiredException e) {
+        stop.accept(e);
+      } catch (IOException e) {
+        seen.set(0); // an operator may be deleting the files
+      }
+    };
+  }
+
   private static void requireFence(ZooKeeperVolume volume, Path target) throws IOException {
-    if (volume.hasLog() && !volume.isFenced()) {
+    ZooKeeperDirectories files = volume.directories();
+    if ((volume.hasLog() && !files.isFenced()) || files.hasWrittenSinceFence()) {
       throw new ImportRequiredException(
           """
           Both %s and %s contain data, and ZooKeeper may have written to its files since the import.
-          To import them again and lose the writes to Quorate, move %1$s away on every server.
+          To import them again and lose the writes to Quorate, move %1$s away and delete %3$s on every server.
           To continue without the writes to ZooKeeper, move its directories version-2 away on every server.\
           """
-              .formatted(target, volume.snapshots()));
+              .formatted(target, volume.snapshots(), files.fenceFile()));
     }
   }
 
@@ -163,6 +204,8 @@ public final class Standby {
         nextCheckNanos = System.nanoTime() + CHECK_INTERVAL.toNanos();
         if (!hasRehearsed) {
           rehearse();
+          host.warmUp(config.dataDir().resolveSibling("quorate-rehearsal"));
+          hasRehearsed = true;
         }
         data = data == null ? volume.read() : data;
         StateImport.requireSupported(data);
@@ -182,7 +225,7 @@ public final class Standby {
   }
 
   /** Converts the data once, to show now what would fail or change later. */
-  private void rehearse() throws IOException, InterruptedException {
+  private void rehearse() throws IOException {
     ZooKeeperData read = volume.read();
     List<String> remarks = read.remarks();
     StateImport.Result result = StateImport.of(read, System.currentTimeMillis());
@@ -194,9 +237,6 @@ public final class Standby {
           "rehearsal: the data needs %d MiB, and the server refuses writes near %d MiB. Raise -Xmx"
               .formatted(neededBytes >> 20, config.memoryBudgetBytes() >> 20));
     }
-    RealDisk.open(config.dataDir()).close();
-    host.warmUp();
-    hasRehearsed = true;
   }
 
   private void setReadiness(String text) {
@@ -245,7 +285,7 @@ public final class Standby {
         running = ports.runningElsewhere();
         nextCallNanos = System.nanoTime() + PAUSE_MAX.toNanos();
       }
-      if (running != null && !volume.isFenced()) {
+      if (running != null && !files.isFenced()) {
         return false;
       }
       report(running == null ? missing : "waits. Stop the ZooKeeper server " + running);

@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper.migration;
 
+import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -609,6 +610,64 @@ class ZooKeeperDataTest {
     assertThatThrownBy(() -> read(copy)).hasMessageContaining("--zookeeper-log");
     ZooKeeperData data = ZooKeeperData.read(copy, directory.resolve("log"), false, Progress.NONE);
     assertThat(StateImport.of(data, NOW).state().digest()).isEqualTo(wanted);
+  }
+
+  // --- a running server --------------------------------------------------------------------------
+
+  /** Leaves the files as they were before the second start, and returns the log that follows. */
+  private Path rewind(Path copy) throws IOException {
+    for (Path snapshot : files(copy, "snapshot.")) {
+      if (!snapshot.endsWith("snapshot.0")) {
+        Files.move(snapshot, directory.resolve(snapshot.getFileName()));
+      }
+    }
+    Path log = file(copy, "log." + hex(firstSnapshot + 1));
+    return Files.move(log, directory.resolve(log.getFileName()));
+  }
+
+  @Test
+  void logThatGrowsInAnyPieces_isFollowed() throws IOException {
+    Path copy = copy();
+    long wanted = digest(copy);
+    Path later = rewind(copy);
+    ZooKeeperData data = ZooKeeperData.read(copy, null, false, Progress.NONE);
+    byte[] whole = Files.readAllBytes(later);
+    int end = (int) end(later);
+
+    for (int length = 16; length < end + 7; length += 7) {
+      byte[] written = Arrays.copyOf(Arrays.copyOf(whole, length), end + 100);
+      Files.write(copy.resolve("version-2").resolve(later.getFileName()), written);
+      assertThat(data.catchUp(false)).as("%d bytes", length).isTrue();
+    }
+
+    assertThat(data.lastZxid()).isEqualTo(lastZxid);
+    assertThat(data.catchUp(true)).isTrue();
+    assertThat(data.remarks()).anyMatch(line -> line.startsWith("verified"));
+    assertThat(StateImport.of(data, NOW).state().digest()).isEqualTo(wanted);
+  }
+
+  @Test
+  void logThatTheLeaderCuts_mustBeReadAgain() throws IOException {
+    Path copy = copy();
+    ZooKeeperData data = ZooKeeperData.read(copy, null, false, Progress.NONE);
+
+    try (FileTxnLog log = new FileTxnLog(copy.resolve("version-2").toFile())) {
+      assertThat(log.truncate(lastZxid - 1)).isTrue();
+    }
+
+    assertThat(data.catchUp(false)).isFalse();
+  }
+
+  @Test
+  void snapshotFromTheLeader_mustBeRead() throws IOException {
+    Path copy = copy();
+    var unused = rewind(copy);
+    ZooKeeperData data = ZooKeeperData.read(copy, null, false, Progress.NONE);
+    String name = "snapshot." + hex(lastZxid - 3);
+
+    Files.move(directory.resolve(name), file(copy, name));
+
+    assertThat(data.catchUp(true)).isFalse();
   }
 
   @Test

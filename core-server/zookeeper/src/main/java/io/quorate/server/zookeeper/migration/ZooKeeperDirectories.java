@@ -1,5 +1,10 @@
 package io.quorate.server.zookeeper.migration;
 
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CRC32C;
+import static io.quorate.server.zookeeper.migration.ZooKeeperFiles.FENCE;
+import static io.quorate.server.zookeeper.migration.ZooKeeperFiles.VERSION_DIRECTORY;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
@@ -16,20 +21,21 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Replaces the files of a ZooKeeper server. The fence keeps ZooKeeper from starting until the last
- * step, which is one rename. See ADR 0051.
+ * Writes into the directories of a ZooKeeper server: the fence, and the files of a hand-back. The
+ * fence keeps ZooKeeper from starting until the last step, which is one rename. See ADR 0051.
  */
-final class HandBackFiles {
-  private static final String VERSION_DIRECTORY = "version-2";
-  private static final String FENCE = logName(Long.MAX_VALUE);
+public final class ZooKeeperDirectories {
+  /** ZooKeeper would delete a log that is shorter than a header. */
   private static final String FENCE_TEXT =
-      "Quorate wrote this file so that ZooKeeper does not start with outdated data.\n";
-  private static final String ASIDE = "before-hand-back-";
-  private static final String TEMPORARY = "hand-back.tmp";
+      """
+      Quorate wrote this file so that ZooKeeper does not start with outdated data.
+      See docs/operations/migrate-from-zookeeper.md before you delete it.
+      """;
 
-  private static final int LOG_MAGIC = 0x5A4B_4C47; // "ZKLG"
-  private static final int LOG_VERSION = 2;
-  private static final int LOG_HEADER_BYTES = 16;
+  private static final String NEWEST_LOG = "Newest log: ";
+  private static final String IMPORTED = "The import is complete.\n";
+  private static final String ASIDE = "before-hand-back-";
+  private static final String TEMPORARY = "quorate.tmp";
 
   private final Path snapshots;
   private final Path logs;
@@ -38,7 +44,7 @@ final class HandBackFiles {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  HandBackFiles(Path dataDir, Path logDir) {
+  ZooKeeperDirectories(Path dataDir, Path logDir) {
     snapshots = dataDir.toAbsolutePath().resolve(VERSION_DIRECTORY);
     logs = logDir.toAbsolutePath().resolve(VERSION_DIRECTORY);
   }
@@ -47,11 +53,80 @@ final class HandBackFiles {
     return "log." + Long.toHexString(zxid);
   }
 
-  boolean isFenced() {
-    return Files.exists(logs.resolve(FENCE));
+  public Path fenceFile() {
+    return logs.resolve(FENCE);
   }
 
-  boolean hasData() throws IOException {
+  public boolean isFenced() {
+    return Files.exists(fenceFile());
+  }
+
+  /**
+   * Durably keeps ZooKeeper from starting. It reads the fence as its newest log, and refuses a log
+   * with a wrong header. Moving the data away instead would let it start empty.
+   */
+  public void fence() throws IOException {
+    createDirectory(logs);
+    if (!isFenced()) {
+      write(fenceFile(), FENCE_TEXT + NEWEST_LOG + newestLog() + "\n");
+    }
+  }
+
+  /** Fails unless {@link #fence} can write its file. */
+  public void requireWritable() throws ImportRequiredException {
+    if (Files.exists(logs) && !Files.isWritable(logs)) {
+      throw new ImportRequiredException(
+          "This process may not write %s, so it could not keep ZooKeeper from starting again. Run it as the owner of that directory."
+              .formatted(logs));
+    }
+  }
+
+  /** Returns a number that changes whenever a log is written. It reads no file. */
+  public long lastModified() throws IOException {
+    return Files.isDirectory(logs)
+        ? ZooKeeperFiles.find(logs, logs).logs().stream()
+            .mapToLong(log -> log.file().toFile().lastModified())
+            .sum()
+        : 0;
+  }
+
+  private String fenceText() throws IOException {
+    return isFenced() ? Files.readString(fenceFile(), ISO_8859_1) : "";
+  }
+
+  /** Whether the log differs from the one that was fenced. A running server ignores the fence. */
+  public boolean hasWrittenSinceFence() throws IOException {
+    String text = fenceText();
+    String now = text.contains(NEWEST_LOG) ? newestLog() : "";
+    return !now.isEmpty() && !text.contains(NEWEST_LOG + now + "\n");
+  }
+
+  /** Returns a text that changes with each write, but not with a copy. Empty without a log. */
+  private String newestLog() throws IOException {
+    List<ZooKeeperFiles.Numbered> all = ZooKeeperFiles.find(logs, logs).logs();
+    if (all.isEmpty()) {
+      return "";
+    }
+    Path newest = all.get(all.size() - 1).file();
+    try (CheckedInputStream in =
+        new CheckedInputStream(Files.newInputStream(newest), new CRC32C())) {
+      in.transferTo(OutputStream.nullOutputStream());
+      return newest.getFileName() + " " + Long.toHexString(in.getChecksum().getValue());
+    }
+  }
+
+  public boolean isImported() throws IOException {
+    return fenceText().contains(IMPORTED);
+  }
+
+  /** Notes in the fence that Quorate may have newer data from now on. */
+  public void markImported() throws IOException {
+    if (isFenced() && !isImported()) {
+      write(fenceFile(), fenceText() + IMPORTED);
+    }
+  }
+
+  public boolean hasData() throws IOException {
     return ZooKeeperData.isIn(snapshots) || ZooKeeperData.isIn(logs);
   }
 
@@ -62,11 +137,8 @@ final class HandBackFiles {
    * @param zxid of the snapshot that will follow
    */
   void stopBoth(Path retired, long zxid) throws IOException {
-    createDirectory(logs);
+    fence();
     createDirectory(snapshots);
-    if (!isFenced()) {
-      write(logs.resolve(FENCE), FENCE_TEXT);
-    }
     write(
         retired,
         """
@@ -89,14 +161,14 @@ final class HandBackFiles {
     moveAside(logs);
     long epoch = Zxid.epoch(zxid);
     write(snapshots.resolve("snapshot." + Long.toHexString(zxid)), state::writeTo);
-    write(snapshots.resolve("currentEpoch"), Long.toString(epoch));
-    write(snapshots.resolve("acceptedEpoch"), Long.toString(Math.max(epoch, acceptedEpoch)));
+    write(snapshots.resolve(ZooKeeperFiles.CURRENT_EPOCH), Long.toString(epoch));
+    write(snapshots.resolve(ZooKeeperFiles.ACCEPTED_EPOCH), Long.toString(Math.max(epoch, acceptedEpoch)));
     // ZooKeeper reads the log from the last file that begins at or before its snapshot. So this
     // empty file hides the fence, but not from a process that has already loaded an old snapshot.
-    byte[] header = new byte[LOG_HEADER_BYTES];
-    ByteBuffer.wrap(header).putInt(LOG_MAGIC).putInt(LOG_VERSION);
+    byte[] header = new byte[LogFileReader.HEADER_BYTES];
+    ByteBuffer.wrap(header).putInt(LogFileReader.MAGIC).putInt(LogFileReader.VERSION);
     write(logs.resolve(logName(zxid)), out -> out.write(header));
-    Files.move(logs.resolve(FENCE), loweredFence(zxid), ATOMIC_MOVE);
+    Files.move(fenceFile(), loweredFence(zxid), ATOMIC_MOVE);
     RealDisk.syncNames(logs);
   }
 
