@@ -63,7 +63,7 @@ class StarterTest {
       }
       ensemble.await(
           "another server", () -> client.server().filter(s -> !s.equals(lost)).isPresent());
-      assertThat(Quorate.on(client).lock("/shop/locks/invoice-7").holderAsync().join()).isPresent();
+      assertThat(Quorate.on(client).lock("/locks/invoice-7").holderAsync().join()).isPresent();
       lock.unlock(); // throws an exception if the lock was lost
 
       assertThat(health(application)).contains("\"status\":\"UP\"").doesNotContain(lost);

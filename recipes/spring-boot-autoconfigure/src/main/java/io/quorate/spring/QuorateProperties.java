@@ -60,10 +60,9 @@ public record QuorateProperties(
   /**
    * Settings of the lock registry.
    *
-   * @param path Path that contains the locks of the LockRegistry. The default is /NAME/locks with
-   *     the application name, or /locks without one.
+   * @param path Path that contains the locks of the LockRegistry.
    */
-  public record Locks(@Nullable String path) {}
+  public record Locks(@DefaultValue("/locks") String path) {}
 
   /**
    * Settings of the leader election.

@@ -73,21 +73,6 @@ class ApplicationTest {
   static class Shop {}
 
   @Test
-  void lockRegistry_usesTheSubtreeOfTheTenant(EmbeddedEnsemble ensemble, QuorateClient other)
-      throws InterruptedException {
-    Lock lock =
-        start(ensemble, Shop.class, "spring.application.name=billing")
-            .getBean(LockRegistry.class)
-            .obtain("invoice-7");
-    lock.lock();
-    try {
-      assertThat(Quorate.on(other).lock("/billing/locks/invoice-7").holder()).isPresent();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  @Test
   @SuppressWarnings("LockNotBeforeTry") // closing the application frees what is left
   void serverIsLostAndComesBack_healthTellsIt_andTheLockIsKept(
       EmbeddedEnsemble ensemble, QuorateClient other) throws Exception {

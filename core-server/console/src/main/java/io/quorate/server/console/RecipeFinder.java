@@ -135,6 +135,7 @@ record RecipeFinder(ReadableTree tree) {
     ZnodeStat stat = isCandidate ? tree.stat(path) : null;
     return stat != null
         && stat.dataLength() == 0
+        && stat.cversion() != 0 // a tenant has a service even if it never registers
         && Roster.isListed(ZnodePath.name(path))
         && tree.page(path, "", INTERNAL_NAMES_MAX + 1).stream().noneMatch(Roster::isListed);
   }

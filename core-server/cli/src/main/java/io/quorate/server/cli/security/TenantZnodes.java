@@ -102,6 +102,11 @@ record TenantZnodes(QuorateClient client, String name) {
         throw refused(service() + " is a container with instances", "Stop them first");
       }
     }
+    if (isNew && !children(service()).stream().allMatch(ZnodePath::isHidden)) {
+      warnings.accept(
+          "%s already has instances, which keep getting calls. Check them with quorate ls."
+              .formatted(service()));
+    }
     for (String folder : SHARED) {
       share(folder, isNew, warnings);
     }
@@ -155,10 +160,12 @@ record TenantZnodes(QuorateClient client, String name) {
   }
 
   private void addConfig(List<Acl> grants, boolean isNew) throws InterruptedException {
-    UnaryOperator<List<Acl>> hide = acl -> with(withoutAnyone(acl), grants);
+    List<Acl> inherited = client.getAcl(ConfigZnodes.DEFAULT_ROOT).acl();
+    // A client that has taken the name earlier loses it.
+    UnaryOperator<List<Acl>> hide =
+        acl -> with(withoutAnyone(isNew ? acl.stream().filter(inherited::contains).toList() : acl), grants);
     if (!exists(config())) {
-      List<Acl> acl = hide.apply(client.getAcl(ConfigZnodes.DEFAULT_ROOT).acl());
-      client.create(config(), null, CreateOptions.DEFAULT.withAcl(acl));
+      client.create(config(), null, CreateOptions.DEFAULT.withAcl(hide.apply(inherited)));
     }
     boolean isMarked = exists(TenantConfig.markerOf(name));
     for (String path : configuration()) {

@@ -200,8 +200,12 @@ class TenantChangesTest {
     bob.create("/services/shop", null, CreateOptions.DEFAULT.withAcl(Acl.CREATOR_ALL));
     bob.create("/services/shop/fake", null);
 
-    assertThat(succeed(ADD)).contains("every client can change /services");
+    succeed("create /config --acl world:anyone:cdrwa");
+    bob.create("/config/shop", null, CreateOptions.DEFAULT.withAcl(Acl.CREATOR_ALL));
 
+    assertThat(succeed(ADD)).contains("every client can change /services", "already has instances");
+
+    assertThatThrownBy(() -> bob.get("/config/shop")).isInstanceOf(NoAuthException.class);
     assertThatThrownBy(() -> bob.set("/services/shop/fake", new byte[1]))
         .isInstanceOf(NoAuthException.class);
     ann.delete("/services/shop/fake");
