@@ -16,7 +16,7 @@ A schema could only refuse "3" or null, and could not explain a refusal.
       {{- include "quorate.findValue" (list $given . $found) }}
       {{- if and $found.section (not (kindIs "map" $found.value)) }}
         {{- $_ := unset $found.section (splitList "." . | last) }}
-        {{- if $found.value }}{{ $_ := set $others $path $found.value }}{{ end }}
+        {{- if not (include "quorate.isEmpty" (list $found.value)) }}{{ $_ := set $others $path $found.value }}{{ end }}
       {{- end }}
     {{- end }}
   {{- end }}
@@ -45,6 +45,11 @@ A schema could only refuse "3" or null, and could not explain a refusal.
 {{- fail (printf "%s: expected %s, found %s." (first .) (index . 1) (toJson (last .) | abbrev 200)) }}
 {{- end }}
 
+{{/* Takes (list VALUE). Unlike in a condition of Helm, 0 and false are not empty. */}}
+{{- define "quorate.isEmpty" -}}
+{{- if has (toJson (first .)) (list "null" "\"\"" "{}" "[]") }}yes{{ end }}
+{{- end }}
+
 {{/* Not empty if a value asks for something. A section with "enabled" asks only if that is true. */}}
 {{- define "quorate.isSet" -}}
 {{- $value := first . }}
@@ -54,6 +59,22 @@ A schema could only refuse "3" or null, and could not explain a refusal.
   {{- include "quorate.isSet" (list $value.enabled) }}
 {{- else }}
   {{- range $value }}{{ include "quorate.isSet" (list .) }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes (list PATH). */}}
+{{- define "quorate.unsafeValue" -}}
+{{- fail (printf "%s: the chart has no such value, and it may be unsafe to ignore it. See docs/operations/kubernetes.md." (first .)) }}
+{{- end }}
+
+{{/* Refuses an unknown value, or a part of it, that may ask for protection by being false. Takes (list PATH VALUE). */}}
+{{- define "quorate.refusePermissions" -}}
+{{- $path := first . }}
+{{- $value := last . }}
+{{- if kindIs "map" $value }}
+  {{- range $key, $each := $value }}{{ include "quorate.refusePermissions" (list (print $path "." $key) $each) }}{{ end }}
+{{- else if and (regexMatch "(?i)allow|anonym|insecure|disable" $path) (not (include "quorate.isEmpty" (list $value))) }}
+  {{- include "quorate.unsafeValue" (list $path) }}
 {{- end }}
 {{- end }}
 
@@ -68,6 +89,9 @@ A schema could only refuse "3" or null, and could not explain a refusal.
   {{- $path := print $prefix $key }}
   {{- $rule := index $rules $key | default (index $rules "*") }}
   {{- $value := index $given $key }}
+  {{- if not (or (hasKey $rules $key) (deepEqual $rule (list "quiet"))) }}
+    {{- include "quorate.refusePermissions" (list $path $value) }}
+  {{- end }}
   {{- if kindIs "map" $rule }}
     {{- $section := dict }}
     {{- include "quorate.readValue" (list $context.root $path (list "section") $value $section) }}
@@ -75,8 +99,8 @@ A schema could only refuse "3" or null, and could not explain a refusal.
     {{- include "quorate.readSection" (list $context (print $path ".") $rule $section.value (get $result $key)) }}
   {{- else if not $rule }}
     {{- if not (include "quorate.isSet" (list $value)) }}
-    {{- else if regexMatch "(?i)^(auth|tls|ssl|sasl|jaas|kerberos|security|acl|persist|storage$)" $key }}
-      {{- fail (printf "%s: the chart has no such value, and it may be unsafe to ignore it. See docs/operations/kubernetes.md." $path) }}
+    {{- else if regexMatch "(?i)^(auth|tls|ssl|sasl|jaas|kerberos|security|acl|persist|storage$|backup|network)" $key }}
+      {{- include "quorate.unsafeValue" (list $path) }}
     {{- else }}
       {{- $_ := set $context.root "Unused" (append $context.root.Unused $path) }}
     {{- end }}
@@ -120,8 +144,8 @@ A schema could only refuse "3" or null, and could not explain a refusal.
   {{- if gt (len $rule) 1 }}{{ $value = index $rule 1 }}{{ else }}{{ $value = ternary list dict $isList }}{{ end }}
   {{- if kindIs "map" $value }}{{ $value = deepCopy $value }}{{ else if kindIs "float64" $value }}{{ $value = int $value }}{{ end }}
 {{- else if $isMapping }}
-  {{- /* Bitnami's chart also takes YAML in a text. */}}
-  {{- if and (kindIs "string" $value) (not (hasKey (fromYaml $text) "Error")) }}{{ $value = fromYaml $text }}{{ end }}
+  {{- /* Bitnami's chart also takes YAML in a text. "fromYaml" would drop a second document. */}}
+  {{- if and (kindIs "string" $value) (not (regexMatch "\\n---\\s" $text)) (not (hasKey (fromYaml $text) "Error")) }}{{ $value = fromYaml $text }}{{ end }}
   {{- if not (kindIs "map" $value) }}{{ include "quorate.wrongValue" (list $path "a mapping" $value) }}{{ end }}
   {{- if eq $type "labels" }}
     {{- range $key, $each := $value }}
@@ -139,10 +163,15 @@ A schema could only refuse "3" or null, and could not explain a refusal.
   {{- if not (kindIs "slice" $value) }}{{ $value = list $value }}{{ end }}
   {{- $items := list }}
   {{- range without $value nil "" }}
-    {{- $each := . }}
-    {{- if and (eq $type "mappings") (kindIs "string" .) (not (hasKey (fromYaml .) "Error")) }}{{ $each = fromYaml . }}{{ end }}
-    {{- if and (eq $type "mappings") (not (kindIs "map" $each)) }}{{ include "quorate.wrongValue" (list $path "a list of mappings" $result.value) }}{{ end }}
-    {{- $items = append $items $each }}
+    {{- if or (eq $type "list") (kindIs "map" .) }}
+      {{- $items = append $items . }}
+    {{- else }}
+      {{- range regexSplit "(?m)^---(\\s|$)" (toString .) -1 }}
+        {{- $document := fromYaml . }}
+        {{- if hasKey $document "Error" }}{{ include "quorate.wrongValue" (list $path "a list of mappings" $result.value) }}{{ end }}
+        {{- if $document }}{{ $items = append $items $document }}{{ end }}
+      {{- end }}
+    {{- end }}
   {{- end }}
   {{- $value = $items }}
 {{- else if eq $type "switch" }}
@@ -247,7 +276,10 @@ an explanation at the functions of that chart. Takes (list ROOT PATH SECTION KEY
   {{- else if and (regexMatch "^ZOO(KEEPER)?_" $name) (not (regexMatch "^ZOO_DATA_(LOG_)?DIR$" $name)) }}
     {{- $unused = append $unused (print "extraEnvVars." $name) }}
   {{- else }}
-    {{- $variables = append $variables . }}
+    {{- /* Kubernetes takes only a text. */}}
+    {{- if has (kindOf .value) (list "map" "slice") }}{{ include "quorate.wrongValue" (list (print "extraEnvVars." $name) "a text" .value) }}{{ end }}
+    {{- if not (has (kindOf .value) (list "string" "invalid")) }}{{ $_ := set . "value" (toJson .value) }}{{ end }}
+    {{- $variables = append $variables (set . "name" $name) }}
   {{- end }}
 {{- end }}
 {{- $_ := set $values "extraEnvVars" $variables }}
@@ -261,8 +293,14 @@ an explanation at the functions of that chart. Takes (list ROOT PATH SECTION KEY
 {{- end }}
 
 {{- /* Older versions of Bitnami's chart have one context. */}}
-{{- $_ = mergeOverwrite $values.podSecurityContext (pick $values.securityContext "enabled" "runAsUser" "runAsGroup" "fsGroup") }}
-{{- $_ = merge $values.containerSecurityContext (omit $values.securityContext "enabled" "runAsUser" "runAsGroup" "fsGroup" "fsGroupChangePolicy" "supplementalGroups" "sysctls") }}
+{{- range $key, $value := $values.securityContext }}
+  {{- if include "quorate.isEmpty" (list $value) }}
+  {{- else if regexMatch "^(enabled|runAs(User|Group)|fsGroup.*|supplementalGroups.*|sysctls|seLinuxChangePolicy)$" $key }}
+    {{- $_ := set $values.podSecurityContext $key $value }}
+  {{- else }}
+    {{- $_ := merge $values.containerSecurityContext (dict $key $value) }}
+  {{- end }}
+{{- end }}
 {{- $openShift := $values.global.compatibility.openshift.adaptSecurityContext }}
 {{- $choosesIds := or (eq $openShift "force") (and (eq $openShift "auto") (.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}
 {{- range list "podSecurityContext" "containerSecurityContext" }}
@@ -270,7 +308,7 @@ an explanation at the functions of that chart. Takes (list ROOT PATH SECTION KEY
   {{- $enabled := dict }}
   {{- include "quorate.readValue" (list $ (print . ".enabled") (list "switch" true) $context.enabled $enabled) }}
   {{- range $key, $value := $context }}
-    {{- if or (has (toJson $value) (list "null" "\"\"" "{}" "[]")) (and $choosesIds (has $key (list "runAsUser" "runAsGroup" "fsGroup"))) }}
+    {{- if or (include "quorate.isEmpty" (list $value)) (and $choosesIds (has $key (list "runAsUser" "runAsGroup" "fsGroup"))) }}
       {{- $_ := unset $context $key }}
     {{- else if regexMatch "^(runAs(User|Group)|fsGroup)$" $key }}
       {{- $_ := set $context $key (int64 $value) }}

@@ -24,6 +24,13 @@
 {{- if ne (len $ports) (len (uniq $ports)) }}
   {{- include "quorate.wrongValue" (list "containerPorts" "different ports" .Values.containerPorts) }}
 {{- end }}
+{{- if and .Values.metrics.enabled (eq .Values.metrics.service.port .Values.containerPorts.adminServer) }}
+  {{- include "quorate.wrongValue" (list "metrics.service.port" "another port than containerPorts.adminServer" .Values.metrics.service.port) }}
+{{- end }}
+{{- $node := .Values.nodeAffinityPreset }}
+{{- if and $node.type (not .Values.affinity) (not (and $node.key $node.values)) }}
+  {{- fail "nodeAffinityPreset.type needs nodeAffinityPreset.key and nodeAffinityPreset.values." }}
+{{- end }}
 {{- range $setting, $value := .Values.settings }}
   {{- if regexMatch "[\r\n]" (print $setting $value) }}{{ include "quorate.wrongValue" (list (print "settings." $setting) "one line" $value) }}{{ end }}
 {{- end }}

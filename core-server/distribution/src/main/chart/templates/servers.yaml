@@ -182,8 +182,11 @@ kind: PodDisruptionBudget
 spec:
   {{- /* A budget can forbid all evictions, but never allows two at a time. */}}
   {{- $pdb := .Values.pdb }}
-  {{- $wantsAll := or (eq $pdb.minAvailable "100%") (ge (atoi $pdb.minAvailable) (max 1 .Values.replicaCount)) }}
-  maxUnavailable: {{ ternary 0 1 (or $wantsAll (has $pdb.maxUnavailable (list "0" "0%"))) }}
+  {{- $replicas := max 1 .Values.replicaCount }}
+  {{- $needed := trimSuffix "%" $pdb.minAvailable | atoi }}
+  {{- /* Kubernetes rounds a percentage up. */}}
+  {{- if hasSuffix "%" $pdb.minAvailable }}{{ $needed = div (add (mul $needed $replicas) 99) 100 }}{{ end }}
+  maxUnavailable: {{ ternary 0 1 (or (ge $needed $replicas) (regexMatch "^0+%?$" $pdb.maxUnavailable)) }}
   selector:
     matchLabels: {{- toYaml $selector | nindent 6 }}
 {{- end }}

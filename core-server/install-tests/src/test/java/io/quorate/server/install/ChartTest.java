@@ -223,6 +223,15 @@ class ChartTest {
           --set auth.client.enabled=true                    | auth.client.enabled is not supported
           --set auth.requierd=true                          | Check its spelling
           --set sasl.enabled=true                           | may be unsafe
+          --set networkPolicy.allowexternal=false           | may be unsafe
+          --set networkpolicy.allowExternal=false           | may be unsafe
+          --set auth.allowAnonymousLogin=false              | may be unsafe
+          --set a.b.insecure=false                          | a.b.insecure: the chart has no such
+          --set backups.enabled=true                        | may be unsafe
+          --set networkPolicies.enabled=true                | may be unsafe
+          --set nodeAffinityPreset.type=hard                | needs nodeAffinityPreset.key
+          --set metrics.enabled=true,metrics.service.port=9181 | expected another port
+          --set-json 'resources="a: b\\n---\\nc: d"'        | resources: expected a mapping
           --set allowAnonymousLogin=false                   | needs auth.required
           --set tls.quorum.enabled=true                     | tls.quorum.enabled is not supported
           --set configuration=clientPort=1                  | Write its settings
@@ -380,6 +389,57 @@ class ChartTest {
     assertThat(resources.get("ConfigMap/q").at("/metadata/annotations"))
         .asString()
         .contains("podManagementPolicy", "ZOO_TICK_TIME", "image.tag");
+  }
+
+  @Test
+  void valuesInOtherForms_arriveCompletely() throws IOException {
+    shell.write(
+        "given.yaml",
+        """
+        fullnameOverride: q
+        extraDeploy:
+          - |
+            ---
+            { kind: ConfigMap, apiVersion: v1, metadata: { name: first } }
+            --- # A comment
+            kind: ConfigMap
+            apiVersion: v1
+            metadata: { name: second }
+            data:
+              text: |
+                ---
+                a
+            ---
+        securityContext:
+          supplementalGroups: [7]
+          sysctls: [{ name: a, value: b }]
+          fsGroupChangePolicy: Always
+        extraEnvVars: [{ name: A, value: 5000000 }, { name: B, value: true }, { name: C, value: 0 }]
+        """);
+    Map<String, JsonNode> resources = render("a chart -f given.yaml");
+    JsonNode pod = resources.get("StatefulSet/q").at("/spec/template/spec");
+
+    assertThat(resources).containsKeys("ConfigMap/first", "ConfigMap/second");
+    assertThat(resources.get("ConfigMap/second").at("/data/text").asText()).startsWith("---\na");
+    assertThat(pod.at("/securityContext/supplementalGroups/0").asInt()).isEqualTo(7);
+    assertThat(pod.at("/securityContext/sysctls/0/name").asText()).isEqualTo("a");
+    assertThat(pod.at("/securityContext/fsGroupChangePolicy").asText()).isEqualTo("Always");
+    assertThat(pod.at("/containers/0/env").findValues("value"))
+        .map(JsonNode::textValue)
+        .endsWith("5000000", "true", "0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "podDisruptionBudget.maxUnavailable=0, 0",
+    "pdb.minAvailable=90%, 0",
+    "pdb.minAvailable=80%, 1"
+  })
+  void budget_allowsNoMoreEvictionsThanTheValues(String value, int evictions) throws IOException {
+    JsonNode budget =
+        render("q chart --set replicaCount=5," + value).get("PodDisruptionBudget/q-quorate");
+
+    assertThat(budget.at("/spec/maxUnavailable").asInt(-1)).isEqualTo(evictions);
   }
 
   @Test
