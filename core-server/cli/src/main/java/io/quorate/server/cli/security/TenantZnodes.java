@@ -163,7 +163,10 @@ record TenantZnodes(QuorateClient client, String name) {
     List<Acl> inherited = client.getAcl(ConfigZnodes.DEFAULT_ROOT).acl();
     // A client that has taken the name earlier loses it.
     UnaryOperator<List<Acl>> hide =
-        acl -> with(withoutAnyone(isNew ? acl.stream().filter(inherited::contains).toList() : acl), grants);
+        acl ->
+            with(
+                withoutAnyone(isNew ? acl.stream().filter(inherited::contains).toList() : acl),
+                grants);
     if (!exists(config())) {
       client.create(config(), null, CreateOptions.DEFAULT.withAcl(hide.apply(inherited)));
     }

@@ -133,8 +133,7 @@ public final class ServerCommand implements Callable<Integer> {
       ServerConfig settings, ZooKeeperVolume volume, ServerSource.Found found)
       throws IOException, InterruptedException {
     try {
-      return Standby.await(
-          settings, volume, found.zooKeeperAddresses(), new StandbyHost(context));
+      return Standby.await(settings, volume, found.zooKeeperAddresses(), new StandbyHost(context));
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCodes.CONFIG, String.valueOf(e.getMessage()));
     }

@@ -1,21 +1,21 @@
 package io.quorate.server.cli.server;
 
-import io.quorate.client.QuorateException;
 import io.quorate.client.QuorateClient;
-import io.quorate.server.config.PeerAddress;
-import io.quorate.server.config.HostPort;
-import io.quorate.server.cli.launcher.Directories;
-import io.quorate.server.TerminatingFaultHandler;
-import io.quorate.server.ServerOptions;
+import io.quorate.client.QuorateException;
 import io.quorate.server.QuorateServer;
-import java.util.List;
-import java.time.Duration;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
+import io.quorate.server.ServerOptions;
+import io.quorate.server.TerminatingFaultHandler;
 import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.launcher.Directories;
+import io.quorate.server.config.HostPort;
+import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.zookeeper.standby.Standby;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 
 /** Connects a {@link Standby} with the process of {@code quorate server}. */
 record StandbyHost(CliContext context) implements Standby.Host {

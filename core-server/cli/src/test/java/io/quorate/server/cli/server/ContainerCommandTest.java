@@ -1,13 +1,11 @@
 package io.quorate.server.cli.server;
 
-import java.util.concurrent.TimeUnit;
-import io.quorate.server.transport.Await;
-import org.apache.zookeeper.ZooKeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.config.Environment;
 import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.transport.Await;
 import io.quorate.server.zookeeper.migration.SourceServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +13,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -89,7 +89,8 @@ public final class ContainerVolumes {
 
     /** Refuses to turn each member of an ensemble into a single server with its own copy. */
     public void requireStandalone(Path configured) throws IOException {
-      if (ZooKeeperFiles.epoch(data, ZooKeeperFiles.ACCEPTED_EPOCH) > 0 && !RealDisk.hasHistory(configured)) {
+      if (ZooKeeperFiles.epoch(data, ZooKeeperFiles.ACCEPTED_EPOCH) > 0
+          && !RealDisk.hasHistory(configured)) {
         throw new ImportRequiredException(
             """
             %s contains the data of a member of an ensemble, but no other servers are configured.

@@ -1,7 +1,5 @@
 package io.quorate.server.zookeeper.migration;
 
-import java.util.zip.CheckedInputStream;
-import java.util.zip.CRC32C;
 import static io.quorate.server.zookeeper.migration.ZooKeeperFiles.FENCE;
 import static io.quorate.server.zookeeper.migration.ZooKeeperFiles.VERSION_DIRECTORY;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -19,6 +17,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 
 /**
  * Writes into the directories of a ZooKeeper server: the fence, and the files of a hand-back. The
@@ -162,7 +162,9 @@ public final class ZooKeeperDirectories {
     long epoch = Zxid.epoch(zxid);
     write(snapshots.resolve("snapshot." + Long.toHexString(zxid)), state::writeTo);
     write(snapshots.resolve(ZooKeeperFiles.CURRENT_EPOCH), Long.toString(epoch));
-    write(snapshots.resolve(ZooKeeperFiles.ACCEPTED_EPOCH), Long.toString(Math.max(epoch, acceptedEpoch)));
+    write(
+        snapshots.resolve(ZooKeeperFiles.ACCEPTED_EPOCH),
+        Long.toString(Math.max(epoch, acceptedEpoch)));
     // ZooKeeper reads the log from the last file that begins at or before its snapshot. So this
     // empty file hides the fence, but not from a process that has already loaded an old snapshot.
     byte[] header = new byte[LogFileReader.HEADER_BYTES];

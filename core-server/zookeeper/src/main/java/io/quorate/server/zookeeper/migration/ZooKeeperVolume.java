@@ -1,14 +1,7 @@
 package io.quorate.server.zookeeper.migration;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.SYNC;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.base.Progress;
-import io.quorate.server.storage.file.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.quorate.server.zookeeper.standby;
 
-import io.quorate.server.zookeeper.migration.ZooKeeperDirectories;
 import io.quorate.data.Zxid;
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.base.Invariant;
@@ -14,6 +13,7 @@ import io.quorate.server.statemachine.StateView;
 import io.quorate.server.zookeeper.migration.ImportRequiredException;
 import io.quorate.server.zookeeper.migration.StateImport;
 import io.quorate.server.zookeeper.migration.ZooKeeperData;
+import io.quorate.server.zookeeper.migration.ZooKeeperDirectories;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import io.quorate.server.zookeeper.standby.Peers.State;
 import java.io.IOException;

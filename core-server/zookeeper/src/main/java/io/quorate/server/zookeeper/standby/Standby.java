@@ -1,10 +1,5 @@
 package io.quorate.server.zookeeper.standby;
 
-import java.util.function.Consumer;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.Callable;
-import io.quorate.server.zookeeper.migration.ZooKeeperDirectories;
-import java.nio.file.Files;
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.ServerConfig;
@@ -14,20 +9,25 @@ import io.quorate.server.zookeeper.migration.ImportException;
 import io.quorate.server.zookeeper.migration.ImportRequiredException;
 import io.quorate.server.zookeeper.migration.StateImport;
 import io.quorate.server.zookeeper.migration.ZooKeeperData;
+import io.quorate.server.zookeeper.migration.ZooKeeperDirectories;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a server does before it starts beside the data of ZooKeeper.
  *
  * <ol>
- *   <li>While ZooKeeper runs anywhere, it follows the log of the local server, and leaves its ports alone.
+ *   <li>While ZooKeeper runs anywhere, it follows the log of the local server, and leaves its ports
+ *       alone.
  *   <li>Then it holds the client ports, reads the rest, and calls the other servers.
  *   <li>When all voters are there, they make their {@link Comparison}.
  * </ol>
