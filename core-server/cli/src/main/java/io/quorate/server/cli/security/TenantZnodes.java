@@ -110,6 +110,11 @@ record TenantZnodes(QuorateClient client, String name) {
     for (String folder : SHARED) {
       share(folder, isNew, warnings);
     }
+    if (isNew && !configuration().isEmpty()) {
+      warnings.accept(
+          "only the tenant and the clients in the ACL of %s keep their access to %s."
+              .formatted(ConfigZnodes.DEFAULT_ROOT, String.join(", ", configuration())));
+    }
     addConfig(grants(Acl.READ, owners), isNew);
     addService(grants(REGISTER, owners), isNew, limits);
     if (isNew) { // last, because it marks the other steps as complete

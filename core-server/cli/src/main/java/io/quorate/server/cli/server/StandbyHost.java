@@ -4,14 +4,15 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
-import io.quorate.server.TerminatingFaultHandler;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.launcher.Directories;
+import io.quorate.server.cli.standby.Standby;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.zookeeper.standby.Standby;
+import io.quorate.server.storage.StorageException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,11 +39,25 @@ record StandbyHost(CliContext context) implements Standby.Host {
 
   /** Loading the classes of a server takes longer than the rest of a takeover. */
   @Override
-  public void warmUp(Path directory) throws IOException, InterruptedException {
+  public void warmUp() throws InterruptedException {
     info("rehearsal: starts and stops an empty server on loopback, to make the real start faster");
-    if (Files.exists(directory)) {
-      Directories.delete(directory);
+    try {
+      Path directory = Files.createTempDirectory("quorate-rehearsal");
+      try {
+        runEmptyServer(directory);
+      } finally {
+        Directories.delete(directory);
+      }
+    } catch (IOException | UncheckedIOException | StorageException | QuorateException e) {
+      failed("the empty server", e);
     }
+  }
+
+  private void failed(String where, Throwable cause) {
+    warning("rehearsal: the takeover will be slower, because " + where + " has failed: " + cause);
+  }
+
+  private void runEmptyServer(Path directory) throws InterruptedException {
     ServerConfig empty =
         ServerConfig.of(
             "data.dir", directory,
@@ -53,16 +68,12 @@ record StandbyHost(CliContext context) implements Standby.Host {
             "client.port", 0,
             "admin.port", 0);
     try (QuorateServer server =
-            QuorateServer.start(
-                empty, ServerOptions.of(new TerminatingFaultHandler(), ProcessMeters.registry()));
+            QuorateServer.start(empty, ServerOptions.of(this::failed, ProcessMeters.registry()));
         QuorateClient client =
             QuorateClient.builder("127.0.0.1:" + server.clientAddress().getPort())
                 .requestTimeout(SERVING_TIMEOUT)
                 .build()) {
       client.create("/rehearsal", null);
-    } catch (QuorateException e) {
-      warning("rehearsal: the empty server has not answered: " + e.getMessage());
     }
-    Directories.delete(directory);
   }
 }

@@ -99,6 +99,16 @@ class ContainerCommandTest {
   }
 
   @Test
+  void deletedLogsOfZooKeeper_areNoWrites() throws IOException, InterruptedException {
+    Files.write(data.resolve("version-2/log.ff"), new byte[0]);
+    withServer("set", "/a", "changed");
+
+    Files.delete(data.resolve("version-2/log.ff"));
+
+    assertThat(withServer("get", "/a")).isEqualTo("changed");
+  }
+
+  @Test
   void lostDataDirectory_isNotReplacedByTheOldImport() throws IOException, InterruptedException {
     withServer("set", "/a", "changed");
     Files.move(data.resolve("quorate"), data.resolve("unmounted"));

@@ -250,6 +250,9 @@ class HandBackTest {
     Files.delete(retired);
     assertThat(handBack(ExitCodes.FAILED, 1).err()).contains("may be newer");
     Files.move(lowered, logs.resolve(FENCE));
+    startQuorate(1);
+    client("get", "/a");
+    stopQuorate(1);
 
     try (Stream<Path> files = Files.walk(data(1).resolve("quorate"))) {
       Path segment = files.filter(it -> it.toString().endsWith(".seg")).findFirst().orElseThrow();

@@ -16,9 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes into the directories of a ZooKeeper server: the fence, and the files of a hand-back. The
@@ -32,7 +35,8 @@ public final class ZooKeeperDirectories {
       See docs/operations/migrate-from-zookeeper.md before you delete it.
       """;
 
-  private static final String NEWEST_LOG = "Newest log: ";
+  private static final Pattern NEWEST_LOG =
+      Pattern.compile("Newest log: ([0-9a-f]{1,16}) ([0-9a-f]{1,8})\n");
   private static final String IMPORTED = "The import is complete.\n";
   private static final String ASIDE = "before-hand-back-";
   private static final String TEMPORARY = "quorate.tmp";
@@ -68,8 +72,15 @@ public final class ZooKeeperDirectories {
   public void fence() throws IOException {
     createDirectory(logs);
     if (!isFenced()) {
-      write(fenceFile(), FENCE_TEXT + NEWEST_LOG + newestLog() + "\n");
+      writeFence("");
     }
+  }
+
+  private void writeFence(String note) throws IOException {
+    ZooKeeperFiles.Numbered newest = newestLog();
+    String end =
+        newest == null ? "" : "Newest log: %x %x\n".formatted(newest.zxid(), checksum(newest));
+    write(fenceFile(), FENCE_TEXT + end + note);
   }
 
   /** Fails unless {@link #fence} can write its file. */
@@ -94,24 +105,31 @@ public final class ZooKeeperDirectories {
     return isFenced() ? Files.readString(fenceFile(), ISO_8859_1) : "";
   }
 
-  /** Whether the log differs from the one that was fenced. A running server ignores the fence. */
+  /**
+   * Whether the log has grown since the fence was written. A running server ignores the fence.
+   * Copied and deleted files do not count.
+   */
   public boolean hasWrittenSinceFence() throws IOException {
-    String text = fenceText();
-    String now = text.contains(NEWEST_LOG) ? newestLog() : "";
-    return !now.isEmpty() && !text.contains(NEWEST_LOG + now + "\n");
+    Matcher end = NEWEST_LOG.matcher(fenceText());
+    ZooKeeperFiles.Numbered newest = end.find() ? newestLog() : null;
+    if (newest == null) {
+      return false;
+    }
+    long zxid = Long.parseUnsignedLong(end.group(1), 16);
+    return newest.zxid() > zxid
+        || (newest.zxid() == zxid && checksum(newest) != Long.parseLong(end.group(2), 16));
   }
 
-  /** Returns a text that changes with each write, but not with a copy. Empty without a log. */
-  private String newestLog() throws IOException {
+  private ZooKeeperFiles.@Nullable Numbered newestLog() throws IOException {
     List<ZooKeeperFiles.Numbered> all = ZooKeeperFiles.find(logs, logs).logs();
-    if (all.isEmpty()) {
-      return "";
-    }
-    Path newest = all.get(all.size() - 1).file();
+    return all.isEmpty() ? null : all.get(all.size() - 1);
+  }
+
+  private static long checksum(ZooKeeperFiles.Numbered log) throws IOException {
     try (CheckedInputStream in =
-        new CheckedInputStream(Files.newInputStream(newest), new CRC32C())) {
+        new CheckedInputStream(Files.newInputStream(log.file()), new CRC32C())) {
       in.transferTo(OutputStream.nullOutputStream());
-      return newest.getFileName() + " " + Long.toHexString(in.getChecksum().getValue());
+      return in.getChecksum().getValue();
     }
   }
 
@@ -170,6 +188,7 @@ public final class ZooKeeperDirectories {
     byte[] header = new byte[LogFileReader.HEADER_BYTES];
     ByteBuffer.wrap(header).putInt(LogFileReader.MAGIC).putInt(LogFileReader.VERSION);
     write(logs.resolve(logName(zxid)), out -> out.write(header));
+    writeFence(IMPORTED); // for an operator who raises it again
     Files.move(fenceFile(), loweredFence(zxid), ATOMIC_MOVE);
     RealDisk.syncNames(logs);
   }

@@ -1,4 +1,4 @@
-package io.quorate.server.zookeeper.standby;
+package io.quorate.server.cli.standby;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.protocol.NativeCodec;
@@ -86,7 +86,7 @@ final class Peers implements AutoCloseable {
           MembersZnode.membershipOf(security.config().ensemble().servers()).members().stream()
               .filter(member -> member.id() != id)
               .toList();
-      loops.next().submit(() -> transport.connect(others)).syncUninterruptibly();
+      CompletableFuture.runAsync(() -> transport.connect(others), loops.next()).join();
       transport.start(inquiries);
       started = true;
     } finally {

@@ -1,4 +1,4 @@
-package io.quorate.server.zookeeper.standby;
+package io.quorate.server.cli.standby;
 
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.config.HostPort;
@@ -50,12 +50,8 @@ public final class Standby {
     /** Whether the process has been asked to end. */
     boolean stops();
 
-    /**
-     * Uses the time in which ZooKeeper still runs to shorten the start of the server.
-     *
-     * @param directory for temporary files
-     */
-    void warmUp(Path directory) throws IOException, InterruptedException;
+    /** Uses the time in which ZooKeeper still runs to shorten the start of the server. */
+    void warmUp() throws InterruptedException;
   }
 
   private final ServerConfig config;
@@ -102,8 +98,12 @@ public final class Standby {
     }
     ServerConfig importing = config.with("ensemble.founding.needs.import", true);
     if (RealDisk.hasHistory(target) && !RealDisk.isBeingImported(target)) {
-      requireFence(volume, target);
-      files.markImported();
+      if ((volume.hasLog() && !files.isFenced()) || files.hasWrittenSinceFence()) {
+        throw twoHistories(volume, target);
+      }
+      if (config.founds()) {
+        files.markImported(); // in case a crash came between the import and this note
+      }
       return importing;
     }
     boolean isRepeated = files.isFenced();
@@ -132,33 +132,29 @@ public final class Standby {
     return () -> {
       try {
         long modified = volume.directories().lastModified();
-        if (seen.getAndSet(modified) != modified) {
-          requireFence(volume, target);
+        if (seen.getAndSet(modified) != modified && volume.directories().hasWrittenSinceFence()) {
+          stop.accept(twoHistories(volume, target));
         }
-      } catch (ImportRequiredException e) {
-        stop.accept(e);
       } catch (IOException e) {
         seen.set(0); // an operator may be deleting the files
       }
     };
   }
 
-  private static void requireFence(ZooKeeperVolume volume, Path target) throws IOException {
-    ZooKeeperDirectories files = volume.directories();
-    if ((volume.hasLog() && !files.isFenced()) || files.hasWrittenSinceFence()) {
-      throw new ImportRequiredException(
-          """
-          Both %s and %s contain data, and ZooKeeper may have written to its files since the import.
-          To import them again and lose the writes to Quorate, move %1$s away and delete %3$s on every server.
-          To continue without the writes to ZooKeeper, move its directories version-2 away on every server.\
-          """
-              .formatted(target, volume.snapshots(), files.fenceFile()));
-    }
+  private static ImportRequiredException twoHistories(ZooKeeperVolume volume, Path target) {
+    return new ImportRequiredException(
+        """
+        Both %s and %s contain data, and ZooKeeper may have written to its files since the import.
+        To import them again and lose the writes to Quorate, move %1$s away and delete %3$s on every server.
+        To continue without the writes to ZooKeeper, move its directories version-2 away on every server.\
+        """
+            .formatted(target, volume.snapshots(), volume.directories().fenceFile()));
   }
 
   private boolean run(Security security) throws IOException, InterruptedException {
     while (awaitEndOfZooKeeper()) {
       readTheRest();
+      requireDataDirectory();
       Peers.State state = data == null ? Peers.State.DAMAGED : Peers.State.READY;
       try (Peers peers = new Peers(security, state, host::stops);
           Comparison comparison = new Comparison(config, volume, data, peers, host::info)) {
@@ -204,7 +200,8 @@ public final class Standby {
         nextCheckNanos = System.nanoTime() + CHECK_INTERVAL.toNanos();
         if (!hasRehearsed) {
           rehearse();
-          host.warmUp(config.dataDir().resolveSibling("quorate-rehearsal"));
+          requireDataDirectory();
+          host.warmUp();
           hasRehearsed = true;
         }
         data = data == null ? volume.read() : data;
@@ -237,6 +234,11 @@ public final class Standby {
           "rehearsal: the data needs %d MiB, and the server refuses writes near %d MiB. Raise -Xmx"
               .formatted(neededBytes >> 20, config.memoryBudgetBytes() >> 20));
     }
+  }
+
+  /** Fails while ZooKeeper can still return, if the server could not write its directory. */
+  private void requireDataDirectory() {
+    RealDisk.open(config.dataDir()).close();
   }
 
   private void setReadiness(String text) {

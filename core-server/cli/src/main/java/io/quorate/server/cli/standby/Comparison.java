@@ -1,9 +1,10 @@
-package io.quorate.server.zookeeper.standby;
+package io.quorate.server.cli.standby;
 
 import io.quorate.data.Zxid;
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.Progress;
+import io.quorate.server.cli.standby.Peers.State;
 import io.quorate.server.codec.SnapshotCodec;
 import io.quorate.server.codec.SnapshotLoader;
 import io.quorate.server.config.PeerAddress;
@@ -15,7 +16,6 @@ import io.quorate.server.zookeeper.migration.StateImport;
 import io.quorate.server.zookeeper.migration.ZooKeeperData;
 import io.quorate.server.zookeeper.migration.ZooKeeperDirectories;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
-import io.quorate.server.zookeeper.standby.Peers.State;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;

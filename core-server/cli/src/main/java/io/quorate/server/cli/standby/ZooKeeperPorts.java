@@ -1,4 +1,4 @@
-package io.quorate.server.zookeeper.standby;
+package io.quorate.server.cli.standby;
 
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.ServerConfig;
