@@ -8,6 +8,7 @@ import io.quorate.recipes.discovery.Roster;
 import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.queue.QueueZnodes;
+import io.quorate.server.tree.SystemPaths;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -135,9 +136,14 @@ record RecipeFinder(ReadableTree tree) {
     ZnodeStat stat = isCandidate ? tree.stat(path) : null;
     return stat != null
         && stat.dataLength() == 0
-        && stat.cversion() != 0 // a tenant has a service even if it never registers
+        && (stat.cversion() != 0 || !belongsToTenant(path))
         && Roster.isListed(ZnodePath.name(path))
         && tree.page(path, "", INTERNAL_NAMES_MAX + 1).stream().noneMatch(Roster::isListed);
+  }
+
+  /** A tenant has a service with a quota, even if it never registers. */
+  private boolean belongsToTenant(String service) {
+    return tree.state().tree().exists(SystemPaths.QUOTAS + service);
   }
 
   private static boolean isService(String path) {
