@@ -91,7 +91,7 @@ class TakeoverTest {
     "132, 2, can no longer start",
     "213, 1, has the newest transaction",
     "231, 3, can no longer start",
-    "312, 1, newest transaction.*started",
+    "312, 1, newest transaction.*plain text",
     "321, 2, can no longer start"
   })
   void serverThatIsKilledHalfWay_continues(String order, int killed, String after)
