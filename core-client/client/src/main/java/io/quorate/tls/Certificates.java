@@ -197,6 +197,11 @@ public final class Certificates {
     return context;
   }
 
+  /** Returns the certificates of this side, beginning with its own; empty if it has none. */
+  public List<X509Certificate> chain() {
+    return chain;
+  }
+
   /**
    * Returns the certificate that expires first, of this side's chain and its trusted root.
    *

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -234,6 +235,11 @@ public final class Security implements AutoCloseable {
 
   public TlsPort adminTls() {
     return adminTls;
+  }
+
+  /** Returns the present certificate for other servers. The peer port must use TLS. */
+  public X509Certificate peerCertificate() {
+    return Objects.requireNonNull(certificates.get(config.tls().peerFiles())).get().chain().get(0);
   }
 
   public TlsPort peerTls() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.server.cli.launcher.ServerProcess;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.process.ServerProcesses;
+import io.quorate.server.zookeeper.ApachePeer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -193,23 +194,8 @@ class TakeoverTest {
   }
 
   private Path writeZooCfg(int id) throws IOException {
-    Path dataDir = Files.createDirectories(directory.resolve("data" + id));
-    Files.writeString(dataDir.resolve("myid"), Integer.toString(id));
-    StringBuilder text =
-        new StringBuilder(
-            """
-            tickTime=2000
-            initLimit=30
-            syncLimit=15
-            dataDir=%s
-            clientPort=%d
-            admin.enableServer=false
-            """
-                .formatted(dataDir, ports.get(id + 5)));
-    for (int i = 0; i < 3; i++) {
-      text.append("server.%d=127.0.0.1:%d:%d%n".formatted(i + 1, ports.get(i), ports.get(i + 3)));
-    }
-    return Files.writeString(zooCfg(id), text);
+    String more = "admin.enableServer=false\ninitLimit=30\nsyncLimit=15";
+    return ApachePeer.writeZooCfg(zooCfg(id), directory.resolve("data" + id), id, 3, ports, more);
   }
 
   private void startQuorate(int id) throws IOException {

@@ -80,7 +80,7 @@ public final class HandBackCommand implements Callable<Integer> {
             Objects.requireNonNullElse(cfg.zooKeeperLog(), cfg.zooKeeperData()),
             config.serverId(),
             config.ensemble().servers(),
-            cfg.needsMajority(),
+            cfg.members().needsMajority(),
             cfg.allowsTimesToLive());
     Path source = Objects.requireNonNullElse(dataDir, config.dataDir());
     List<String> remarks = new ArrayList<>();

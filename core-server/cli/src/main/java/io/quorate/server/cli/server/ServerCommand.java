@@ -120,20 +120,26 @@ public final class ServerCommand implements Callable<Integer> {
       stopWhenInputEnds();
     }
     context.stop().arm();
-    ServerConfig ready =
-        found.zooKeeper() == null ? settings : standBy(settings, found.zooKeeper(), found);
+    StandbyHost host = new StandbyHost(context, from);
+    ServerConfig ready = standBy(settings, found, host);
+    while (ready == null && !context.stop().isRequested()) {
+      output.info("ZooKeeper's members have changed, so the standby begins again");
+      found = from.read(context.environment(), Map.of());
+      ready = standBy(found.config(), found, host);
+    }
     if (ready != null) {
       run(ready, found, reconciler);
     }
     return ExitCodes.OK;
   }
 
-  /** Returns null if the process is to end. */
-  private @Nullable ServerConfig standBy(
-      ServerConfig settings, ZooKeeperVolume volume, ServerSource.Found found)
+  /** Returns the result of {@link Standby#await}. */
+  private static @Nullable ServerConfig standBy(
+      ServerConfig settings, ServerSource.Found found, StandbyHost host)
       throws IOException, InterruptedException {
+    ZooKeeperVolume volume = found.zooKeeper();
     try {
-      return Standby.await(settings, volume, found.zooKeeperAddresses(), new StandbyHost(context));
+      return volume == null ? settings : Standby.await(settings, volume, found.members(), host);
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCodes.CONFIG, String.valueOf(e.getMessage()));
     }
@@ -166,6 +172,16 @@ public final class ServerCommand implements Callable<Integer> {
             ZOOKEEPER_CHECK_INTERVAL,
             Standby.watch(
                 found.zooKeeper(), settings.dataDir(), cause -> stopped("the takeover", cause)));
+      }
+      if (found.zooKeeper() != null && found.members().isEnsemble()) {
+        Runnable fence = Standby.keepFenced(found.zooKeeper(), output::warning);
+        members.every(
+            ZOOKEEPER_CHECK_INTERVAL,
+            () -> {
+              if (status.get().serving()) {
+                fence.run();
+              }
+            });
       }
       if (reconciler != null) {
         Identity admin = StatefulSetReconciler.adminOf(settings);

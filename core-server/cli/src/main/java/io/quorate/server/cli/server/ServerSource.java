@@ -4,11 +4,11 @@ import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.Environment;
-import io.quorate.server.config.HostPort;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.zookeeper.config.DynamicConfigFile;
 import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.config.ZooImage;
+import io.quorate.server.zookeeper.config.ZooKeeperMembers;
 import io.quorate.server.zookeeper.migration.ContainerVolumes;
 import io.quorate.server.zookeeper.migration.ZooKeeperData;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
@@ -64,7 +64,7 @@ final class ServerSource {
       ServerConfig config,
       List<String> notes,
       @Nullable ZooKeeperVolume zooKeeper,
-      List<HostPort> zooKeeperAddresses,
+      ZooKeeperMembers members,
       boolean needsAdminPort,
       @Nullable DynamicConfigFile dynamicFile) {}
 
@@ -87,7 +87,12 @@ final class ServerSource {
               + " QUORATE_DATA_DIR");
     }
     return new Found(
-        ConfigParser.read(config, environment, defaults), List.of(), null, List.of(), true, null);
+        ConfigParser.read(config, environment, defaults),
+        List.of(),
+        null,
+        ZooKeeperMembers.UNKNOWN,
+        true,
+        null);
   }
 
   private static Found of(ZooCfg.Translated translated) {
@@ -95,7 +100,7 @@ final class ServerSource {
         translated.config(),
         translated.notes(),
         new ZooKeeperVolume(translated.zooKeeperData(), translated.zooKeeperLog()),
-        translated.zooKeeperAddresses(),
+        translated.members(),
         translated.namesAdminPort(),
         translated.dynamicFile());
   }
@@ -123,7 +128,7 @@ final class ServerSource {
     volumes.requireOneHistory(config.dataDir());
     ContainerVolumes.requireAccess(volumes.data(), volumes.log());
     ZooKeeperVolume volume = new ZooKeeperVolume(volumes.data(), volumes.log());
-    return new Found(config, List.of(), volume, List.of(), true, null);
+    return new Found(config, List.of(), volume, ZooKeeperMembers.UNKNOWN, true, null);
   }
 
   /** Returns ZooKeeper's configuration of a container, with the directories in its volumes. */

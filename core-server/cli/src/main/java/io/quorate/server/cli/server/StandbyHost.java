@@ -11,15 +11,17 @@ import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.storage.StorageException;
+import io.quorate.server.zookeeper.config.ZooKeeperMembers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** Connects a {@link Standby} with the process of {@code quorate server}. */
-record StandbyHost(CliContext context) implements Standby.Host {
+record StandbyHost(CliContext context, ServerSource source) implements Standby.Host {
   private static final Duration SERVING_TIMEOUT = Duration.ofSeconds(10);
 
   @Override
@@ -37,6 +39,11 @@ record StandbyHost(CliContext context) implements Standby.Host {
     return context.stop().isRequested();
   }
 
+  @Override
+  public ZooKeeperMembers readMembers() throws IOException {
+    return source.read(context.environment(), Map.of()).members();
+  }
+
   /** Loading the classes of a server takes longer than the rest of a takeover. */
   @Override
   public void warmUp() throws InterruptedException {
@@ -48,6 +55,7 @@ record StandbyHost(CliContext context) implements Standby.Host {
       } finally {
         Directories.delete(directory);
       }
+      info("rehearsal: the empty server has stopped. It had no access to the data or the ports");
     } catch (IOException | UncheckedIOException | StorageException | QuorateException e) {
       failed("the empty server", e);
     }

@@ -1,5 +1,7 @@
 package io.quorate.server.cli.standby;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.data.Zxid;
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.base.Invariant;
@@ -11,6 +13,7 @@ import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
+import io.quorate.server.zookeeper.config.ZooKeeperMembers;
 import io.quorate.server.zookeeper.migration.ImportRequiredException;
 import io.quorate.server.zookeeper.migration.StateImport;
 import io.quorate.server.zookeeper.migration.ZooKeeperData;
@@ -38,6 +41,7 @@ final class Comparison implements AutoCloseable {
   private static final byte POSITION = 1;
   private static final byte FIRST_BLOCK = 2;
   private static final byte NEXT_BLOCK = 3;
+  private static final byte VOTERS = 4;
 
   /** The order of ZooKeeper's elections. The founder wins a tie, so that nothing is copied. */
   private static final Comparator<Position> NEWER =
@@ -52,7 +56,8 @@ final class Comparison implements AutoCloseable {
   private final ZooKeeperVolume volume;
   private final ZooKeeperDirectories files;
   private final Peers peers;
-  private final Consumer<String> info;
+  private final Standby.Host host;
+  private final boolean needsMajority;
   private final List<Integer> voters;
   private final Position own;
 
@@ -69,15 +74,17 @@ final class Comparison implements AutoCloseable {
   Comparison(
       ServerConfig config,
       ZooKeeperVolume volume,
+      ZooKeeperMembers members,
       @Nullable ZooKeeperData data,
       Peers peers,
-      Consumer<String> info) {
+      Standby.Host host) {
     this.config = config;
     this.volume = volume;
     files = volume.directories();
     this.data = data;
     this.peers = peers;
-    this.info = info;
+    this.host = host;
+    needsMajority = members.needsMajority();
     voters = votersOf(config);
     int id = config.serverId();
     own =
@@ -108,8 +115,8 @@ final class Comparison implements AutoCloseable {
       join();
       return null;
     }
-    if (files.isImported() && founder == own.server()) {
-      return "has imported this data before, so it only joins a running ensemble. Restore %s, or delete %s to import the outdated data again"
+    if (files.isImported()) {
+      return "has imported this data before, so it only joins a running ensemble. Restore %s, or delete %s and restart to import the outdated data again"
           .formatted(config.dataDir(), files.fenceFile());
     }
     List<Integer> absent = those(states, State.ABSENT);
@@ -117,16 +124,26 @@ final class Comparison implements AutoCloseable {
       return "waits for the servers %s. Stop ZooKeeper and start Quorate there".formatted(absent);
     }
     List<Integer> ready = those(states, State.READY);
-    // Each acknowledged write is on a majority, so any other majority has it too.
-    if (ready.size() <= voters.size() / 2 && !growsFromStandalone(states)) {
-      return "waits for a majority with readable data of ZooKeeper, but only the servers %s have it. See the logs of the others"
-          .formatted(ready);
+    // The readable servers must overlap each of ZooKeeper's quorums.
+    int needed = needsMajority ? voters.size() / 2 + 1 : voters.size();
+    if (ready.size() < needed && !growsFromStandalone(states)) {
+      return "waits for readable data of ZooKeeper on %d servers, but only the servers %s have it. See the logs of the others"
+          .formatted(needed, ready);
     }
     if (founder != own.server()) {
       return "waits for server %d to import the newest data".formatted(founder);
     }
+    List<Integer> standbys =
+        voters.stream().filter(id -> id != founder && states.get(id) != State.UNFOUNDED).toList();
     try {
-      found(states);
+      for (int id : standbys) {
+        String theirs = new String(peers.ask(id, new byte[] {VOTERS}), UTF_8);
+        if (!theirs.equals(voters.toString())) {
+          return "has the voters %s, but server %d has the voters %s. Give all servers ZooKeeper's newest list"
+              .formatted(voters, id, theirs);
+        }
+      }
+      found(standbys);
       return null;
     } catch (Peers.LostException e) {
       return "has lost a link during the comparison, and begins again";
@@ -153,33 +170,42 @@ final class Comparison implements AutoCloseable {
               .formatted(volume.snapshots(), voters.get(0)));
     }
     fence();
+    files.markImported();
   }
 
   private void fence() throws IOException {
     if (!files.isFenced()) {
       files.fence();
-      info.accept("ZooKeeper can no longer start here, because of " + files.fenceFile());
+      host.info("ZooKeeper can no longer start here, because of " + files.fenceFile());
     }
   }
 
   // --- the founder -------------------------------------------------------------------------------
 
-  private void found(TreeMap<Integer, State> states) throws IOException, InterruptedException {
+  private void found(List<Integer> standbys) throws IOException, InterruptedException {
     fence();
     Position newest = own;
-    for (int id : voters) {
-      if (id != own.server() && states.get(id) != State.UNFOUNDED) {
-        ByteBuffer answer = ByteBuffer.wrap(peers.ask(id, new byte[] {POSITION}));
-        Position position = new Position(id, answer.getLong(), answer.getLong());
-        newest = NEWER.compare(position, newest) > 0 ? position : newest;
-      }
+    for (int id : standbys) {
+      ByteBuffer answer = ByteBuffer.wrap(peers.ask(id, new byte[] {POSITION}));
+      Position position = new Position(id, answer.getLong(), answer.getLong());
+      newest = NEWER.compare(position, newest) > 0 ? position : newest;
     }
-    info.accept(
+    host.info(
         "server %d has the newest transaction, %s"
             .formatted(newest.server(), Zxid.format(newest.zxid())));
     StateMachine state = newest.equals(own) ? convert() : fetch(newest.server());
+    checkMemory(state, config, host::warning);
     NewEnsemble.write(state, false, config.dataDir(), Progress.NONE);
     files.markImported();
+  }
+
+  /** Warns if the data leaves the server little room to grow. */
+  static void checkMemory(StateMachine state, ServerConfig config, Consumer<String> warning) {
+    if (state.stateBytes() > config.memoryBudgetBytes() / 2) {
+      warning.accept(
+          "the data needs %d MiB, and the server refuses writes near %d MiB. Raise -Xmx"
+              .formatted(state.stateBytes() >> 20, config.memoryBudgetBytes() >> 20));
+    }
   }
 
   private StateMachine fetch(int server) throws IOException, InterruptedException {
@@ -198,7 +224,7 @@ final class Comparison implements AutoCloseable {
       StateImport.Result result =
           StateImport.of(data == null ? volume.read() : data, System.currentTimeMillis());
       data = null;
-      result.remarks().forEach(info);
+      result.remarks().forEach(host::info);
       converted = result.state();
     }
     return converted;
@@ -207,6 +233,9 @@ final class Comparison implements AutoCloseable {
   // --- the other voters --------------------------------------------------------------------------
 
   private byte[] answer(byte question) throws IOException {
+    if (question == VOTERS) {
+      return voters.toString().getBytes(UTF_8);
+    }
     if (question == POSITION) {
       fence();
       return ByteBuffer.allocate(2 * Long.BYTES).putLong(own.epoch()).putLong(own.zxid()).array();

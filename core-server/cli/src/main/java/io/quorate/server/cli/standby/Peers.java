@@ -40,7 +40,7 @@ final class Peers implements AutoCloseable {
   enum State {
     /** A standby that has read ZooKeeper's data. */
     READY,
-    /** A standby whose data is damaged or incomplete. */
+    /** A standby whose data is damaged, incomplete or outdated. */
     DAMAGED,
     /** A server that waits for the first start of its ensemble. */
     UNFOUNDED,

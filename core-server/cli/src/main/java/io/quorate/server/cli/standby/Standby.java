@@ -1,10 +1,12 @@
 package io.quorate.server.cli.standby;
 
 import io.quorate.server.backup.NewEnsemble;
-import io.quorate.server.config.HostPort;
+import io.quorate.server.config.Need;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.security.Security;
 import io.quorate.server.storage.file.RealDisk;
+import io.quorate.server.transport.peer.HostNames;
+import io.quorate.server.zookeeper.config.ZooKeeperMembers;
 import io.quorate.server.zookeeper.migration.ImportException;
 import io.quorate.server.zookeeper.migration.ImportRequiredException;
 import io.quorate.server.zookeeper.migration.StateImport;
@@ -17,7 +19,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +54,9 @@ public final class Standby {
     /** Whether the process has been asked to end. */
     boolean stops();
 
+    /** Reads the configuration of ZooKeeper again. */
+    ZooKeeperMembers readMembers() throws IOException;
+
     /** Uses the time in which ZooKeeper still runs to shorten the start of the server. */
     void warmUp() throws InterruptedException;
   }
@@ -57,7 +64,9 @@ public final class Standby {
   private final ServerConfig config;
   private final ZooKeeperVolume volume;
   private final ZooKeeperDirectories files;
+  private final ZooKeeperMembers members;
   private final ZooKeeperPorts ports;
+  private final Security security;
   private final Host host;
 
   /** Null until it is read, and if that fails. */
@@ -66,10 +75,19 @@ public final class Standby {
   private String readiness = "";
   private String waitsFor = "";
   private long nextCheckNanos = System.nanoTime();
+  private long checkedZxid = -1;
   private boolean hasRehearsed;
+  private boolean isOutdated;
 
-  private Standby(ServerConfig config, ZooKeeperVolume volume, ZooKeeperPorts ports, Host host) {
-    this.config = config;
+  private Standby(
+      Security security,
+      ZooKeeperVolume volume,
+      ZooKeeperMembers members,
+      ZooKeeperPorts ports,
+      Host host) {
+    this.members = members;
+    this.security = security;
+    config = security.config();
     this.volume = volume;
     files = volume.directories();
     this.ports = ports;
@@ -79,18 +97,21 @@ public final class Standby {
   /**
    * Waits until a server may start.
    *
-   * @param addresses where ZooKeeper's servers listen as long as they run, as far as known
-   * @return the configuration of the server; null if the process is to end
+   * @return the configuration of the server; null if the process is to end, or if the members have
+   *     changed
    * @throws ImportRequiredException if an operator must act; the message says how
    */
   public static @Nullable ServerConfig await(
-      ServerConfig config, ZooKeeperVolume volume, List<HostPort> addresses, Host host)
+      ServerConfig config, ZooKeeperVolume volume, ZooKeeperMembers members, Host host)
       throws IOException, InterruptedException {
     Path target = config.dataDir();
     if (Files.exists(RealDisk.retiredFile(target))) {
       throw new ImportRequiredException(
-          "%s was handed back to ZooKeeper. To replace ZooKeeper again, move it away on every server."
-              .formatted(target));
+          """
+          %s was handed back to ZooKeeper. If ZooKeeper has not served since, finish the hand-back or see %s.
+          To replace ZooKeeper again after it has served, move this directory away on every server.\
+          """
+              .formatted(target, RealDisk.retiredFile(target)));
     }
     ZooKeeperDirectories files = volume.directories();
     if (!files.hasData()) {
@@ -101,9 +122,7 @@ public final class Standby {
       if ((volume.hasLog() && !files.isFenced()) || files.hasWrittenSinceFence()) {
         throw twoHistories(volume, target);
       }
-      if (config.founds()) {
-        files.markImported(); // in case a crash came between the import and this note
-      }
+      files.markImported(); // in case a crash came before this note
       return importing;
     }
     boolean isRepeated = files.isFenced();
@@ -112,8 +131,8 @@ public final class Standby {
       NewEnsemble.requireEmpty(target);
     }
     try (Security security = new Security(config);
-        ZooKeeperPorts ports = new ZooKeeperPorts(config, addresses)) {
-      if (!new Standby(config, volume, ports, host).run(security)) {
+        ZooKeeperPorts ports = new ZooKeeperPorts(config, members.addresses())) {
+      if (!new Standby(security, volume, members, ports, host).run()) {
         return null;
       }
     }
@@ -141,6 +160,29 @@ public final class Standby {
     };
   }
 
+  /**
+   * Returns a task for a member of a running ensemble, which also fences a host without data.
+   * ZooKeeper would start empty there, and could vote for an outdated server.
+   */
+  public static Runnable keepFenced(ZooKeeperVolume volume, Consumer<String> warning) {
+    ZooKeeperDirectories files = volume.directories();
+    AtomicBoolean hasWarned = new AtomicBoolean();
+    return () -> {
+      try {
+        if (!files.isFenced() && !files.hasData()) {
+          files.fence();
+          files.markImported();
+        }
+      } catch (IOException e) {
+        if (!hasWarned.getAndSet(true)) {
+          warning.accept(
+              "Cannot write %s, so nothing keeps ZooKeeper from starting empty on this host: %s"
+                  .formatted(files.fenceFile(), e));
+        }
+      }
+    };
+  }
+
   private static ImportRequiredException twoHistories(ZooKeeperVolume volume, Path target) {
     return new ImportRequiredException(
         """
@@ -151,13 +193,13 @@ public final class Standby {
             .formatted(target, volume.snapshots(), volume.directories().fenceFile()));
   }
 
-  private boolean run(Security security) throws IOException, InterruptedException {
+  private boolean run() throws IOException, InterruptedException {
     while (awaitEndOfZooKeeper()) {
       readTheRest();
       requireDataDirectory();
       Peers.State state = data == null ? Peers.State.DAMAGED : Peers.State.READY;
       try (Peers peers = new Peers(security, state, host::stops);
-          Comparison comparison = new Comparison(config, volume, data, peers, host::info)) {
+          Comparison comparison = new Comparison(config, volume, members, data, peers, host)) {
         data = null;
         if (compare(comparison)) {
           return true;
@@ -168,21 +210,31 @@ public final class Standby {
     return false;
   }
 
+  /** A reconfiguration of ZooKeeper changes which servers can have the newest writes. */
+  private void checkMembers() throws IOException {
+    isOutdated |= !members.equals(ZooKeeperMembers.UNKNOWN) && !members.equals(host.readMembers());
+  }
+
+  private boolean ends() {
+    return isOutdated || host.stops();
+  }
+
   // --- while ZooKeeper runs ----------------------------------------------------------------------
 
-  /** Returns true with the client ports held, or false if the process is to end. */
+  /** Returns true with the client ports held, or false if this standby ends. */
   private boolean awaitEndOfZooKeeper() throws IOException, InterruptedException {
     long hereNanos = System.nanoTime();
-    while (!host.stops()) {
+    while (!ends()) {
       String running = ports.holdUnlessRunning();
       if (running == null) {
-        return true;
+        checkMembers();
+        return !isOutdated;
       }
       follow();
       if (running.equals(ZooKeeperPorts.HERE)) {
         hereNanos = System.nanoTime();
       }
-      report("waits, because ZooKeeper runs " + running);
+      waitsFor = report(waitsFor, "waits, because ZooKeeper runs " + running);
       // Another server logs each call, so calls become rarer if this machine stays down.
       long pauseNanos = Math.min(PAUSE_MAX.toNanos(), (System.nanoTime() - hereNanos) / 100);
       TimeUnit.NANOSECONDS.sleep(Math.max(PAUSE_MIN.toNanos(), pauseNanos));
@@ -198,6 +250,7 @@ public final class Standby {
       }
       if (System.nanoTime() - nextCheckNanos >= 0) {
         nextCheckNanos = System.nanoTime() + CHECK_INTERVAL.toNanos();
+        checkMembers();
         if (!hasRehearsed) {
           rehearse();
           requireDataDirectory();
@@ -205,12 +258,30 @@ public final class Standby {
           hasRehearsed = true;
         }
         data = data == null ? volume.read() : data;
-        StateImport.requireSupported(data);
-        setReadiness("is ready to take over");
+        if (data.lastZxid() != checkedZxid) {
+          StateImport.requireSupported(data);
+          checkedZxid = data.lastZxid();
+        }
+        readiness = report(readiness, certificateProblem().orElse("is ready to take over"));
       }
     } catch (ImportException | NoSuchFileException e) { // ZooKeeper also deletes old files
-      setReadiness("is NOT READY: " + e.getMessage());
+      readiness = report(readiness, "is NOT READY: " + e.getMessage());
     }
+  }
+
+  /** ZooKeeper can skip this check, and the other servers would make it only during the outage. */
+  private Optional<String> certificateProblem() {
+    if (config.tls().peerMode() != Need.REQUIRED) {
+      return Optional.empty();
+    }
+    String own = config.self().address().host();
+    return Optional.of(HostNames.of(security.peerCertificate()))
+        // With 0.0.0.0 in its line, a server does not know the name that the others use.
+        .filter(names -> members.lists(own) && !names.include(own))
+        .map(
+            names ->
+                "is NOT READY: it needs a certificate for %s, found one for %s"
+                    .formatted(own, names));
   }
 
   private static boolean catchUp(ZooKeeperData data, boolean hasStopped) throws IOException {
@@ -228,12 +299,7 @@ public final class Standby {
     StateImport.Result result = StateImport.of(read, System.currentTimeMillis());
     remarks.forEach(remark -> host.info("rehearsal: " + remark));
     result.remarks().forEach(remark -> host.info("rehearsal: " + remark));
-    long neededBytes = result.state().stateBytes();
-    if (neededBytes > config.memoryBudgetBytes() / 2) {
-      host.warning(
-          "rehearsal: the data needs %d MiB, and the server refuses writes near %d MiB. Raise -Xmx"
-              .formatted(neededBytes >> 20, config.memoryBudgetBytes() >> 20));
-    }
+    Comparison.checkMemory(result.state(), config, text -> host.warning("rehearsal: " + text));
   }
 
   /** Fails while ZooKeeper can still return, if the server could not write its directory. */
@@ -241,23 +307,21 @@ public final class Standby {
     RealDisk.open(config.dataDir()).close();
   }
 
-  private void setReadiness(String text) {
-    if (!text.equals(readiness)) {
-      readiness = text;
-      host.info("standby " + config.serverId() + " " + text);
+  /** Prints a state unless it equals the last one, and returns it. */
+  private String report(String last, String state) {
+    if (!state.equals(last)) {
+      host.info("standby " + config.serverId() + " " + state);
     }
-  }
-
-  private void report(String text) {
-    if (!text.equals(waitsFor)) {
-      waitsFor = text;
-      host.info("standby " + config.serverId() + " " + text);
-    }
+    return state;
   }
 
   // --- after its end -----------------------------------------------------------------------------
 
   private void readTheRest() throws IOException {
+    if (files.isImported()) {
+      data = null; // it lacks the writes to Quorate, so it must not count as a copy
+      return;
+    }
     try {
       if (data == null || !catchUp(data, true)) {
         data = null; // the heap may not hold both
@@ -274,23 +338,26 @@ public final class Standby {
     StateImport.requireSupported(data);
   }
 
-  /** Returns true if the server can start, or false if ZooKeeper is back or the process ends. */
+  /** Returns true if the server can start, or false if ZooKeeper is back or the standby ends. */
   private boolean compare(Comparison comparison) throws IOException, InterruptedException {
     long nextCallNanos = System.nanoTime() + PAUSE_MAX.toNanos();
     String running = null;
-    while (!host.stops()) {
+    while (!ends()) {
       String missing = comparison.advance();
       if (missing == null) {
         return true;
       }
       if (System.nanoTime() - nextCallNanos >= 0) {
+        checkMembers();
         running = ports.runningElsewhere();
         nextCallNanos = System.nanoTime() + PAUSE_MAX.toNanos();
       }
       if (running != null && !files.isFenced()) {
         return false;
       }
-      report(running == null ? missing : "waits. Stop the ZooKeeper server " + running);
+      waitsFor =
+          report(
+              waitsFor, running == null ? missing : "waits. Stop the ZooKeeper server " + running);
     }
     return false;
   }

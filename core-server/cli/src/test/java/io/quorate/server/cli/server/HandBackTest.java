@@ -1,5 +1,6 @@
 package io.quorate.server.cli.server;
 
+import static io.quorate.server.zookeeper.ApachePeer.sync;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
@@ -26,13 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.DataTree;
@@ -214,7 +213,7 @@ class HandBackTest {
         zooCfg(1), "dataLogDir=" + directory.resolve("log") + "\n", StandardOpenOption.APPEND);
     assertThat(handBack(ExitCodes.FAILED, 1).err()).contains("found none");
     startQuorate(1);
-    client("create", "/a");
+    client("create", "/created");
     stopQuorate(1);
     Path snapshots = data(1).resolve("version-2");
 
@@ -239,7 +238,7 @@ class HandBackTest {
         .contains("ZooKeeper can now start");
     assertRetired();
     DataTree loaded = load(data(1), directory.resolve("log"));
-    assertThat(loaded.getNode("/a")).isNotNull();
+    assertThat(loaded.getNode("/created")).isNotNull();
     assertThatIOException()
         .as("a ZooKeeper that has loaded an older snapshot meanwhile")
         .isThrownBy(() -> new FileTxnLog(logs.toFile()).read(loaded.lastProcessedZxid).close());
@@ -251,13 +250,14 @@ class HandBackTest {
     assertThat(handBack(ExitCodes.FAILED, 1).err()).contains("may be newer");
     Files.move(lowered, logs.resolve(FENCE));
     startQuorate(1);
-    client("get", "/a");
+    client("get", "/created");
     stopQuorate(1);
 
     try (Stream<Path> files = Files.walk(data(1).resolve("quorate"))) {
-      Path segment = files.filter(it -> it.toString().endsWith(".seg")).findFirst().orElseThrow();
+      Path segment =
+          files.filter(it -> it.toString().endsWith(".seg")).sorted().findFirst().orElseThrow();
       byte[] bytes = Files.readAllBytes(segment);
-      bytes[new String(bytes, ISO_8859_1).lastIndexOf("/a")] ^= 1;
+      bytes[new String(bytes, ISO_8859_1).indexOf("/created")] ^= 1;
       Files.write(segment, bytes);
     }
     assertThat(handBack(ExitCodes.FAILED, 1).err()).contains("is damaged");
@@ -296,24 +296,7 @@ class HandBackTest {
   }
 
   private void configure(int id, int servers) throws IOException {
-    Files.writeString(Files.createDirectories(data(id)).resolve("myid"), Integer.toString(id));
-    StringBuilder text =
-        new StringBuilder(
-            """
-            tickTime=2000
-            initLimit=10
-            syncLimit=5
-            maxSessionTimeout=120000
-            admin.enableServer=false
-            dataDir=%s
-            clientPort=%d
-            clientPortAddress=127.0.0.1
-            """
-                .formatted(data(id), clientPort(id)));
-    for (int i = 0; servers > 1 && i < servers; i++) {
-      text.append("server.%d=127.0.0.1:%d:%d%n".formatted(i + 1, ports.get(i), ports.get(i + 3)));
-    }
-    Files.writeString(zooCfg(id), text);
+    ApachePeer.writeZooCfg(zooCfg(id), data(id), id, servers, ports, "admin.enableServer=false");
   }
 
   private void takeOver(int servers) {
@@ -392,18 +375,6 @@ class HandBackTest {
     clients.push(zk);
     sync(zk);
     return zk;
-  }
-
-  /** Waits until the client is connected, and its server has all earlier writes. */
-  private static void sync(ZooKeeper zk) {
-    Await.until(
-        "a sync",
-        () -> {
-          CompletableFuture<Integer> result = new CompletableFuture<>();
-          zk.sync("/", (code, path, context) -> result.complete(code), null);
-          assertThat(result.join()).isNotEqualTo(KeeperException.Code.SESSIONEXPIRED.intValue());
-          return result.join() == KeeperException.Code.OK.intValue();
-        });
   }
 
   /** Returns the zxid of the creation, which is a fencing token. */

@@ -1,12 +1,15 @@
 package io.quorate.server.cli.server;
 
+import static io.quorate.server.zookeeper.ApachePeer.sync;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.launcher.Directories;
+import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.transport.Await;
 import io.quorate.server.zookeeper.ApachePeer;
@@ -21,12 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
@@ -168,7 +170,7 @@ class SuccessionTest {
     old.remove(leader).close();
     awaitOutput(leader, "waits, because ZooKeeper runs at 127.0.0.1");
     old.put(leader, ApachePeer.start(zooCfg(leader)));
-    clients.forEach(SuccessionTest::sync);
+    clients.forEach(ApachePeer::sync);
     assertUntouched(1, 2, 3);
 
     old.remove(1).close();
@@ -285,6 +287,76 @@ class SuccessionTest {
     assertThat(znodes()).contains("3");
   }
 
+  /** With such quorums, one server can have the only copy of an acknowledged write. */
+  @ParameterizedTest
+  @CsvSource({"oraclePath=oracle, false", "group.1=1:2:3, false", "group.1=1:2:3, true"})
+  void damagedData_isNotToleratedWithOtherQuorums(String line, boolean isDynamic) throws Exception {
+    stoppedWith(1, 1, 3);
+    damageLog(dataDir(3));
+    Path dynamic = Files.writeString(directory.resolve("dynamic"), line);
+    for (int id = 1; id <= 3; id++) {
+      rewrite(id, text -> text + (isDynamic ? "dynamicConfigFile=" + dynamic : line));
+    }
+
+    start(1, 2, 3);
+
+    awaitOutput(1, "only the servers [1, 2] have it");
+    assertUntouched(1, 2, 3);
+  }
+
+  @Test
+  void voterThatJoinsDuringTheStandby_takesPart() throws Exception {
+    stoppedWith(1, 1, 3);
+    try (ServerSocket elections = new ServerSocket(ports.get(3))) {
+      for (int id = 1; id <= 2; id++) {
+        rewrite(id, text -> text.replace("server.3", "#server.3"));
+        start(id);
+        awaitOutput(id, "ZooKeeper runs at 127.0.0.1:" + elections.getLocalPort());
+        rewrite(id, text -> text.replace("#server.3", "server.3"));
+      }
+    }
+    awaitOutput(1, "waits for the servers [3]");
+    start(3);
+
+    assertThat(znodes()).contains("3");
+  }
+
+  @Test
+  void certificateForAnotherHost_isFoundBeforeTheOutage() throws Exception {
+    stoppedWith(1, 1, 1);
+    CertificateAuthority authority = new CertificateAuthority("CN=servers");
+    Path tls = authority.issue(directory.resolve("tls"), "CN=zk", "other.example");
+    String settings =
+        """
+        sslQuorum=true
+        ssl.quorum.keyStore.location=%s/tls-combined.pem
+        ssl.quorum.trustStore.location=%1$s/ca.crt
+        """
+            .formatted(tls);
+    rewrite(1, text -> text + settings);
+    ServerSocket elections = new ServerSocket(ports.get(3));
+    try (elections) {
+      start(1);
+      awaitOutput(1, "NOT READY: it needs a certificate for 127.0.0.1");
+      authority.issue(tls, "CN=zk", "127.0.0.1");
+      awaitOutput(1, "is ready to take over");
+    }
+  }
+
+  /** Server 1 was down while ZooKeeper added a voter. */
+  @Test
+  void outdatedListOfVoters_isNamed_andCanBeCorrected() throws Exception {
+    stoppedWith(1, 2, 3);
+    rewrite(1, text -> text.replace("server.3", "#server.3"));
+    start(1, 2, 3);
+    awaitOutput(1, "has the voters [1, 2], but server 2 has the voters [1, 2, 3]");
+    assertUntouched(1, 2, 3);
+
+    rewrite(1, text -> text.replace("#server.3", "server.3"));
+
+    assertThat(znodes()).contains("3");
+  }
+
   private static Path damageLog(Path dataDir) throws IOException {
     Path log = dataDir.resolve("version-2/log.1");
     byte[] bytes = Files.readAllBytes(log);
@@ -311,6 +383,45 @@ class SuccessionTest {
     start(1);
 
     assertThat(connect(1, 30_000).getChildren("/", false)).contains("3", "new");
+  }
+
+  /** Server 1 was handed back alone, so only Quorate's directories have the later writes. */
+  @Test
+  void dataThatWasImportedBefore_isNoCopy() throws Exception {
+    stoppedWith(1, 1, 1);
+    start(1, 2, 3);
+    for (int id = 1; id <= 3; id++) {
+      connect(id, 30_000).close();
+    }
+    stop(1, 2, 3);
+    assertThat(run("hand-back", "--zoo-cfg", zooCfg(1)).exitCode()).isZero();
+    for (int id = 1; id <= 3; id++) {
+      Files.move(dataDir(id).resolve("quorate"), dataDir(id).resolve("away"));
+    }
+
+    start(1, 2, 3);
+
+    awaitOutput(1, "only the servers [1] have it");
+    awaitOutput(2, "has imported this data before");
+  }
+
+  @Test
+  void hostWithoutData_isFencedToo() throws Exception {
+    stoppedWith(3, 3, 3);
+    Directories.delete(dataDir(3).resolve("version-2"));
+    start(1, 2, 3);
+    connect(2, 30_000);
+    Files.move(dataDir(2).resolve("version-2"), dataDir(2).resolve("uninstalled"));
+
+    for (int id = 2; id <= 3; id++) {
+      File files = dataDir(id).toFile();
+      Await.until("the fence", new File(files, FENCE)::exists);
+      assertThatThrownBy(new ZKDatabase(new FileTxnSnapLog(files, files))::loadDataBase)
+          .isInstanceOf(IOException.class);
+    }
+    stop(3);
+    start(3);
+    assertThat(znodes()).contains("3");
   }
 
   @Test
@@ -357,27 +468,18 @@ class SuccessionTest {
         .hasSizeBetween(2, 3);
   }
 
-  /** Writes the files of a server. The ports are for links, elections and clients, three each. */
+  /** Returns the zoo.cfg of a server, which the first call writes. */
   private Path zooCfg(int id) throws IOException {
-    Path dataDir = Files.createDirectories(dataDir(id));
-    Files.writeString(dataDir.resolve("myid"), Integer.toString(id));
-    StringBuilder text =
-        new StringBuilder(
-            """
-            tickTime=2000
-            initLimit=10
-            syncLimit=5
-            maxSessionTimeout=120000
-            dataDir=%s
-            clientPort=%d
-            clientPortAddress=127.0.0.1
-            admin.serverAddress=127.0.0.1
-            """
-                .formatted(dataDir, ports.get(id + 5)));
-    for (int i = 0; i < 3; i++) {
-      text.append("server.%d=127.0.0.1:%d:%d%n".formatted(i + 1, ports.get(i), ports.get(i + 3)));
-    }
-    return Files.writeString(directory.resolve("zoo" + id + ".cfg"), text);
+    Path file = directory.resolve("zoo" + id + ".cfg");
+    return Files.exists(file)
+        ? file
+        : ApachePeer.writeZooCfg(file, dataDir(id), id, 3, ports, "admin.serverAddress=127.0.0.1");
+  }
+
+  /** Changes a zoo.cfg in one step, as ZooKeeper does. */
+  private void rewrite(int id, UnaryOperator<String> change) throws IOException {
+    String text = change.apply(Files.readString(zooCfg(id)));
+    Files.move(Files.writeString(directory.resolve("next.cfg"), text), zooCfg(id), ATOMIC_MOVE);
   }
 
   private ZooKeeper connect(int id, int timeoutMillis) throws IOException {
@@ -385,18 +487,6 @@ class SuccessionTest {
     clients.add(zk);
     sync(zk);
     return zk;
-  }
-
-  /** Waits until the client is connected, and its server has all earlier writes. */
-  private static void sync(ZooKeeper zk) {
-    Await.until(
-        "a sync",
-        () -> {
-          CompletableFuture<Integer> result = new CompletableFuture<>();
-          zk.sync("/", (code, path, context) -> result.complete(code), null);
-          assertThat(result.join()).isNotEqualTo(KeeperException.Code.SESSIONEXPIRED.intValue());
-          return result.join() == KeeperException.Code.OK.intValue();
-        });
   }
 
   private static String ephemeralOf(ZooKeeper zk) {

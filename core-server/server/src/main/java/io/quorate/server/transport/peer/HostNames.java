@@ -13,12 +13,12 @@ import java.util.stream.Stream;
  * The subject alternative names of a certificate. Neither its common name nor DNS counts, because
  * an attacker may control the reverse lookup of an address (CVE-2026-24281).
  */
-record HostNames(List<String> dnsNames, List<String> addresses) {
+public record HostNames(List<String> dnsNames, List<String> addresses) {
   // Tags of GeneralName in RFC 5280.
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
 
-  static HostNames of(X509Certificate certificate) {
+  public static HostNames of(X509Certificate certificate) {
     try {
       Collection<List<?>> all =
           Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
@@ -36,7 +36,7 @@ record HostNames(List<String> dnsNames, List<String> addresses) {
   }
 
   /** Returns whether one of the names stands for a host. A wildcard stands for the first label. */
-  boolean include(String host) {
+  public boolean include(String host) {
     byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
     if (address != null) {
       return addresses.stream()

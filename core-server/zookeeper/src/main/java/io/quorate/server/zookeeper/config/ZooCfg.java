@@ -110,25 +110,21 @@ public final class ZooCfg {
    * @param notes one line for each setting that has no effect or a different one
    * @param zooKeeperData the data directory of ZooKeeper
    * @param zooKeeperLog its log directory; null if it is the same
-   * @param zooKeeperAddresses where ZooKeeper's servers listen as long as they run
    * @param namesAdminPort whether the file sets the admin port
    * @param dynamicFile null unless the server has to rewrite one
    * @param allowsTimesToLive whether ZooKeeper would support znodes with a time to live
-   * @param needsMajority false if groups or an oracle would give ZooKeeper other quorums
    */
   public record Translated(
       ServerConfig config,
       List<String> notes,
       Path zooKeeperData,
       @Nullable Path zooKeeperLog,
-      List<HostPort> zooKeeperAddresses,
+      ZooKeeperMembers members,
       boolean namesAdminPort,
       @Nullable DynamicConfigFile dynamicFile,
-      boolean allowsTimesToLive,
-      boolean needsMajority) {
+      boolean allowsTimesToLive) {
     public Translated {
       notes = List.copyOf(notes);
-      zooKeeperAddresses = List.copyOf(zooKeeperAddresses);
     }
   }
 
@@ -214,14 +210,13 @@ public final class ZooCfg {
         notes,
         dataDir,
         dataLogDir,
-        addresses,
+        new ZooKeeperMembers(addresses, servers.quorumLines()),
         take("admin.serverPort") != null
             || cfg.get(OURS + "admin.port") != null
             || !environment.get(Environment.variableFor("admin.port")).isEmpty(),
         servers.dynamicFile(config),
         Boolean.parseBoolean(
-            cfg.values().getOrDefault(TIMES_TO_LIVE, properties.get(TIMES_TO_LIVE))),
-        cfg.values().keySet().stream().noneMatch(key -> key.matches("group\\..*|oraclePath")));
+            cfg.values().getOrDefault(TIMES_TO_LIVE, properties.get(TIMES_TO_LIVE))));
   }
 
   private boolean authenticatesPeers() {

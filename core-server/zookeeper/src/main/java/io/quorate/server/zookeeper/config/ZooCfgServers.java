@@ -33,6 +33,8 @@ final class ZooCfgServers {
 
   private List<ServerLine> servers;
 
+  private final Map<String, String> quorumLines = new TreeMap<>();
+
   /** Reads the lines of the servers. */
   ZooCfgServers(ZooCfg cfg, ZooCfgFile file, String hostName) {
     this.cfg = cfg;
@@ -54,6 +56,9 @@ final class ZooCfgServers {
     List<ServerLine> found = new ArrayList<>();
     lines.forEach(
         (key, line) -> {
+          if (key.matches("(server|group|weight)\\..*|oraclePath|dynamicConfigFile")) {
+            quorumLines.put(key, line);
+          }
           if (key.startsWith(SERVER)) {
             cfg.markUsed(key);
             readServer(key, line, found);
@@ -206,6 +211,11 @@ final class ZooCfgServers {
               + ZooCfg.OURS
               + "peer.secret.file=FILE to the same secret on each server");
     }
+  }
+
+  /** Returns the settings of both files that define ZooKeeper's members and quorums. */
+  Map<String, String> quorumLines() {
+    return quorumLines;
   }
 
   /** Returns the addresses for elections, which a standalone server does not open. */

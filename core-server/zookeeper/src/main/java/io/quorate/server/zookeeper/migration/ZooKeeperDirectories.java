@@ -79,7 +79,8 @@ public final class ZooKeeperDirectories {
   private void writeFence(String note) throws IOException {
     ZooKeeperFiles.Numbered newest = newestLog();
     String end =
-        newest == null ? "" : "Newest log: %x %x\n".formatted(newest.zxid(), checksum(newest));
+        "Newest log: %x %x\n"
+            .formatted(newest == null ? 0 : newest.zxid(), newest == null ? 0 : checksum(newest));
     write(fenceFile(), FENCE_TEXT + end + note);
   }
 

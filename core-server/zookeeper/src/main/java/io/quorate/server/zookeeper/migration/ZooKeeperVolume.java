@@ -37,7 +37,7 @@ public record ZooKeeperVolume(Path data, @Nullable Path log) {
   public ZooKeeperData read() throws IOException {
     if (!hasLog()) {
       throw new ImportException(
-          "%s contains a snapshot of ZooKeeper, but %s has no log, so the newest writes may be missing. Mount the volume with the log"
+          "%s contains a snapshot of ZooKeeper, but %s has no log, so the newest writes may be missing. Mount the volume with the log. If ZooKeeper runs but is idle, connect any client once"
               .formatted(data, logDirectory()));
     }
     return ZooKeeperData.read(data, logDirectory(), false, Progress.NONE);
