@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoryRecorder {
   static final int AUTHOR_CHARS_MAX = 256;
+  private static final int AUTHOR_NAMES_MAX = 4;
 
   /** The replaced data of one transaction. A larger release fails; a plain write loses the rest. */
   private static final int OLD_BYTES_MAX = 8 << 20;
@@ -81,11 +82,7 @@ final class HistoryRecorder {
       unless(
           HistoryReads.isPossible(op.path())
               && op.textBytes() <= DataLimits.RELEASE_TEXT_BYTES_MAX
-              && all.stream().anyMatch(each -> writesBelow(op.path(), each))
-              && all.stream()
-                  .allMatch(
-                      each ->
-                          !writesBelow(op.path(), each) || HistoryReads.isPossible(each.path())),
+              && writesValuesBelow(op.path(), all),
           ErrorCode.BAD_ARGUMENTS);
       if (op.after() >= 0) {
         long newest = reads().newest(op.path());
@@ -97,6 +94,20 @@ final class HistoryRecorder {
     release = op;
     return new OpResult.Released(
         store.nextNumber(topOf(op.path())), context.timeMillis(), author());
+  }
+
+  /** Whether there are writes below a path, and the history can hold each of them. */
+  private static boolean writesValuesBelow(String path, List<WriteOp> ops) {
+    boolean writes = false;
+    for (WriteOp op : ops) {
+      if (writesBelow(path, op)) {
+        if (!HistoryReads.isPossible(op.path())) {
+          return false;
+        }
+        writes = true;
+      }
+    }
+    return writes;
   }
 
   private static boolean writesBelow(String path, WriteOp op) {
@@ -251,12 +262,12 @@ final class HistoryRecorder {
 
   /** Returns the final result of a release. It uses its number only if it has changed a value. */
   OpResult end(OpResult.Released begun) {
-    return replaced.entrySet().stream()
-            .anyMatch(
-                each ->
-                    releaseOf(each.getKey()) != null && isRecorded(each.getKey(), each.getValue()))
-        ? begun
-        : new OpResult.Released(0, begun.timeMillis(), begun.author());
+    for (Map.Entry<String, Replaced> each : replaced.entrySet()) {
+      if (releaseOf(each.getKey()) != null && isRecorded(each.getKey(), each.getValue())) {
+        return begun;
+      }
+    }
+    return new OpResult.Released(0, begun.timeMillis(), begun.author());
   }
 
   private boolean isRecorded(String path, Replaced old) {
@@ -347,10 +358,12 @@ final class HistoryRecorder {
   }
 
   private static String names(List<Identity> identities, Predicate<Identity> filter) {
-    return identities.stream()
-        .filter(filter)
-        .limit(4)
-        .map(Identity::toString)
-        .collect(Collectors.joining(", "));
+    List<String> names = new ArrayList<>();
+    for (Identity identity : identities) {
+      if (names.size() < AUTHOR_NAMES_MAX && filter.test(identity)) {
+        names.add(identity.toString());
+      }
+    }
+    return String.join(", ", names);
   }
 }

@@ -168,7 +168,7 @@ final class Operations {
     FoundZnode parentFound = context.require(parent, op);
     String path = op.mode().isSequential() ? given + sequence(parentFound.creations()) : given;
     unless(TreeLimits.isPathPossible(path), ErrorCode.BAD_ARGUMENTS);
-    boolean exists = path.equals(ZnodePath.ROOT) || parentFound.hasChild(ZnodePath.name(path));
+    boolean exists = path.equals(ZnodePath.ROOT) || parentFound.hasChild(path.substring(slash + 1));
     unless(!exists, ErrorCode.NODE_EXISTS);
     unless(parentFound.owner() == 0, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
     unless(context.mayLimit(path, op.data()), ErrorCode.NO_AUTH);
