@@ -15,6 +15,7 @@ import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.lock.Ephemeral;
 import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LeasedQueue;
+import io.quorate.recipes.internal.lock.LockKeys;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.server.web.HttpProblem;
@@ -204,7 +205,11 @@ final class Grants {
   }
 
   private LeasedQueue queueIn(Parameters in) {
-    String path = in.recipePath("path");
+    String parent = in.recipePath("path");
+    String path =
+        in.has("key")
+            ? Parameters.recipePath("path and key", parent + "/" + LockKeys.name(in.text("key")))
+            : parent;
     return Parameters.validated(() -> queues.apply(path));
   }
 

@@ -247,7 +247,11 @@ final class Parameters {
 
   /** Returns a valid path of a recipe, such as a lock. */
   String recipePath(String name) {
-    String path = text(name);
+    return recipePath(name, text(name));
+  }
+
+  /** Checks the path of a recipe that is made from several parameters. */
+  static String recipePath(String name, String path) {
     if (path.length() > RECIPE_PATH_CHARS_MAX) {
       throw invalid(
           "Expected at most %d characters in %s, found %d.",

@@ -38,6 +38,20 @@ class LocksTest extends HttpFixture {
   private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
   @Test
+  void key_selectsTheSameLockAsInJava() throws Exception {
+    Caller http = start(1);
+    var java = java("billing");
+    for (String key : List.of("order:7", "../a%b", "lock-0000000001", "ö".repeat(300))) {
+      String lease = http.lease();
+      Reply grant =
+          http.post("locks/acquire", "path", "/locks", "key", key, "lease", lease, "owner", "o");
+
+      assertThat(java.lock("/locks", key).tryAcquire()).as(key).isNull();
+      assertThat(http.about("locks/release", lease, grant).text("ended")).isEqualTo("true");
+    }
+  }
+
+  @Test
   @Tag("smoke")
   void lock_excludesAndSeesTheJavaRecipe() throws Exception {
     Caller http = start(1);
