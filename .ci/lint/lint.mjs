@@ -5,7 +5,7 @@ import fs from 'node:fs';
 const COLUMNS_MAX = 120;
 const BIOME = '.ci/lint/node_modules/@biomejs/biome/bin/biome';
 
-const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '*.js', '*.mjs'];
+const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '*.js', '*.mjs', '*.ts', '*.mts'];
 const files = execFileSync('git', list, { encoding: 'utf8' }).split('\0').filter(fs.existsSync);
 
 const options = [

@@ -41,6 +41,33 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-benchmark</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-spring-boot-autoconfigure</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+      <version>${mariadb.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
       <scope>test</scope>
@@ -160,6 +187,9 @@
             <ignore>*:curator-x-async</ignore>
             <ignore>*:curator-test</ignore>
             <ignore>*:grpc-stub</ignore>
+            <!-- Spring Boot and JDBC find these as service providers. -->
+            <ignore>*:quorate-spring-boot-autoconfigure</ignore>
+            <ignore>*:mariadb-java-client</ignore>
             <!-- The AWS SDK finds it as a service provider. -->
             <ignore>*:url-connection-client</ignore>
           </ignoredUnusedDeclaredDependencies>

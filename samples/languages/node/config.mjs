@@ -1,13 +1,17 @@
 import { existsSync } from 'node:fs';
-import { Quorate } from './quorate.mjs';
+import { Quorate } from 'quorate-client';
 
-const apply = (values) => console.log('the limit is', values['/config/limit'] ?? 'not set');
+/** @param {string} text */
+function parse(text) {
+  if (!/^\d+$/.test(text)) throw new Error('the limit is not a number');
+  return Number(text);
+}
 
-await new Quorate().configure(['/config/limit'], apply, {
-  validate(values) {
-    if (!/^\d+$/.test(values['/config/limit'] ?? '0')) throw new Error('the limit is not a number');
-  },
+const quorate = new Quorate({ application: 'shop', labels: { language: 'node' } });
+
+// Your code reads limit.value.
+export const limit = await quorate.config('/config/limit', parse, {
+  default: null,
+  onChange: (value) => console.log('the limit is', value ?? 'not set'),
   health: () => !existsSync('overloaded'),
-  application: 'shop',
-  labels: { language: 'node' },
 });

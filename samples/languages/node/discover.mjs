@@ -1,6 +1,5 @@
-import { Quorate } from './quorate.mjs';
+import { Quorate } from 'quorate-client';
 
-for await (const service of new Quorate().follow('/v1/services/instances', { service: 'pay' })) {
-  const uris = service.preferred.map((instance) => instance.uri);
-  console.log('pay is at', uris.join(' ') || 'no address');
-}
+await new Quorate().discover('pay', {
+  onChange: (instances) => console.log('pay is at', instances.map(({ uri }) => uri).join(' ') || 'no address'),
+});

@@ -1,5 +1,3 @@
-import { Quorate } from './quorate.mjs';
+import { Quorate } from 'quorate-client';
 
-for await (const election of new Quorate().follow('/v1/elections', { path: '/leaders/export' })) {
-  console.log('the leader is', election.leader?.owner ?? 'nobody');
-}
+await new Quorate().leader('/leaders/export', { onChange: (name) => console.log('the leader is', name ?? 'nobody') });

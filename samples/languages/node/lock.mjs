@@ -1,15 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Quorate } from './quorate.mjs';
+import { Quorate } from 'quorate-client';
 
-const [owner, invoices] = process.argv.slice(2);
-const quorate = new Quorate();
+const quorate = new Quorate({ name: process.argv[2] });
 
-await quorate.hold('locks', '/locks/ledger', owner, async (grant) => {
-  for (let invoice = 1; invoice <= Number(invoices); invoice++) {
-    grant.remaining(); // throws when the safe time is over
+await quorate.lock('/locks/ledger', { timeoutMs: 120_000 }, async (grant) => {
+  for (let invoice = 1; invoice <= Number(process.argv[3]); invoice++) {
+    grant.remainingMs(); // throws GrantLostError when the safe time is over
     console.log(`writing invoice ${invoice} with token ${grant.fencingToken}`);
-    // This sends the guard of the grant, so the servers refuse the write of a former holder.
-    await quorate.put('/invoices/last', `${invoice} by ${owner}`, grant);
-    await sleep(200);
+    await sleep(200, undefined, { signal: grant.signal });
   }
 });

@@ -1,9 +1,5 @@
-import { once } from 'node:events';
-import { Quorate } from './quorate.mjs';
+import { Quorate } from 'quorate-client';
 
-const [host, port] = process.argv.slice(2);
-
-await new Quorate().register('pay', host, Number(port), async () => {
-  console.log('registered');
-  await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]); // your server runs here
-});
+const instance = await new Quorate().register('pay', { host: process.argv[2], port: Number(process.argv[3]) });
+process.once('SIGTERM', () => instance.close());
+console.log('registered');

@@ -1,19 +1,20 @@
 import os
+import signal
 
-from quorate import Quorate
+from quorate_client import Quorate
 
 
-def validate(values):
-    if not values.get("/config/limit", "0").isdigit():
+def parse(text: str) -> int | None:
+    if not text.isdigit():
         raise ValueError("the limit is not a number")
+    return int(text)
 
 
-def apply(values):
-    print("the limit is", values.get("/config/limit", "not set"), flush=True)
-
-
-def health():
-    return not os.path.exists("overloaded")
-
-
-Quorate().configure(["/config/limit"], apply, validate, health, application="shop", labels={"language": "python"})
+with Quorate(application="shop", labels={"language": "python"}).config(
+    "/config/limit",
+    parse,
+    default=None,
+    on_change=lambda value: print("the limit is", "not set" if value is None else value, flush=True),
+    health=lambda: not os.path.exists("overloaded"),
+) as limit:
+    signal.pause()  # your server runs here, and reads limit.value

@@ -1,5 +1,12 @@
-from quorate import Quorate
+import signal
+from collections.abc import Sequence
 
-for service in Quorate().follow("/v1/services/instances", service="pay"):
-    uris = [instance["uri"] for instance in service["preferred"]]
-    print("pay is at", " ".join(uris) or "no address", flush=True)
+from quorate_client import Instance, Quorate
+
+
+def show(instances: Sequence[Instance]) -> None:
+    print("pay is at", " ".join(each.uri for each in instances) or "no address", flush=True)
+
+
+with Quorate().discover("pay", on_change=show):
+    signal.pause()

@@ -1,20 +1,13 @@
+import signal
 import sys
-import time
 
-from quorate import Problem, Quorate
+from quorate_client import Grant, Quorate
 
-owner = sys.argv[1]
-quorate = Quorate()
 
-while True:
-    try:
-        with quorate.hold("elections", "/leaders/export", owner) as term:
-            while not term.recalled:  # "quorate leader depose" recalls the leader
-                term.remaining()  # raises an exception when the safe time is over
-                print(f"exporting with token {term.fencing_token}", flush=True)
-                quorate.put("/billing/exporter", owner, term)
-                time.sleep(0.2)
-    except Problem as problem:
-        if not problem.temporary:
-            raise
-        print(problem, file=sys.stderr)
+def export(term: Grant) -> None:
+    while not term.wait(0.2):  # True when the term is lost or should end
+        print(f"exporting with token {term.fencing_token}", flush=True)
+
+
+with Quorate(name=sys.argv[1]).election("/leaders/export", export):
+    signal.pause()  # your server runs here

@@ -1,4 +1,6 @@
-from quorate import Quorate
+import signal
 
-for election in Quorate().follow("/v1/elections", path="/leaders/export"):
-    print("the leader is", election["leader"]["owner"] if "leader" in election else "nobody", flush=True)
+from quorate_client import Quorate
+
+with Quorate().leader("/leaders/export", on_change=lambda name: print("the leader is", name or "nobody", flush=True)):
+    signal.pause()

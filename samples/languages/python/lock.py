@@ -1,15 +1,12 @@
 import sys
 import time
 
-from quorate import Quorate
+from quorate_client import Quorate
 
-owner, invoices = sys.argv[1], int(sys.argv[2])
-quorate = Quorate()
+quorate = Quorate(name=sys.argv[1])
 
-with quorate.hold("locks", "/locks/ledger", owner) as grant:
-    for invoice in range(1, invoices + 1):
-        grant.remaining()  # raises an exception when the safe time is over
+with quorate.lock("/locks/ledger", timeout=120) as grant:
+    for invoice in range(1, int(sys.argv[2]) + 1):
+        grant.remaining()  # raises GrantLostError when the safe time is over
         print(f"writing invoice {invoice} with token {grant.fencing_token}", flush=True)
-        # This sends the guard of the grant, so the servers refuse the write of a former holder.
-        quorate.put("/invoices/last", f"{invoice} by {owner}", grant)
         time.sleep(0.2)

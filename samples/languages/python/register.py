@@ -1,7 +1,7 @@
 import signal
 import sys
 
-from quorate import Quorate
+from quorate_client import Quorate
 
 host, port = sys.argv[1], int(sys.argv[2])
 signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # leaves the block, as Ctrl-C does

@@ -1,18 +1,24 @@
-// Competes with the Java clients of a torture run, with the client in samples/languages/node.
+// Competes with the Java clients of a torture run, with the library in core-client/node.
 // It does the same as "rival.py http".
+import assert from 'node:assert';
 import { once } from 'node:events';
 import { appendFileSync, unlinkSync } from 'node:fs';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Quorate } from '../../../../../samples/languages/node/quorate.mjs';
+import { GrantLostError, Quorate, UnavailableError } from 'quorate-client';
 
 const { TORTURE_WHO: WHO, TORTURE_ELECTION: ELECTION } = process.env;
 const TTL = Number(process.env.TORTURE_TTL_MILLIS);
 const SHARE = '1/1';
-const quorate = new Quorate(TTL);
+const quorate = new Quorate({ name: WHO, ttlMs: TTL });
 
 /** Node and Java read the same monotonic clock. */
 const nanoTime = () => process.hrtime.bigint();
+
+function anyOf(list) {
+  const all = list.split(',');
+  return all[Math.floor(Math.random() * all.length)];
+}
 
 function note(kind, path, token, value = 0, text = SHARE, nanos = nanoTime()) {
   const fields = [nanos, WHO, kind, path, token, value, text];
@@ -45,15 +51,17 @@ function workTime(path) {
 
 async function guard(path, grant, late) {
   const znode = `/guarded/${path.slice(1).replaceAll('/', '-')}`;
-  const options = { timeout: TTL / 2 };
-  try {
-    const written = await quorate.call('/v1/znodes/set', { path: znode, value: WHO, guard: grant.guard }, options);
-    const { stat } = await quorate.call(`/v1/znodes?path=${znode}`, undefined, options);
-    if (stat.version === written.version) note('GUARDED', path, grant.fencingToken, stat.mzxid, late);
-  } catch (problem) {
-    if (problem.code === 'grant-lost') note('GUARD_REFUSED', path, grant.fencingToken, 0, late);
-    else if (!problem.temporary && problem.code !== 'outcome-unknown') throw problem;
-  }
+  const server = anyOf(process.env.QUORATE_CONNECT);
+  const call = (endpoint, options) =>
+    fetch(`http://${server}/v1/${endpoint}`, { ...options, signal: AbortSignal.timeout(Math.ceil(TTL / 4)) })
+      .then((response) => response.json())
+      .catch(() => ({ code: 'outcome-unknown' }));
+  const body = JSON.stringify({ path: znode, value: WHO, guard: grant.guard });
+  const { code, version } = await call('znodes/set', { method: 'POST', body });
+  if (code === 'grant-lost') return note('GUARD_REFUSED', path, grant.fencingToken, 0, late);
+  if (code) return assert.match(code, /unavailable|outcome-unknown/);
+  const { stat } = await call(`znodes?path=${znode}`);
+  if (stat?.version === version) note('GUARDED', path, grant.fencingToken, stat.mzxid, late);
 }
 
 async function write(path, grant, late = '') {
@@ -61,12 +69,12 @@ async function write(path, grant, late = '') {
   if (late || Math.random() < 1 / 4) await guard(path, grant, late);
 }
 
-async function work(path, grant) {
-  const token = grant.fencingToken;
+async function work(grant) {
+  const { path, fencingToken: token } = grant;
   try {
     for (let end; end === undefined || performance.now() < end; ) {
       const now = nanoTime();
-      const safeUntil = now + BigInt(grant.remaining()) * 1_000_000n;
+      const safeUntil = now + BigInt(grant.remainingMs()) * 1_000_000n;
       if (end === undefined) {
         note('GRANTED', path, token, now, SHARE, now);
         end = performance.now() + workTime(path);
@@ -77,24 +85,29 @@ async function work(path, grant) {
     }
     note('RELEASING', path, token);
   } catch (problem) {
-    if (problem.code !== 'grant-lost') throw problem;
+    if (!(problem instanceof GrantLostError)) throw problem;
     note('LOST', path, token);
     await write(path, grant, 'late');
   }
 }
 
-async function compete(kind, paths) {
+function tolerate(error) {
+  if (!(error instanceof GrantLostError || error instanceof UnavailableError)) throw error;
+}
+
+async function compete() {
   for (;;) {
-    const path = paths[Math.floor(Math.random() * paths.length)];
-    try {
-      await quorate.hold(kind, path, WHO, (grant) => work(path, grant));
-    } catch (problem) {
-      if (!problem.temporary) throw problem;
-    }
+    await quorate.lock(anyOf(process.env.TORTURE_LOCKS), work).catch(tolerate);
     await sleep(Math.random() * 200);
   }
 }
 
+async function campaign() {
+  // An election would only log an exception, so this one ends the process.
+  const lead = (term) => work(term).catch((error) => void Promise.reject(error));
+  if (!(await quorate.election(ELECTION, lead).catch(tolerate))) await campaign();
+}
+
 process.on('uncaughtExceptionMonitor', (error) => note('UNEXPECTED', 'rival.mjs', 0, 0, JSON.stringify(`${error}`)));
 process.stdin.on('end', () => process.exit()).resume(); // ends with the run
-await Promise.all([compete('locks', process.env.TORTURE_LOCKS.split(',')), compete('elections', [ELECTION])]);
+await Promise.all([compete(), campaign()]);

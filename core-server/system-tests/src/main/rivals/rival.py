@@ -1,8 +1,9 @@
 """Competes with the Java clients of a torture run. See Rival.java for the environment.
 
-rival.py http      takes locks and leaderships with the client in samples/languages/python
+rival.py http      takes locks and leaderships with the library in core-client/python
 rival.py command   works for a moment as the command of quorate lock or quorate elect
 """
+import json
 import os
 import random
 import socket
@@ -11,7 +12,10 @@ import sys
 import threading
 import time
 
-from quorate import Problem, Quorate
+if sys.argv[1] == "http":  # a command must start quickly
+    import http.client
+
+    from quorate_client import GrantLostError, Quorate, UnavailableError
 
 WHO = os.environ["TORTURE_WHO"]
 TTL = int(os.environ["TORTURE_TTL_MILLIS"]) / 1000
@@ -58,48 +62,61 @@ def work(path, token, remaining, write):
         time.sleep(random.uniform(0, 0.05))
 
 
-def guard(quorate, path, grant, late=""):
+def guard(path, grant, late):
     znode = "/guarded/" + path[1:].replace("/", "-")
+    server = http.client.HTTPConnection(random.choice(os.environ["QUORATE_CONNECT"].split(",")), timeout=TTL / 4)
     try:
-        body = {"path": znode, "value": WHO, "guard": grant.guard}
-        written = quorate.call("/v1/znodes/set", body, timeout=TTL / 2)
-        stat = quorate.call("/v1/znodes?path=" + znode, timeout=TTL / 2)["stat"]
-        if stat["version"] == written["version"]:  # otherwise the zxid of the write is unknown
-            note("GUARDED", path, grant.fencing_token, stat["mzxid"], late)
-    except Problem as problem:
-        if problem.code == "grant-lost":
-            note("GUARD_REFUSED", path, grant.fencing_token, 0, late)
-        elif not problem.temporary and problem.code != "outcome-unknown":
-            raise
+        server.request("POST", "/v1/znodes/set", json.dumps({"path": znode, "value": WHO, "guard": grant.guard}))
+        written = json.load(server.getresponse())
+        server.request("GET", "/v1/znodes?path=" + znode)
+        stat = json.load(server.getresponse()).get("stat")
+    except (OSError, http.client.HTTPException):
+        return
+    finally:
+        server.close()
+    if written.get("code") == "grant-lost":
+        note("GUARD_REFUSED", path, grant.fencing_token, 0, late)
+    elif "code" in written:
+        assert written["code"] in ("unavailable", "outcome-unknown"), written
+    elif stat and stat["version"] == written["version"]:  # otherwise the zxid of the write is unknown
+        note("GUARDED", path, grant.fencing_token, stat["mzxid"], late)
 
 
-def hold(quorate, kind, path):
-    with quorate.hold(kind, path, WHO) as grant:
-        token = grant.fencing_token
+def hold(grant):
+    path, token = grant.path, grant.fencing_token
 
-        def write(late=""):
-            store(path, token, late)
-            if late or random.randrange(4) == 0:
-                guard(quorate, path, grant, late)
+    def write(late=""):
+        store(path, token, late)
+        if late or random.randrange(4) == 0:
+            guard(path, grant, late)
 
+    try:
         try:
             work(path, token, grant.remaining, write)
             note("RELEASING", path, token)
-        except Problem as problem:
-            if problem.code != "grant-lost":
-                raise
+        except GrantLostError:
             note("LOST", path, token)
             write("late")
+    except Exception:  # an election would only log it
+        crash(*sys.exc_info())
 
 
-def compete(quorate, kind, paths):
+def compete(quorate):
     while True:
         try:
-            hold(quorate, kind, random.choice(paths))
-        except Problem as problem:
-            if not problem.temporary:
-                raise
+            with quorate.lock(random.choice(os.environ["TORTURE_LOCKS"].split(","))) as grant:
+                hold(grant)
+        except (GrantLostError, UnavailableError):
+            pass
         time.sleep(random.uniform(0, 0.2))
+
+
+def campaign(quorate):
+    while True:
+        try:
+            return quorate.election(ELECTION, hold).start()
+        except UnavailableError:
+            pass
 
 
 def crash(kind, error, trace, *_):
@@ -118,10 +135,11 @@ def main():
         work(path, token, lambda: 0, lambda: store(path, token))
         note("RELEASING", path, token)
         return
-    quorate = Quorate(int(TTL * 1000))
-    for job in ("locks", os.environ["TORTURE_LOCKS"].split(",")), ("elections", [ELECTION]):
-        threading.Thread(target=compete, args=(quorate, *job), daemon=True).start()
+    quorate = Quorate(name=WHO, ttl=TTL)
+    for job in compete, campaign:
+        threading.Thread(target=job, args=(quorate,), daemon=True).start()
     sys.stdin.read()  # ends with the run
+    os._exit(0)
 
 
 main()

@@ -1,16 +1,17 @@
 package io.quorate.recipes.torture;
 
+import static io.quorate.samples.clients.ClientLibraries.BARE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
 import io.quorate.recipes.torture.ClientProcess.Orders;
+import io.quorate.samples.clients.ClientLibraries;
 import io.quorate.server.cli.launcher.ServerProcess;
 import io.quorate.server.faults.SocketThread;
 import io.quorate.server.process.ServerProcesses;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -37,7 +38,7 @@ final class Rival implements AutoCloseable {
   private final Orders machine;
   private final int store;
   private final HistoryFile history;
-  private final Path checkout = findCheckout();
+  private final Path script;
 
   /** The next holder deletes this file, and then keeps its grant for a fault. */
   private final Path bait;
@@ -56,17 +57,12 @@ final class Rival implements AutoCloseable {
     this.store = store;
     this.history = history;
     bait = machine.directory().resolve(kind + ".bait");
+    Path scripts = ClientLibraries.checkout().resolve("core-server/system-tests/src/main/rivals");
+    script =
+        BARE.copy(
+            scripts.resolve(kind == RivalKind.NODE ? "rival.mjs" : "rival.py"),
+            machine.directory());
     start();
-  }
-
-  private static Path findCheckout() {
-    String classes = Rival.class.getProtectionDomain().getCodeSource().getLocation().toString();
-    for (Path path = Path.of(URI.create(classes)); path != null; path = path.getParent()) {
-      if (Files.isDirectory(path.resolve("samples/languages"))) {
-        return path;
-      }
-    }
-    throw new IllegalStateException("Expected samples/languages in a parent of " + classes);
   }
 
   RivalKind kind() {
@@ -83,23 +79,21 @@ final class Rival implements AutoCloseable {
   }
 
   private List<String> command() {
-    Path scripts = checkout.resolve("core-server/system-tests/src/main/rivals");
-    String python = scripts.resolve("rival.py").toString();
     return switch (kind) {
-      case PYTHON -> List.of("python3", python, "http");
-      case NODE -> List.of("node", scripts.resolve("rival.mjs").toString());
-      case QUORATE_LOCK -> quorate("lock", LOCKS.get(incarnation % LOCKS.size()), python);
-      case QUORATE_ELECT -> quorate("elect", LeaderJob.PATH, python);
+      case PYTHON -> List.of(BARE.program("python3"), script.toString(), "http");
+      case NODE -> List.of(BARE.program("node"), script.toString());
+      case QUORATE_LOCK -> quorate("lock", LOCKS.get(incarnation % LOCKS.size()));
+      case QUORATE_ELECT -> quorate("elect", LeaderJob.PATH);
     };
   }
 
-  private List<String> quorate(String verb, String path, String script) {
+  private List<String> quorate(String verb, String path) {
     List<String> command =
         new ArrayList<>(
             ServerProcess.program(
                 List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")));
     command.addAll(List.of(verb, path, "--session", machine.sessionTimeout().toMillis() + "ms"));
-    command.addAll(List.of("--", "python3", script, "command"));
+    command.addAll(List.of("--", BARE.program("python3"), script.toString(), "command"));
     return command;
   }
 
@@ -110,8 +104,6 @@ final class Rival implements AutoCloseable {
     Map<String, String> environment = builder.environment();
     environment.keySet().removeIf(name -> name.startsWith("QUORATE_"));
     environment.put("QUORATE_CONNECT", machine.servers());
-    environment.put("PYTHONPATH", checkout.resolve("samples/languages/python").toString());
-    environment.put("PYTHONDONTWRITEBYTECODE", "1");
     environment.put("TORTURE_WHO", who);
     environment.put("TORTURE_TTL_MILLIS", Long.toString(machine.sessionTimeout().toMillis()));
     environment.put("TORTURE_LOCKS", String.join(",", LOCKS));

@@ -6,9 +6,9 @@ import java.util.Locale;
 
 /** A program that competes with the Java clients for their locks or their election. */
 enum RivalKind {
-  /** The client in {@code samples/languages/python}. */
+  /** The library in {@code core-client/python}. */
   PYTHON("locks", "leaders"),
-  /** The client in {@code samples/languages/node}. */
+  /** The library in {@code core-client/node}. */
   NODE("locks", "leaders"),
   QUORATE_LOCK("locks"),
   QUORATE_ELECT("leaders");

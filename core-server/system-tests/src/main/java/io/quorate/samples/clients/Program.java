@@ -79,7 +79,7 @@ public final class Program implements AutoCloseable {
     }
   }
 
-  void tell(String line) throws IOException {
+  public void tell(String line) throws IOException {
     input.write(line + "\n");
     input.flush();
   }

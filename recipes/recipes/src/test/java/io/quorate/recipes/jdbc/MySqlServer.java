@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /** A MariaDB or MySQL server with an empty utf8mb4 database on a free loopback port. */
-final class MySqlServer {
+public final class MySqlServer implements AutoCloseable {
   static final String USER = "root";
   private static final int TIMEOUT_SECONDS = 120;
 
@@ -25,7 +25,7 @@ final class MySqlServer {
   private final String options;
   private final Process server;
 
-  MySqlServer(boolean mariaDb) throws IOException, InterruptedException {
+  public MySqlServer(boolean mariaDb) throws IOException, InterruptedException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
@@ -99,11 +99,12 @@ final class MySqlServer {
     }
   }
 
-  String url() {
+  public String url() {
     return address + "quorate" + options;
   }
 
-  void close() throws IOException, InterruptedException {
+  @Override
+  public void close() throws IOException, InterruptedException {
     server.destroyForcibly().waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     TestDatabase.delete(directory);
   }

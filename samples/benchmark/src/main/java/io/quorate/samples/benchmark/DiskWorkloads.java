@@ -1,5 +1,6 @@
 package io.quorate.samples.benchmark;
 
+import java.io.Closeable;
 import io.quorate.samples.benchmark.Coordinator.Handle;
 import io.quorate.samples.benchmark.Coordinator.Lock;
 import io.quorate.samples.benchmark.Coordinator.Writer;
@@ -42,7 +43,7 @@ final class DiskWorkloads {
     LongAdder failed = new LongAdder();
     List<Crowd.Operation> writers = writers(round, failed);
     Crowd.run(round.nanos(), writers);
-    try (Handle fault = SickDisk.HANGS.strike(round.pids(atLeader).subList(0, 1))) {
+    try (Closeable fault = SickDisk.HANGS.strike(round.pids(atLeader).subList(0, 1))) {
       return Crowd.run(round.nanos() * HANG_ROUNDS, writers).withFailed(failed.sum());
     }
   }
@@ -69,7 +70,7 @@ final class DiskWorkloads {
     long slow = 0;
     for (int turn = 0; turn < SLOW_TURNS; turn++) {
       healthy += Crowd.run(round.nanos(), writes).count();
-      try (Handle fault = SickDisk.SLOW.strike(round.pids(false).subList(0, 1))) {
+      try (Closeable fault = SickDisk.SLOW.strike(round.pids(false).subList(0, 1))) {
         slow += Crowd.run(round.nanos(), writes).count();
       }
     }
@@ -89,7 +90,7 @@ final class DiskWorkloads {
     new Thread(writing).start();
     List<Long> all = new ArrayList<>(round.pids(false));
     all.addAll(round.pids(true));
-    try (Handle fault = SickDisk.HANGS.strike(all)) {
+    try (Closeable fault = SickDisk.HANGS.strike(all)) {
       for (long end = System.nanoTime() + nanos; System.nanoTime() - end < 0; ) {
         LockSupport.parkNanos(PAUSE_NANOS);
       }

@@ -19,7 +19,7 @@ import org.objectweb.asm.Type;
  * The steps of the {@link Timeline}. Copies of the classes call {@link Probe} at each step, so the
  * product needs no code for the timeline. Other copies call {@link SickDisk} before each sync.
  */
-final class MethodProbes {
+public final class MethodProbes {
   static final String BEGIN = "calls set";
   static final String END = "returns from set";
 
@@ -127,7 +127,7 @@ final class MethodProbes {
   }
 
   /** Writes the classes of all servers whose syncs a {@link SickDisk} can delay. */
-  static void writeSyncs(Path directory) throws IOException {
+  public static void writeSyncs(Path directory) throws IOException {
     write(SYNCS, directory);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.samples.benchmark;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 public enum SickDisk {
   /** Each sync takes a second. */
   SLOW(TimeUnit.SECONDS.toNanos(1)),
+  /** Each sync takes longer than the first attempt of an HTTP client. */
+  CRAWLS(TimeUnit.MILLISECONDS.toNanos(2_200)),
   /** No sync ends. */
   HANGS(Long.MAX_VALUE);
 
@@ -37,7 +40,7 @@ public enum SickDisk {
   }
 
   /** Begins this fault at the servers with these process ids. Closing the result ends it. */
-  Coordinator.Handle strike(List<Long> pids) throws IOException {
+  public Closeable strike(List<Long> pids) throws IOException {
     for (long pid : pids) {
       Files.writeString(file(pid), "");
     }

@@ -1,5 +1,7 @@
 package io.quorate.samples.languages;
 
+import io.quorate.samples.clients.ClientLibraries;
+import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.samples.clients.Program;
@@ -34,6 +36,7 @@ final class Examples implements AutoCloseable {
   private final Path directory;
   private final List<String> environment = new ArrayList<>();
   private final List<Program> programs = new ArrayList<>();
+  private ClientLibraries libraries = ClientLibraries.BARE;
 
   Examples(Path directory, String servers) throws IOException {
     this.directory = directory;
@@ -55,45 +58,44 @@ final class Examples implements AutoCloseable {
     assertThat(file.toFile().setExecutable(true)).isTrue();
   }
 
-  Program start(Language language, String example, String... arguments) {
-    Path folder = Language.ROOT.resolve(language.toString()).toAbsolutePath();
-    return run(language, folder.resolve(example + language.suffix), arguments);
+  /** Selects the environment of the programs that start from now on. */
+  void use(ClientLibraries installed) {
+    libraries = installed;
   }
 
-  /** Returns the znode that {@link #startLock} writes. Only the holder of one lock may write it. */
-  static String invoiceOf(Language language) {
-    return "/invoices/" + language;
+  Program start(Language language, String example, String... arguments) {
+    return startCopy(language, example, "", "", arguments);
+  }
+
+  Program start(Language language, Path script, String... arguments) throws IOException {
+    return run(language, libraries.copy(script, directory), arguments);
   }
 
   /** Starts the lock example with another path, so that several copies can hold a lock at once. */
-  Program startLock(Language language, String path, int invoices) throws IOException {
-    UnaryOperator<String> edit =
-        code -> code.replace("/locks/ledger", path).replace("/invoices/last", invoiceOf(language));
-    return startEdited(language, "lock", edit, language.toString(), "" + invoices);
+  Program startLock(Language language, String path, int invoices) {
+    return startCopy(language, "lock", "/locks/ledger", path, language.toString(), "" + invoices);
   }
 
   /** Starts an example in which a text is replaced. */
   Program startCopy(
-      Language language, String example, String text, String replacement, String... arguments)
-      throws IOException {
-    return startEdited(language, example, code -> code.replace(text, replacement), arguments);
-  }
-
-  private Program startEdited(
-      Language language, String example, UnaryOperator<String> edit, String... arguments)
-      throws IOException {
+      Language language, String example, String text, String replacement, String... arguments) {
     Path folder = Language.ROOT.resolve(language.toString());
-    Path copy = Files.createTempDirectory(directory, example);
-    for (String name : List.of("quorate" + language.suffix, example + language.suffix)) {
-      String code = Files.readString(folder.resolve(name));
-      Files.writeString(copy.resolve(name), edit.apply(code));
+    try {
+      Path copy = libraries.copy(folder.resolve(example + language.suffix), directory);
+      Files.writeString(copy, Files.readString(copy).replace(text, replacement));
+      if (language == Language.SHELL) {
+        Files.copy(folder.resolve("quorate.sh"), copy.resolveSibling("quorate.sh"));
+      }
+      return run(language, copy, arguments);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    return run(language, copy.resolve(example + language.suffix), arguments);
   }
 
   private Program run(Language language, Path file, String... arguments) {
-    return run(
-        Stream.concat(Stream.of(language.interpreter, file.toString()), Stream.of(arguments))
+ String interpreter = language == Language.SHELL ? language.interpreter : libraries.program(language.interpreter);
+   return run(
+        Stream.concat(Stream.of(interpreter, file.toString()), Stream.of(arguments))
             .toArray(String[]::new));
   }
 

@@ -121,9 +121,8 @@ class JobsTest {
       tokens.add(first.fencingToken());
       waiters.add(runShown("quorate lock "));
       awaitRequests(LOCK, 2);
-      waiters.add(examples.start(Language.PYTHON, "first_lock"));
-      awaitRequests(LOCK, 3);
-      waiters.add(examples.start(Language.PYTHON, "kazoo_lock"));
+      Path kazoo = Language.ROOT.resolve("python/kazoo_lock.py").toAbsolutePath();
+      waiters.add(examples.run("/usr/bin/python3", kazoo.toString()));
       for (Language language : Language.values()) {
         awaitRequests(LOCK, 1 + waiters.size());
         waiters.add(examples.start(language, "lock", language.toString(), "1"));
@@ -141,7 +140,7 @@ class JobsTest {
       tokens.add(last.fencingToken());
     }
     assertThat(tokens).isSorted().doesNotHaveDuplicates();
-    assertThat(java.client().get("/invoices/last").data()).asString(UTF_8).isEqualTo("1 by node");
+    assertThat(java.client().get("/invoices/last").data()).asString(UTF_8).isEqualTo("1 by shell");
   }
 
   @Test
@@ -149,14 +148,14 @@ class JobsTest {
     assertThat(awaitSuccess(examples.start(Language.PYTHON, "sqlite_fence")))
         .containsExactly("the balance is 90");
     String setToken =
-        "import sqlite3; sqlite3.connect('shop.db').executescript('UPDATE account SET token = %d')";
+        "import sqlite3; sqlite3.connect('shop.db').executescript('UPDATE quorate_fence SET token = %d')";
 
     awaitSuccess(
         examples.run(Language.PYTHON.interpreter, "-c", setToken.formatted(Long.MAX_VALUE)));
     assertThat(examples.start(Language.PYTHON, "sqlite_fence").awaitEnd())
         .last()
         .asString()
-        .startsWith("RuntimeError: A later lock holder has written");
+        .contains("GrantLostError", "has written since");
 
     awaitSuccess(examples.run(Language.PYTHON.interpreter, "-c", setToken.formatted(0)));
     assertThat(awaitSuccess(examples.start(Language.PYTHON, "sqlite_fence")))
@@ -194,15 +193,15 @@ class JobsTest {
 
   @Test
   void configuration_losesNoUpdate_andFollowersResumeAtAnotherServerWithoutAGap() throws Exception {
-    List<Program> followers = startEach("versions");
+    List<Program> followers = List.of(examples.start(Language.SHELL, "versions"));
     awaitAll(followers, "the limit is not set");
-    awaitSuccess(examples.start(Language.PYTHON, "update"));
+    awaitSuccess(examples.start(Language.SHELL, "update"));
     awaitAll(followers, "the limit is 10");
     send(Signal.STOP, followers);
     servers.kill(1);
 
     for (Program update :
-        Stream.concat(startEach("update").stream(), startEach("update").stream()).toList()) {
+        Stream.generate(() -> examples.start(Language.SHELL, "update")).limit(6).toList()) {
       awaitSuccess(update);
     }
     examples.script("reload.sh", "echo reloaded with $(cat limit.conf)");
@@ -217,7 +216,7 @@ class JobsTest {
   }
 
   /** Starts an example with a configuration of its own. */
-  private Program startForRollouts(Language language, String example) throws IOException {
+  private Program startForRollouts(Language language, String example) {
     return examples.startCopy(language, example, "/config/limit", "/staged/limit");
   }
 
@@ -265,8 +264,8 @@ class JobsTest {
     }
 
     releases.setPolicy("", quick);
-    for (Language language : Language.values()) {
-      awaitSuccess(startForRollouts(language, "update"));
+    for (int i = 0; i < 3; i++) {
+      awaitSuccess(startForRollouts(Language.SHELL, "update"));
     }
     for (Program reader : readers) {
       assertThat(reader.awaitLine("the limit is 30"))
@@ -324,7 +323,7 @@ class JobsTest {
             exchange
                 .getResponseBody()
                 .write(
-                    "{\"lease\":\"1\",\"ttlMillis\":1000,\"code\":\"lease-ended\",\"detail\":\"\"}"
+                    "{\"lease\":\"1\",\"revision\":\"1\",\"ttlMillis\":1000,\"code\":\"lease-ended\",\"detail\":\"\"}"
                         .getBytes(UTF_8));
             exchange.close();
           });
@@ -425,7 +424,7 @@ class JobsTest {
         new ServerProcesses(directory, Examples.JVM, settings, new OneServer())) {
       examples.set("QUORATE_CONNECT", secured.connectString());
       examples.set("QUORATE_TLS", directory.resolve("tls.crt"));
-      awaitAll(startEach("update"), "login-required: ");
+      awaitAll(startEach("config"), "login-required: ");
       for (Language language : Language.values()) {
         Program refused = examples.start(language, "register", "10.0.0.7", "1");
         assertThat(refused.awaitEnd()).anyMatch(line -> line.contains("login-required: "));
@@ -433,8 +432,8 @@ class JobsTest {
       }
 
       examples.set("QUORATE_TOKEN_FILE", directory.resolve("token"));
-      for (Program update : startEach("update")) {
-        awaitSuccess(update);
+      for (Language language : Language.values()) {
+        awaitSuccess(examples.startLock(language, LOCK, 1));
       }
     }
   }

@@ -6,7 +6,7 @@ import java.util.Locale;
 /** A folder of {@code samples/languages}. */
 enum Language {
   SHELL("bash", ".sh"),
-  PYTHON("/usr/bin/python3", ".py"),
+  PYTHON("python3", ".py"),
   NODE("node", ".mjs");
 
   static final Path ROOT = Path.of("..", "languages");

@@ -1,5 +1,7 @@
 package io.quorate.samples.languages;
 
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,21 +14,25 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The page "Other languages" shows or links to the files that the other tests here run. {@code
+ * The pages for other languages show or link to the files that the other tests here run. {@code
  * -Dquorate.test.jvmArgs=-Dquorate.rewrite=true} copies changed files into the page.
  */
 class LanguagesPageTest {
   static final Path PAGE = Path.of("..", "..", "docs", "other-languages.md");
 
+  private static final List<Path> PAGES =
+      List.of(PAGE, PAGE.resolveSibling("python.md"), PAGE.resolveSibling("node.md"));
+
   private static final Pattern LINK = Pattern.compile("\\(\\.\\./samples/languages/(\\S+)\\)");
-  private static final Pattern PROGRAM = Pattern.compile("```(python|js|bash)\n");
+  private static final Pattern PROGRAM = Pattern.compile("```(python|js|ts|bash)\n");
 
   /** A link to a file, followed by a block with its content. */
   private static final Pattern LISTING = Pattern.compile(LINK + ":\n\n```\\w+\n((?s:.*?))```\n");
 
-  @Test
-  void eachProgramOfThePage_isAnUnchangedFile() throws IOException {
-    String page = Files.readString(PAGE);
+  @ParameterizedTest
+ @FieldSource("PAGES")
+  void eachProgramOfAPage_isAnUnchangedFile(Path file) throws IOException {
+    String page = Files.readString(file);
     List<MatchResult> listings = LISTING.matcher(page).results().toList();
     StringBuilder expected = new StringBuilder();
     int copied = 0;
@@ -37,17 +43,19 @@ class LanguagesPageTest {
     }
     expected.append(page, copied, page.length());
     if (Boolean.getBoolean("quorate.rewrite")) {
-      Files.writeString(PAGE, expected);
+      Files.writeString(file, expected);
     }
 
-    assertThat(Files.readString(PAGE)).isEqualTo(expected.toString());
+    assertThat(Files.readString(file)).isEqualTo(expected.toString());
     assertThat(PROGRAM.matcher(page).results()).hasSameSizeAs(listings);
   }
 
   @Test
-  void page_linksToEachFile() throws IOException {
+  void pages_linkToEachFile() throws IOException {
+StringBuilder all = new StringBuilder();
+for (Path page : PAGES) { all.append(Files.readString(page)); }
     Stream<Path> linked =
-        LINK.matcher(Files.readString(PAGE))
+        LINK.matcher(all)
             .results()
             .map(it -> Language.ROOT.resolve(it.group(1)));
 

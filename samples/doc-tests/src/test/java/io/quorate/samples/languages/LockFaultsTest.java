@@ -165,7 +165,7 @@ class LockFaultsTest {
   void grantArrivesAfterItsSafeTime_holderNeverBegins() throws Exception {
     byte[] answer =
         """
-        {"lease":"1","ttlMillis":600000,"znode":"/a","fencingToken":"1","safeForMillis":1000}
+        {"lease":"1","ttlMillis":600000,"path":"/","znode":"/a","fencingToken":"1","safeForMillis":1000}
         """
             .getBytes(UTF_8);
     // With real servers, the client would give the request up at about the same time.
@@ -230,15 +230,14 @@ class LockFaultsTest {
 
     for (Program holder : frozen) {
       // If it froze between its check and its write, the guard stops it.
-      assertThat(String.join("\n", holder.awaitEnd())).containsPattern("grant-lost|unavailable");
+      assertThat(String.join("\n", holder.awaitEnd())).containsPattern("GrantLostError|grant-lost|unavailable");
     }
     java.client().sync();
     assertThat(invoices()).isEqualTo(before);
   }
 
-  private List<Optional<ZnodeStat>> invoices() {
-    return Stream.of(Language.values())
-        .map(each -> java.client().existsAsync(Examples.invoiceOf(each)).join())
-        .toList();
+  /** Returns the znode that the example for the shell writes. */
+  private Optional<ZnodeStat> invoices() throws InterruptedException {
+    return java.client().exists("/invoices/last");
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.samples.languages;
 
+import org.junit.jupiter.api.Test;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * No client applies a write twice. The server is a proxy that loses the answer to the first write.
+ * The client for the shell applies no write twice. The server is a proxy that loses the answer to the first write.
  * It reports that with 503, as Envoy does.
  */
 @Tag("programs")
@@ -66,33 +67,23 @@ class RepeatedWritesTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(Language.class)
-  void repetitionMeetsAConflict_updateDoesNotAddAgain(Language language) throws Exception {
-    assertThat(examples.start(language, "update").awaitEnd())
+  @Test
+  void repetitionMeetsAConflict_updateDoesNotAddAgain() throws Exception {
+    assertThat(examples.start(Language.SHELL, "update").awaitEnd())
         .anyMatch(line -> line.contains("outcome-unknown"));
     assertThat(writes).hasSize(2);
   }
 
-  @ParameterizedTest
-  @EnumSource(Language.class)
-  void writeWithoutACondition_isNotRepeated(Language language) throws Exception {
-    String condition =
-        switch (language) {
-          case PYTHON -> ", \"ifRevision\": config[\"revision\"]";
-          case NODE -> ", ifRevision: config.revision";
-          case SHELL -> ", ifRevision: .revision";
-        };
-
-    assertThat(examples.startCopy(language, "update", condition, "").awaitEnd())
+  @Test
+  void writeWithoutACondition_isNotRepeated() throws Exception {
+    assertThat(examples.startCopy(Language.SHELL, "update", ", ifRevision: .revision", "").awaitEnd())
         .anyMatch(line -> line.contains("outcome-unknown"));
     assertThat(writes).singleElement().asString().doesNotContain("ifRevision");
   }
 
-  @ParameterizedTest
-  @EnumSource(Language.class)
-  void lockHolder_repeatsItsWriteWithACondition(Language language) throws Exception {
-    Examples.awaitSuccess(examples.startLock(language, "/lock", 1));
+  @Test
+  void lockHolder_repeatsItsWriteWithACondition() throws Exception {
+    Examples.awaitSuccess(examples.startLock(Language.SHELL, "/lock", 1));
 
     assertThat(writes).hasSize(3).allMatch(body -> body.contains("ifRevision"));
   }

@@ -1,0 +1,172 @@
+import { isDeepStrictEqual } from 'node:util';
+import { Latest, now } from './async.js';
+import type { Context } from './context.js';
+import { InvalidValueError, UnavailableError, UnreadableError } from './errors.js';
+import type { Answer, Limits } from './http.js';
+import { type Job, type JobOptions, Repeating } from './job.js';
+import { type HealthCheck, healthOf } from './registration.js';
+import type { Secrets } from './secrets.js';
+
+/** Keeps the last valid configuration, and takes part in rollouts. */
+export interface Config<T> extends Job {
+  /** The present value. It comes from memory, so read it for each use. */
+  readonly value: T;
+  /** Why the newest values were rejected, unless they are in use. */
+  readonly problem: string | undefined;
+}
+
+export interface ConfigOptions<T> extends JobOptions {
+  /** Applies while no value is stored, and until the first valid one. */
+  default?: T;
+  /** Gets the first value and each later one. An exception rejects the value. */
+  onChange?: (value: T) => unknown;
+  /** Runs during a stage. If it gets worse, the release is rolled back. */
+  health?: HealthCheck;
+}
+
+type Values = Record<string, { value?: string }>;
+type Task = { id: number; kind: 'check' | 'apply' | 'health'; values: Values; stored?: Values };
+type Reader = Answer<{ reader: string; newest?: Values }>;
+type Parsed<T> = { source?: Values; value: T };
+
+/** Whether a candidate may be used now. The listener may still be busy with it after its rollback. */
+const allows = (reader: Reader, candidate?: Values) =>
+  now() < reader.safeUntil && isDeepStrictEqual(candidate, reader.newest);
+
+/** @internal */
+export class ConfigReader<T> extends Repeating implements Config<T> {
+  problem: string | undefined;
+  /** Runs beside the polls, so that slow callbacks do not cost the contact. */
+  readonly #updates = new Latest();
+  #lastValid?: Parsed<T>;
+  #inUse?: Parsed<T>;
+  /** Is set while a candidate is in use. */
+  #trial?: Reader;
+
+  constructor(
+    context: Context,
+    private readonly secrets: Secrets,
+    private readonly identity: object,
+    private readonly paths: readonly string[],
+    private readonly parse: (texts: Record<string, string>) => T | PromiseLike<T>,
+    private readonly options: ConfigOptions<T>,
+  ) {
+    super(context, `The configuration ${paths.join(', ')}`, options);
+    if (options.default !== undefined) this.#lastValid = { value: options.default };
+  }
+
+  get value(): T {
+    const hasEnded = this.#trial && !allows(this.#trial, this.#inUse?.source);
+    return ((hasEnded ? this.#lastValid : this.#inUse) as Parsed<T>).value;
+  }
+
+  protected async attempt(): Promise<void> {
+    const { http, name, namespace, ttlMs } = this.context;
+    const paths = this.paths.map((path) => namespace + path);
+    const checksHealth = Boolean(this.options.health);
+    const fields = { ...this.identity, paths, name, ttlMillis: ttlMs, validates: true, checksHealth };
+    type Opened = { reader: string } | { values: Values; warning: string };
+    const opened = await http.call<Opened>('POST config/readers/open', fields, this.limits);
+    if ('reader' in opened) return this.#serve(opened);
+    this.warn(new Error(opened.warning));
+    void this.#updates.run(() => this.#apply(opened.values));
+  }
+
+  async #serve(reader: Reader): Promise<void> {
+    let stored: Values | undefined;
+    try {
+      for (let afterTask = 0; ; ) {
+        const task = await this.#poll(reader, afterTask);
+        if (this.isStarted) this.works();
+        if (!task) continue;
+        afterTask = task.id;
+        if (task.kind === 'apply') {
+          stored = task.stored;
+          reader.newest = task.values;
+          void this.#updates.run(async () => {
+            await this.#apply(task.values, task.stored && reader);
+            this.#answer(reader, task, this.problem);
+          });
+        } else {
+          void this.#judge(task).then((problem) => this.#answer(reader, task, problem));
+        }
+      }
+    } catch (error) {
+      if (!(error instanceof UnavailableError)) throw error;
+      this.warn(error); // Only this server has failed, so even the start goes on.
+    } finally {
+      reader.safeUntil = 0;
+      const values = stored;
+      if (values) void this.#updates.run(() => this.#apply(values));
+      void this.context.track(this.#send(reader, 'close', {}, { timeoutMs: 1000 }));
+    }
+  }
+
+  #send<A>({ reader, server }: Reader, action: string, fields: object, limits: Limits): Promise<Answer<A>> {
+    return this.context.http.call(`POST config/readers/${action}`, { reader, ...fields }, { ...limits, only: server });
+  }
+
+  async #poll(reader: Reader, afterTask: number): Promise<Task | undefined> {
+    const waitMs = Math.max(0, Math.floor((reader.safeUntil - now()) / 3));
+    const limits = { waitMs, timeoutMs: 2 * waitMs, signal: this.signal };
+    const polled = await this.#send<{ task?: Task }>(reader, 'poll', { afterTask, waitMillis: waitMs }, limits);
+    if (now() >= reader.safeUntil) throw new UnavailableError('The reader has lost contact with its server.');
+    reader.safeUntil = polled.safeUntil;
+    return polled.task;
+  }
+
+  /** Ignores a failure, because the next poll fails too. */
+  #answer(reader: Reader, task: Task, problem: string | undefined): void {
+    void this.context.track(this.#send(reader, 'answer', { task: task.id, problem }, this.limits));
+  }
+
+  async #judge(task: Task): Promise<string | undefined> {
+    try {
+      if (task.kind === 'check') return void (await this.#read(task.values));
+      const health = await healthOf(this.options.health);
+      return health === 'UP' ? undefined : `the process is ${health}`;
+    } catch (error) {
+      return this.secrets.describe(error);
+    }
+  }
+
+  async #read(source: Values): Promise<Parsed<T>> {
+    const known = [this.#inUse, this.#lastValid].find((each) => isDeepStrictEqual(each?.source, source));
+    if (known) return known;
+    const texts: Record<string, string> = {};
+    for (const [path, { value }] of Object.entries(source)) {
+      if (value === undefined) throw new UnreadableError(`Expected UTF-8 in ${path}, found other data.`);
+      texts[path.slice(this.context.namespace.length)] = await this.secrets.reveal(path, value);
+    }
+    return { source, value: await this.parse(texts) };
+  }
+
+  async #apply(values: Values, trial?: Reader): Promise<void> {
+    const warning = this.warnLater('parse or onChange');
+    try {
+      const parsed = await this.#read(values);
+      if (trial && !allows(trial, values)) return;
+      await this.#switch(parsed, trial);
+      this.problem = undefined;
+      if (!trial) this.#lastValid = parsed;
+    } catch (error) {
+      const problem = this.secrets.describe(error);
+      if (!this.#lastValid) return this.fail(new InvalidValueError(`${this.title} is invalid: ${problem}`));
+      if (problem !== this.problem) this.context.warn(`${this.title} has rejected a value: ${problem}`);
+      this.problem = problem;
+      await this.#switch(this.#lastValid).catch((failure) => {
+        this.context.warn(`${this.title} could not restore its last valid value: ${this.secrets.describe(failure)}`);
+      });
+    } finally {
+      clearTimeout(warning);
+    }
+    this.started();
+  }
+
+  async #switch(parsed: Parsed<T>, trial?: Reader): Promise<void> {
+    const isNew = parsed !== this.#inUse;
+    this.#inUse = parsed;
+    this.#trial = trial;
+    if (isNew) await this.options.onChange?.(parsed.value);
+  }
+}

@@ -1,0 +1,44 @@
+import { inspect } from 'node:util';
+
+/** The base of this library's errors. A bad argument causes a `TypeError` or a `RangeError` instead. */
+export class QuorateError extends Error {
+  override readonly name = this.constructor.name;
+}
+
+/** No server has answered in time. */
+export class UnavailableError extends QuorateError {}
+
+/** A server has refused a request. */
+export class RefusedError extends QuorateError {
+  constructor(
+    /** An error code of the HTTP API, such as `forbidden`. */
+    readonly code: string,
+    readonly detail: string,
+  ) {
+    super(`${code}: ${detail}`);
+  }
+}
+
+/** Another owner still held the lock after the timeout. */
+export class LockTimeoutError extends QuorateError {}
+
+/** A lock or a leadership has ended before its work. Another process may have it now. */
+export class GrantLostError extends QuorateError {}
+
+/** A configuration value is missing, cannot be decrypted, or was rejected by the application. */
+export class InvalidValueError extends QuorateError {}
+
+/** The library itself rejects a value, so the message contains no secret. */
+export class UnreadableError extends Error {}
+
+/** A service has no instance that takes calls. */
+export class NoInstanceError extends QuorateError {}
+
+export function hasCode(error: unknown, ...codes: string[]): error is RefusedError {
+  return error instanceof RefusedError && codes.includes(error.code);
+}
+
+export function messageOf(error: unknown): string {
+  if (error instanceof AggregateError && !error.message) return messageOf(error.errors[0]);
+  return error instanceof Error ? String(error.message || error.name) : inspect(error);
+}

@@ -1,0 +1,225 @@
+import asyncio
+import contextlib
+from collections.abc import Callable, Coroutine
+from dataclasses import dataclass
+from time import monotonic
+from typing import Any, Generic, TypeVar
+
+from . import _arguments as check
+from ._errors import InvalidValueError, QuorateError, UnavailableError, UnreadableError, log
+from ._http import Answer, Json
+from ._job import Job, replace
+from ._registration import HealthCheck, health_of
+from ._runtime import Activity, Runtime
+from ._secrets import Secrets
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class _Parsed(Generic[T]):
+    source: Json | None
+    value: T
+
+
+class _Reader:
+    """A reader of the HTTP API, which stays at one server."""
+
+    def __init__(self, runtime: Runtime, opened: Answer) -> None:
+        self._runtime = runtime
+        self._opened = opened
+        self._last_task = 0
+        self.safe_until = opened.safe_until
+        self.newest: Json | None = None
+
+    def allows(self, candidate: Json | None) -> bool:
+        """Whether a candidate may be used now. The listener may still be busy with it after its rollback."""
+        return monotonic() < self.safe_until and candidate == self.newest
+
+    def send(self, action: str, timeout: float, wait: float = 0, **fields: object) -> Coroutine[Any, Any, Answer]:
+        fields["reader"] = self._opened.body["reader"]
+        route = f"POST config/readers/{action}"
+        return self._runtime.http.call(route, fields, timeout, wait=wait, only=self._opened.server)
+
+    async def next_task(self) -> Json:
+        while True:
+            wait = (self.safe_until - monotonic()) / 3
+            polled = await self.send("poll", 2 * wait, wait, afterTask=self._last_task, waitMillis=int(1000 * wait))
+            if monotonic() >= self.safe_until:
+                raise UnavailableError("The reader has lost contact with its server.")
+            self.safe_until = polled.safe_until
+            if task := polled.body.get("task"):
+                self._last_task = task["id"]
+                return dict(task)
+
+    async def answer(self, task: Json, problem: str | None) -> None:
+        fields: Json = {"problem": problem} if problem else {}
+        with contextlib.suppress(QuorateError):  # The next poll fails too.
+            await self.send("answer", self._runtime.ttl, task=task["id"], **fields)
+
+
+class Config(Job, Generic[T]):
+    """Keeps the last valid configuration, and takes part in rollouts. See `Quorate.config`."""
+
+    problem: str | None
+    """Why the newest values were rejected, or None if they are in use."""
+
+    def __init__(
+        self,
+        runtime: Runtime,
+        secrets: Secrets,
+        process: Json,
+        paths: list[str],
+        parse: Callable[[dict[str, str]], T],
+        default: tuple[T, ...],
+        on_change: Callable[[T], object] | None,
+        health: HealthCheck | None,
+    ) -> None:
+        super().__init__(runtime, f"The configuration {', '.join(paths)}")
+        check.function("on_change", on_change, optional=True)
+        check.function("health", health, optional=True)
+        self.problem = None
+        self._secrets = secrets
+        self._process = process
+        self._paths = paths
+        self._parse = parse
+        self._on_change = on_change
+        self._health = health
+        self._last_valid = _Parsed(None, default[0]) if default else None
+        # A candidate comes with its reader. One field keeps the pair consistent.
+        self._in_use: tuple[_Parsed[T] | None, _Reader | None] = (None, None)
+
+    @property
+    def value(self) -> T:
+        """The present value. It comes from memory, so read it for each use."""
+        parsed, reader = self._in_use
+        if parsed and reader and not reader.allows(parsed.source):
+            parsed = self._last_valid
+        if parsed is None:
+            raise self._not_started()
+        return parsed.value
+
+    def _after_fork(self) -> None:
+        if reader := self._in_use[1]:
+            reader.safe_until = 0  # The stage has chosen only the parent.
+        self._continue_in_child()
+
+    async def _run(self, activity: Activity[None]) -> None:
+        self._updates: asyncio.Queue[tuple[Json, _Reader | None]] = asyncio.Queue()
+        self._answers: set[asyncio.Task[None]] = set()
+        self._applying = asyncio.Lock()
+        applier = asyncio.create_task(self._apply_all(activity))
+        try:
+            await super()._run(activity)
+        finally:
+            if self._in_use[1]:
+                async with self._applying:
+                    applier.cancel()
+                    await self._restore()
+            applier.cancel()
+
+    async def _attempt(self, activity: Activity[None]) -> None:
+        runtime = self._runtime
+        fields = {
+            **self._process,
+            "paths": [runtime.namespace + path for path in self._paths],
+            "name": runtime.name,
+            "ttlMillis": int(runtime.ttl * 1000),
+            "validates": True,
+            "checksHealth": self._health is not None,
+        }
+        opened = await runtime.http.call("POST config/readers/open", fields, runtime.timeout)
+        if "reader" not in opened.body:
+            self._warn(opened.body["warning"])
+            return replace(self._updates, (opened.body, None))
+        reader = _Reader(runtime, opened)
+        stored = None
+        try:
+            while True:
+                task = await reader.next_task()
+                if task["kind"] == "apply":
+                    stored, reader.newest = task.get("stored"), task["values"]
+                    replace(self._updates, (task, reader))
+                else:
+                    self._beside(self._judge(task, reader))
+        except UnavailableError as error:
+            self._warn(str(error))  # Only this server has failed, so even the start goes on.
+        finally:
+            reader.safe_until = 0
+            if stored is not None:
+                replace(self._updates, ({"values": stored}, None))
+            for each in self._answers:
+                each.cancel()
+            runtime.clean_up(reader.send("close", 1))
+
+    def _beside(self, work: Coroutine[Any, Any, None]) -> None:
+        task = asyncio.create_task(work)
+        self._answers.add(task)
+        task.add_done_callback(self._answers.discard)
+
+    async def _judge(self, task: Json, reader: _Reader) -> None:
+        problem = None
+        try:
+            if task["kind"] == "check":
+                await self._read(task["values"])
+            elif self._health and (health := health_of(await self._call(self._health))) != "UP":
+                problem = f"the process is {health}"
+        except Exception as error:
+            problem = self._secrets.describe(error)
+        await reader.answer(task, problem)
+
+    async def _read(self, values: Json) -> _Parsed[T]:
+        def parse() -> T:
+            texts = {}
+            for path, content in values.items():
+                if "value" not in content:
+                    raise UnreadableError(f"Expected UTF-8 in {path}, found other data.")
+                texts[path.removeprefix(self._runtime.namespace)] = self._secrets.reveal(path, content["value"])
+            return self._parse(texts)
+
+        for known in (self._in_use[0], self._last_valid):
+            if known and known.source == values:
+                return known
+        return _Parsed(values, await self._call(parse))
+
+    async def _apply_all(self, activity: Activity[None]) -> None:
+        """Runs beside the polls, so that slow callbacks do not cost the contact."""
+        while True:
+            task, reader = await self._updates.get()
+            async with self._applying:
+                update = self._apply(task["values"], reader if "stored" in task else None)
+                await self._await_application(update, "parse or on_change")
+            if reader:
+                self._beside(reader.answer(task, self.problem))
+            if self._last_valid is None and not activity.ready.done():
+                activity.ready.set_exception(InvalidValueError(f"{self._title} is invalid: {self.problem}"))
+            elif reader:
+                self._works(activity)
+            else:
+                activity.report(None)
+
+    async def _apply(self, values: Json, trial: _Reader | None) -> None:
+        try:
+            parsed = await self._read(values)
+            if trial and not trial.allows(values):
+                return
+            await self._switch(parsed, trial)
+            self.problem = None
+            if trial is None:
+                self._last_valid = parsed
+        except Exception as error:
+            problem, self.problem = self.problem, self._secrets.describe(error)
+            if problem != self.problem:
+                log.warning("%s has rejected a value: %s", self._title, self.problem)
+            await self._restore()
+
+    async def _switch(self, parsed: _Parsed[T] | None, trial: _Reader | None) -> None:
+        before, self._in_use = self._in_use[0], (parsed, trial)
+        if parsed and parsed is not before and self._on_change:
+            await self._call(self._on_change, parsed.value)
+
+    async def _restore(self) -> None:
+        try:
+            await self._switch(self._last_valid, None)
+        except Exception as error:
+            log.error("%s could not restore its last valid value: %s", self._title, self._secrets.describe(error))
