@@ -128,7 +128,7 @@ public final class ServerCommand implements Callable<Integer> {
       ready = standBy(found.config(), found, host);
     }
     if (ready != null) {
-      run(ready, found, reconciler);
+      run(ready, found, host, reconciler);
     }
     return ExitCodes.OK;
   }
@@ -157,8 +157,16 @@ public final class ServerCommand implements Callable<Integer> {
   }
 
   private void run(
-      ServerConfig settings, ServerSource.Found found, @Nullable StatefulSetReconciler reconciler)
+      ServerConfig settings,
+      ServerSource.Found found,
+      StandbyHost host,
+      @Nullable StatefulSetReconciler reconciler)
       throws InterruptedException {
+    Runnable fence =
+        found.zooKeeper() != null && found.members().isEnsemble()
+            ? Standby.keepFenced(found.zooKeeper(), host)
+            : () -> {};
+    fence.run();
     try (QuorateServer server = start(settings, found.needsAdminPort());
         Worker members = new Worker("quorate-" + settings.serverId() + "-members")) {
       ProcessMeters.bindTo(server.options().meters());
@@ -173,16 +181,7 @@ public final class ServerCommand implements Callable<Integer> {
             Standby.watch(
                 found.zooKeeper(), settings.dataDir(), cause -> stopped("the takeover", cause)));
       }
-      if (found.zooKeeper() != null && found.members().isEnsemble()) {
-        Runnable fence = Standby.keepFenced(found.zooKeeper(), output::warning);
-        members.every(
-            ZOOKEEPER_CHECK_INTERVAL,
-            () -> {
-              if (status.get().serving()) {
-                fence.run();
-              }
-            });
-      }
+      members.every(ZOOKEEPER_CHECK_INTERVAL, fence);
       if (reconciler != null) {
         Identity admin = StatefulSetReconciler.adminOf(settings);
         members.every(

@@ -164,16 +164,17 @@ final class Comparison implements AutoCloseable {
       throw new ImportRequiredException(
           """
           Other servers have started without comparing their data with %s, which may have newer writes.
-          If no client has used them yet, stop them and move their directory "quorate" away. Server %d needs files of ZooKeeper too.
+          If no client has used them yet, stop them and move their directory "quorate" away.
+          Server %d needs files of ZooKeeper too, so replace its version-2 by a copy from another server.
           To join them and lose these writes, move %1$s away.\
           """
               .formatted(volume.snapshots(), voters.get(0)));
     }
-    fence();
+    fence(files, host);
     files.markImported();
   }
 
-  private void fence() throws IOException {
+  static void fence(ZooKeeperDirectories files, Standby.Host host) throws IOException {
     if (!files.isFenced()) {
       files.fence();
       host.info("ZooKeeper can no longer start here, because of " + files.fenceFile());
@@ -183,7 +184,7 @@ final class Comparison implements AutoCloseable {
   // --- the founder -------------------------------------------------------------------------------
 
   private void found(List<Integer> standbys) throws IOException, InterruptedException {
-    fence();
+    fence(files, host);
     Position newest = own;
     for (int id : standbys) {
       ByteBuffer answer = ByteBuffer.wrap(peers.ask(id, new byte[] {POSITION}));
@@ -237,7 +238,7 @@ final class Comparison implements AutoCloseable {
       return voters.toString().getBytes(UTF_8);
     }
     if (question == POSITION) {
-      fence();
+      fence(files, host);
       return ByteBuffer.allocate(2 * Long.BYTES).putLong(own.epoch()).putLong(own.zxid()).array();
     }
     Invariant.check(

@@ -1,6 +1,7 @@
 package io.quorate.server.cli.standby;
 
 import io.quorate.server.backup.NewEnsemble;
+import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.security.Security;
@@ -161,21 +162,21 @@ public final class Standby {
   }
 
   /**
-   * Returns a task for a member of a running ensemble, which also fences a host without data.
+   * Returns a task that fences a host without data, for the start of a member and for later.
    * ZooKeeper would start empty there, and could vote for an outdated server.
    */
-  public static Runnable keepFenced(ZooKeeperVolume volume, Consumer<String> warning) {
+  public static Runnable keepFenced(ZooKeeperVolume volume, Host host) {
     ZooKeeperDirectories files = volume.directories();
     AtomicBoolean hasWarned = new AtomicBoolean();
     return () -> {
       try {
         if (!files.isFenced() && !files.hasData()) {
-          files.fence();
+          Comparison.fence(files, host);
           files.markImported();
         }
       } catch (IOException e) {
         if (!hasWarned.getAndSet(true)) {
-          warning.accept(
+          host.warning(
               "Cannot write %s, so nothing keeps ZooKeeper from starting empty on this host: %s"
                   .formatted(files.fenceFile(), e));
         }
@@ -264,7 +265,8 @@ public final class Standby {
         }
         readiness = report(readiness, certificateProblem().orElse("is ready to take over"));
       }
-    } catch (ImportException | NoSuchFileException e) { // ZooKeeper also deletes old files
+    } catch (ImportException | NoSuchFileException | ConfigException e) {
+      // ZooKeeper also deletes old files, and an operator may be editing zoo.cfg.
       readiness = report(readiness, "is NOT READY: " + e.getMessage());
     }
   }

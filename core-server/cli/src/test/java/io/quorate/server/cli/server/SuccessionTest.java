@@ -205,7 +205,7 @@ class SuccessionTest {
     start(1, 2);
     awaitOutput(1, "waits for the servers [3]");
 
-    try (ServerSocket elections = new ServerSocket(ports.get(5))) {
+    try (ServerSocket elections = electionPort(3)) {
       awaitOutput(1, "waits, because ZooKeeper runs at 127.0.0.1:" + elections.getLocalPort());
       Await.until("server 1 to release its ports", () -> isFree(ports.get(0), ports.get(6)));
       assertUntouched(1, 2, 3);
@@ -214,6 +214,11 @@ class SuccessionTest {
     start(3);
 
     assertThat(znodes()).contains("3");
+  }
+
+  /** Stands in for a running ZooKeeper. Its backlog must hold all calls of the standbys. */
+  private ServerSocket electionPort(int id) throws IOException {
+    return new ServerSocket(ports.get(id + 2), 4_000);
   }
 
   private static boolean isFree(int peerPort, int clientPort) {
@@ -307,7 +312,7 @@ class SuccessionTest {
   @Test
   void voterThatJoinsDuringTheStandby_takesPart() throws Exception {
     stoppedWith(1, 1, 3);
-    try (ServerSocket elections = new ServerSocket(ports.get(3))) {
+    try (ServerSocket elections = electionPort(1)) {
       for (int id = 1; id <= 2; id++) {
         rewrite(id, text -> text.replace("server.3", "#server.3"));
         start(id);
@@ -322,7 +327,7 @@ class SuccessionTest {
   }
 
   @Test
-  void certificateForAnotherHost_isFoundBeforeTheOutage() throws Exception {
+  void wrongCertificateOrSetting_isFoundBeforeTheOutage() throws Exception {
     stoppedWith(1, 1, 1);
     CertificateAuthority authority = new CertificateAuthority("CN=servers");
     Path tls = authority.issue(directory.resolve("tls"), "CN=zk", "other.example");
@@ -334,10 +339,13 @@ class SuccessionTest {
         """
             .formatted(tls);
     rewrite(1, text -> text + settings);
-    ServerSocket elections = new ServerSocket(ports.get(3));
+    ServerSocket elections = electionPort(1);
     try (elections) {
       start(1);
       awaitOutput(1, "NOT READY: it needs a certificate for 127.0.0.1");
+      rewrite(1, text -> text.replace("dataDir", "#dataDir"));
+      awaitOutput(1, "NOT READY: " + zooCfg(1));
+      rewrite(1, text -> text.replace("#dataDir", "dataDir"));
       authority.issue(tls, "CN=zk", "127.0.0.1");
       awaitOutput(1, "is ready to take over");
     }
