@@ -6,7 +6,7 @@ import { GrantLostError, hasCode, LockTimeoutError, messageOf, UnavailableError 
 import type { Answer, Limits } from './http.js';
 
 /** The time after a timeout in which the servers can still answer. */
-const GRACE_MS = 1000;
+const GRACE_MS = 2000;
 
 /** A lock or a term as leader. */
 export interface Grant {

@@ -222,7 +222,8 @@ publish() { echo "$*" >"$state/next" && mv "$state/next" "$state/grant"; }
 
 # keep ENDPOINT BODY: renews the grant. A script that is frozen or killed must lose it.
 keep() {
-  while remaining && sleep "$(seconds $((REMAINING / 5)))" && [[ -e /proc/$$ ]]; do
+  # A sleep can outlive the script, and must not keep its output open.
+  while remaining && sleep "$(seconds $((REMAINING / 5)))" &>/dev/null && [[ -e /proc/$$ ]]; do
     grep -qs '^State:.[RSD]' /proc/$$/status || continue
     if ! remaining || ! call "$1" "$2" "$REMAINING"; then
       publish 0 false "The renewal has failed with $CODE: $DETAIL"

@@ -113,9 +113,10 @@ class Config(Job, Generic[T]):
             await super()._run(activity)
         finally:
             if self._in_use[1]:
-                async with self._applying:
-                    applier.cancel()
-                    await self._restore()
+                with contextlib.suppress(TimeoutError):
+                    async with asyncio.timeout(self._runtime.ttl), self._applying:
+                        applier.cancel()
+                        await self._restore()
             applier.cancel()
 
     async def _attempt(self, activity: Activity[None]) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from ._errors import GrantLostError, LockTimeoutError, log
 from ._http import Json
 from ._job import Follower, Job
-from ._lock import Grant, Request
+from ._lock import CANCELLATIONS, Grant, Request
 from ._runtime import Activity, Interrupted, Runtime
 
 _STOP = "its leader to stop. A plain function must ask term.wait()"
@@ -55,7 +55,7 @@ class Election(Job):
         try:
             await self._call(self._lead, term, stop=term._stop)
         except Exception as error:
-            term._was_cancelled = isinstance(error, Interrupted)
+            term._was_cancelled = isinstance(error, (Interrupted, *CANCELLATIONS))
             if not (term._stop.done() and isinstance(error, GrantLostError | Interrupted)):
                 log.exception("The leader of %s has failed, and steps down.", term.path)
 

@@ -17,8 +17,8 @@ from ._lease import Lease
 from ._runtime import Activity, Runtime, promise
 
 _LONGEST_WAIT = 7 * 24 * 3600
-_GRACE = 1  # Seconds after a timeout in which the servers can still answer.
-_CANCELLATIONS = (asyncio.CancelledError, TimeoutError, BaseExceptionGroup)
+_GRACE = 2  # Seconds after a timeout in which the servers can still answer.
+CANCELLATIONS = (asyncio.CancelledError, TimeoutError, BaseExceptionGroup)
 
 
 class Grant:
@@ -248,6 +248,7 @@ class Lock:
 
     def __init__(self, request: Request) -> None:
         self._request = request
+        self._is_open_in: int | None = None
 
     def __enter__(self) -> Grant:
         self._request.runtime.refuse_event_loop("async with")
@@ -273,13 +274,18 @@ class Lock:
         return grant
 
     def _enter(self, block: _Block, grant: Grant) -> Grant:
+        if self._is_open_in == os.getpid():
+            # The late end of that block would release the lock of this one.
+            raise RuntimeError("An event loop was closed inside a block of this object. Call lock() again.")
         grant.remaining()
+        self._is_open_in = os.getpid()
         self._request.enclose(grant)
-        self._holder = block, grant  # The lock itself protects this field.
+        self._holder = block, grant  # The lock itself protects the fields.
         return grant
 
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
         block, grant = self._holder
+        self._is_open_in = None
         loss = grant._problem()
         block.end().result()
         if loss and kind is None:
@@ -289,8 +295,9 @@ class Lock:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         block, grant = self._holder
+        self._is_open_in = None
         loss = grant._problem()
-        grant._was_cancelled = kind is not None and (loss is not None or issubclass(kind, _CANCELLATIONS))
+        grant._was_cancelled = kind is not None and (loss is not None or issubclass(kind, CANCELLATIONS))
         try:
             await self._scope.__aexit__(kind, error, trace)
         except TimeoutError:

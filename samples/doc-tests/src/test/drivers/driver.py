@@ -99,9 +99,11 @@ class Command:
             await asyncio.to_thread(lambda: (self.say("granted", grant.remaining()), time.sleep(60)))
 
     async def abandon(self, path):
-        loop = asyncio.new_event_loop()
-        loop.run_until_complete(quorate.lock(path).__aenter__())
+        loop, lock = asyncio.new_event_loop(), quorate.lock(path)
+        loop.run_until_complete(lock.__aenter__())
         loop.close()
+        with lock:
+            pass
 
     async def plain(self, path):
         with quorate.lock(path):

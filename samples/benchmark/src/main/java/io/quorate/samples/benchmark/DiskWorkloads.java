@@ -1,10 +1,9 @@
 package io.quorate.samples.benchmark;
 
-import java.io.Closeable;
-import io.quorate.samples.benchmark.Coordinator.Handle;
 import io.quorate.samples.benchmark.Coordinator.Lock;
 import io.quorate.samples.benchmark.Coordinator.Writer;
 import io.quorate.samples.benchmark.Workload.Group;
+import java.io.Closeable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;

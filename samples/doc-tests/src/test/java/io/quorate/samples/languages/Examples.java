@@ -1,21 +1,20 @@
 package io.quorate.samples.languages;
 
-import io.quorate.samples.clients.ClientLibraries;
-import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.samples.clients.ClientLibraries;
 import io.quorate.samples.clients.Program;
 import io.quorate.server.cli.launcher.ServerProcess;
 import io.quorate.server.process.ServerProcesses;
 import io.quorate.server.process.Signal;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -93,8 +92,9 @@ final class Examples implements AutoCloseable {
   }
 
   private Program run(Language language, Path file, String... arguments) {
- String interpreter = language == Language.SHELL ? language.interpreter : libraries.program(language.interpreter);
-   return run(
+    String interpreter =
+        language == Language.SHELL ? language.interpreter : libraries.program(language.interpreter);
+    return run(
         Stream.concat(Stream.of(interpreter, file.toString()), Stream.of(arguments))
             .toArray(String[]::new));
   }

@@ -148,7 +148,8 @@ class JobsTest {
     assertThat(awaitSuccess(examples.start(Language.PYTHON, "sqlite_fence")))
         .containsExactly("the balance is 90");
     String setToken =
-        "import sqlite3; sqlite3.connect('shop.db').executescript('UPDATE quorate_fence SET token = %d')";
+        "import sqlite3; sqlite3.connect('shop.db').executescript('UPDATE quorate_fence SET token ="
+            + " %d')";
 
     awaitSuccess(
         examples.run(Language.PYTHON.interpreter, "-c", setToken.formatted(Long.MAX_VALUE)));

@@ -1,7 +1,5 @@
 package io.quorate.samples.languages;
 
-import org.junit.jupiter.params.provider.FieldSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,6 +10,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * The pages for other languages show or link to the files that the other tests here run. {@code
@@ -30,7 +30,7 @@ class LanguagesPageTest {
   private static final Pattern LISTING = Pattern.compile(LINK + ":\n\n```\\w+\n((?s:.*?))```\n");
 
   @ParameterizedTest
- @FieldSource("PAGES")
+  @FieldSource("PAGES")
   void eachProgramOfAPage_isAnUnchangedFile(Path file) throws IOException {
     String page = Files.readString(file);
     List<MatchResult> listings = LISTING.matcher(page).results().toList();
@@ -52,12 +52,11 @@ class LanguagesPageTest {
 
   @Test
   void pages_linkToEachFile() throws IOException {
-StringBuilder all = new StringBuilder();
-for (Path page : PAGES) { all.append(Files.readString(page)); }
-    Stream<Path> linked =
-        LINK.matcher(all)
-            .results()
-            .map(it -> Language.ROOT.resolve(it.group(1)));
+    StringBuilder all = new StringBuilder();
+    for (Path page : PAGES) {
+      all.append(Files.readString(page));
+    }
+    Stream<Path> linked = LINK.matcher(all).results().map(it -> Language.ROOT.resolve(it.group(1)));
 
     try (Stream<Path> files = Files.walk(Language.ROOT, 2)) {
       assertThat(linked).hasSameElementsAs(files.filter(Files::isRegularFile).toList());

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
-import io.quorate.recipes.Grant;
 import io.quorate.client.GrantLostException;
+import io.quorate.recipes.Grant;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.Secrets;
@@ -23,7 +23,6 @@ import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.process.ServerProcesses;
 import io.quorate.server.process.Signal;
 import io.quorate.server.process.Wire;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -148,7 +147,8 @@ class LibrariesTest {
 
   @Test
   void missingPermissionOrTrust_failsTheStartOfEachJob() throws Exception {
-    for (String job : List.of("hold /pay/a", "elect /pay/a .", "config /config/pay", "register 1")) {
+    for (String job :
+        List.of("hold /pay/a", "elect /pay/a .", "config /config/pay", "register 1")) {
       drivers.send("a " + job).await("a failed RefusedError forbidden");
     }
     Path stranger = new CertificateAuthority("CN=other").issue(directory.resolve("x"), "CN=x");
@@ -322,7 +322,8 @@ class LibrariesTest {
 
   @Test
   void lockOfAClosedEventLoop_passesOn() throws Exception {
-    acquire(drivers.only("threads").run("connect 4").run("abandon @")).forEach(Grant::close);
+    Drivers python = drivers.only("threads").run("connect 4").send("a abandon @");
+    python.await("a failed RuntimeError An event loop was closed").run("crowd @ 1");
   }
 
   @Test
@@ -332,12 +333,12 @@ class LibrariesTest {
         import threading, quorate_client
         def work():
             threading.main_thread().join()
-            quorate_client.Quorate("%s").discover("a").start()
+            print(quorate_client.Quorate("%s").discover("a").start().instances)
         threading.Thread(target=work).start()
-        """.formatted(servers().replace("127.0.0.1", "localhost"));
-    // The certificates do not have this name, but only a connection can show that.
+        """
+            .formatted(servers().replace("127.0.0.1", "localhost"));
     assertThat(examples.run(ClientLibraries.BARE.program("python3"), "-c", program).awaitEnd())
-        .anyMatch(line -> line.contains("certificate is not valid for 'localhost'"));
+        .containsExactly("[]");
   }
 
   @Test
@@ -358,7 +359,10 @@ class LibrariesTest {
     try (PostgresServer postgres = new PostgresServer();
         MySqlServer mariaDb = new MySqlServer(true)) {
       for (String database :
-          List.of("postgresql " + portOf(postgres.url()), "mysql " + portOf(mariaDb.url()), "sqlite db")) {
+          List.of(
+              "postgresql " + portOf(postgres.url()),
+              "mysql " + portOf(mariaDb.url()),
+              "sqlite db")) {
         for (Driver driver : drivers.each()) {
           driver.run("fence old " + database + " create");
           driver.send("a fence old " + database + " auto-commit");
@@ -446,8 +450,10 @@ class LibrariesTest {
     drivers.run("connect 4").send("c config " + parent + "/limit").await("c is 1");
     awaitReports(it -> it.state() == ReaderStatus.State.APPLIED);
     var draft = java.releases(parent).draft().put("limit", "99".getBytes(UTF_8));
-    assertThat(draft.rollout().stages(Stages.parse("3")).start().await().succeeded()).isFalse();
+    var rollout = draft.rollout().stages(Stages.parse("3")).start();
     drivers.await("c is 99").await(".*has been waiting");
+    java.client().set(parent + "/limit", "2".getBytes(UTF_8));
+    assertThat(rollout.await().succeeded()).isFalse();
     for (Driver driver : drivers.each()) {
       do {
         driver.run("value c");

@@ -230,7 +230,8 @@ class LockFaultsTest {
 
     for (Program holder : frozen) {
       // If it froze between its check and its write, the guard stops it.
-      assertThat(String.join("\n", holder.awaitEnd())).containsPattern("GrantLostError|grant-lost|unavailable");
+      assertThat(String.join("\n", holder.awaitEnd()))
+          .containsPattern("GrantLostError|grant-lost|unavailable");
     }
     java.client().sync();
     assertThat(invoices()).isEqualTo(before);

@@ -1,6 +1,5 @@
 package io.quorate.samples.languages;
 
-import org.junit.jupiter.api.Test;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,13 +14,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The client for the shell applies no write twice. The server is a proxy that loses the answer to the first write.
- * It reports that with 503, as Envoy does.
+ * The client for the shell applies no write twice. The server is a proxy that loses the answer to
+ * the first write. It reports that with 503, as Envoy does.
  */
 @Tag("programs")
 class RepeatedWritesTest {
@@ -76,7 +74,8 @@ class RepeatedWritesTest {
 
   @Test
   void writeWithoutACondition_isNotRepeated() throws Exception {
-    assertThat(examples.startCopy(Language.SHELL, "update", ", ifRevision: .revision", "").awaitEnd())
+    assertThat(
+            examples.startCopy(Language.SHELL, "update", ", ifRevision: .revision", "").awaitEnd())
         .anyMatch(line -> line.contains("outcome-unknown"));
     assertThat(writes).singleElement().asString().doesNotContain("ifRevision");
   }
