@@ -97,7 +97,7 @@ final class Ensemble implements AutoCloseable {
         };
   }
 
-  private void awaitService() throws IOException, InterruptedException {
+  void awaitService() throws IOException, InterruptedException {
     for (String address : servers().split(",", -1)) {
       if (side == Side.ETCD) {
         Etcd.awaitService(address);

@@ -60,7 +60,8 @@ final class HttpCoordinator implements Coordinator {
       try {
         HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() != 200) {
-          throw new IOException(uri + " answered " + response.statusCode() + " " + response.body());
+          throw new IOException(
+              uri + " answered " + response.statusCode() + " " + response.body().strip());
         }
         return JSON.readTree(response.body());
       } catch (IOException e) {

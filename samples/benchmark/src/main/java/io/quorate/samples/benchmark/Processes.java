@@ -79,6 +79,9 @@ final class Processes implements AutoCloseable {
       throws IOException, InterruptedException {
     Ensemble ensemble = ensemble(side);
     Load load = load(side);
+    if (workload.group.hasSickDisks()) {
+      ensemble.awaitService(); // A server may still be recovering from the previous round.
+    }
     if (workload.group == Workload.Group.FAILOVER) {
       // A short round connects the clients first. Otherwise the fault could precede the timing.
       load.start(workload, -round, 1, ensemble.pids());
