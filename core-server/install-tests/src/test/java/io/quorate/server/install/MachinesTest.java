@@ -27,15 +27,15 @@ class MachinesTest {
         ssh-keygen -q -t ed25519 -N '' -f key
         printf 'IdentityFile %s\\nUserKnownHostsFile /dev/null\\nStrictHostKeyChecking no\\nLogLevel ERROR\\n' \\
           "$PWD/key" >/etc/ssh/ssh_config
-        for n in 1 2 3 4; do echo "10.89.0.1$n n$n" >>/etc/hosts; done
-        for n in 1 2 3 4; do
+        for n in 1 2 3 4 5; do echo "10.89.0.1$n n$n" >>/etc/hosts; done
+        for n in 1 2 3 4 5; do
           # The protections of the unit need SYS_ADMIN.
           podman run -d --name n$n --hostname n$n --network machines --ip 10.89.0.1$n --systemd always \\
             --cap-add SYS_ADMIN,AUDIT_WRITE machine /lib/systemd/systemd
           podman exec -i n$n sh -c 'mkdir -p /root/.ssh; cat >/root/.ssh/authorized_keys' <key.pub
         done
         """);
-    shell.await("for n in 1 2 3 4; do ssh n$n true; done");
+    shell.await("for n in 1 2 3 4 5; do ssh n$n true; done");
   }
 
   private String on(String host, String script) {
@@ -123,6 +123,26 @@ class MachinesTest {
       assertThat(on(host, PROCESS)).isNotIn(before, "0");
       shell.await(ADMIN + "quorate status");
     }
+  }
+
+  @Test
+  void service_takesOverFromZooKeeper() throws IOException {
+    String page = "docs/operations/migrate-from-zookeeper.md";
+    shell.write("override.conf", String.join("\n", Shell.block(page, "As a service")));
+    shell.run(
+        "scp -r quorate.deb override.conf %s/core-server/zookeeper/src/test/resources/zookeeper n5:"
+            .formatted(Shell.REPOSITORY));
+    on(
+        "n5",
+        """
+        useradd --system zookeeper; chown -R zookeeper zookeeper; mv zookeeper /var/lib
+        mkdir /etc/zookeeper
+        printf 'dataDir=/var/lib/zookeeper\\nclientPort=2181\\n' >/etc/zookeeper/zoo.cfg
+        apt-get install -y ./quorate.deb </dev/null
+        install -D -m 644 -t /etc/systemd/system/quorate.service.d override.conf
+        systemctl daemon-reload; systemctl enable --now quorate
+        """);
+    assertThat(shell.await("quorate get /a --connect n5")).isEqualTo("kept");
   }
 
   @Test

@@ -156,9 +156,8 @@ public final class ContainerVolumes {
     if (!volumes.unreadable.isEmpty()) {
       throw noAccess("read", volumes.unreadable.get(0), "");
     }
-    Path fenced = log.resolve(VERSION);
-    if (Files.isDirectory(fenced) && !Files.isWritable(fenced)) {
-      throw noAccess("write to", fenced, "");
+    if (!new ZooKeeperDirectories(data, log).isWritable()) {
+      throw noAccess("write to", log.resolve(VERSION), "");
     }
   }
 

@@ -84,9 +84,13 @@ public final class ZooKeeperDirectories {
     write(fenceFile(), FENCE_TEXT + end + note);
   }
 
+  boolean isWritable() {
+    return !Files.exists(logs) || Files.isWritable(logs);
+  }
+
   /** Fails unless {@link #fence} can write its file. */
   public void requireWritable() throws ImportRequiredException {
-    if (Files.exists(logs) && !Files.isWritable(logs)) {
+    if (!isWritable()) {
       throw new ImportRequiredException(
           "This process may not write %s, so it could not keep ZooKeeper from starting again. Run it as the owner of that directory."
               .formatted(logs));
