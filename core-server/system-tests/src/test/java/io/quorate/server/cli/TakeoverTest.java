@@ -194,7 +194,8 @@ class TakeoverTest {
   }
 
   private Path writeZooCfg(int id) throws IOException {
-    String more = "admin.enableServer=false\ninitLimit=30\nsyncLimit=15";
+    // On all addresses, a starting server prints a warning, for which one case waits.
+    String more = "clientPortAddress=0.0.0.0\nadmin.enableServer=false\ninitLimit=30\nsyncLimit=15";
     return ApachePeer.writeZooCfg(zooCfg(id), directory.resolve("data" + id), id, 3, ports, more);
   }
 
