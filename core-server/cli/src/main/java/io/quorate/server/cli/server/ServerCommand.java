@@ -161,7 +161,7 @@ public final class ServerCommand implements Callable<Integer> {
       ServerSource.Found found,
       StandbyHost host,
       @Nullable StatefulSetReconciler reconciler)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     Runnable fence =
         found.zooKeeper() != null && found.members().isEnsemble()
             ? Standby.keepFenced(found.zooKeeper(), host)

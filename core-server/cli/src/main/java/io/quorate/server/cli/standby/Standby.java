@@ -162,26 +162,37 @@ public final class Standby {
   }
 
   /**
-   * Returns a task that fences a host without data, for the start of a member and for later.
-   * ZooKeeper would start empty there, and could vote for an outdated server.
+   * Fences a host without data. ZooKeeper would start empty there, and could vote for an outdated
+   * server.
+   *
+   * @return a task that restores the fence after an operator has deleted ZooKeeper's files
+   * @throws ImportRequiredException if the fence cannot be written
    */
-  public static Runnable keepFenced(ZooKeeperVolume volume, Host host) {
-    ZooKeeperDirectories files = volume.directories();
+  public static Runnable keepFenced(ZooKeeperVolume volume, Host host) throws IOException {
+    fenceIfEmpty(volume.directories(), host);
     AtomicBoolean hasWarned = new AtomicBoolean();
     return () -> {
       try {
-        if (!files.isFenced() && !files.hasData()) {
-          Comparison.fence(files, host);
-          files.markImported();
-        }
+        fenceIfEmpty(volume.directories(), host);
       } catch (IOException e) {
         if (!hasWarned.getAndSet(true)) {
-          host.warning(
-              "Cannot write %s, so nothing keeps ZooKeeper from starting empty on this host: %s"
-                  .formatted(files.fenceFile(), e));
+          host.warning(String.valueOf(e.getMessage()));
         }
       }
     };
+  }
+
+  private static void fenceIfEmpty(ZooKeeperDirectories files, Host host) throws IOException {
+    try {
+      if (!files.isFenced() && !files.hasData()) {
+        Comparison.fence(files, host);
+        files.markImported();
+      }
+    } catch (IOException e) {
+      throw new ImportRequiredException(
+          "Cannot write %s, which keeps ZooKeeper from starting empty. Make that directory writable: %s"
+              .formatted(files.fenceFile(), e));
+    }
   }
 
   private static ImportRequiredException twoHistories(ZooKeeperVolume volume, Path target) {

@@ -433,6 +433,15 @@ class SuccessionTest {
   }
 
   @Test
+  void hostThatCannotBeFenced_refusesToStart() throws Exception {
+    Path file = Files.createFile(directory.resolve("file"));
+    rewrite(3, text -> text + "dataLogDir=" + file.resolve("log"));
+
+    assertThat(run("server", "--zoo-cfg", zooCfg(3)).err())
+        .contains("Make that directory writable");
+  }
+
+  @Test
   void importOfOneServer_isRefused_andIfForcedNoOtherServerJoinsIt() throws Exception {
     stoppedWith(1, 3, 3);
     Path target = dataDir(1).resolve("quorate");
