@@ -138,9 +138,9 @@ final class Comparison implements AutoCloseable {
     try {
       for (int id : standbys) {
         String theirs = new String(peers.ask(id, new byte[] {VOTERS}), UTF_8);
-        if (!theirs.equals(voters.toString())) {
+        if (!theirs.equals(describeVoters())) {
           return "has the voters %s, but server %d has the voters %s. Give all servers ZooKeeper's newest list"
-              .formatted(voters, id, theirs);
+              .formatted(describeVoters(), id, theirs);
         }
       }
       found(standbys);
@@ -148,6 +148,11 @@ final class Comparison implements AutoCloseable {
     } catch (Peers.LostException e) {
       return "has lost a link during the comparison, and begins again";
     }
+  }
+
+  /** Has everything that decides how many readable servers are enough. */
+  private String describeVoters() {
+    return voters + (needsMajority ? "" : " with groups or an oracle");
   }
 
   /** A standalone ZooKeeper has all its writes, so empty servers can join it. */
@@ -235,7 +240,7 @@ final class Comparison implements AutoCloseable {
 
   private byte[] answer(byte question) throws IOException {
     if (question == VOTERS) {
-      return voters.toString().getBytes(UTF_8);
+      return describeVoters().getBytes(UTF_8);
     }
     if (question == POSITION) {
       fence(files, host);

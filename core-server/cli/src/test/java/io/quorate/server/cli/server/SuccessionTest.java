@@ -310,6 +310,18 @@ class SuccessionTest {
   }
 
   @Test
+  void founderThatMissedTheGroups_toleratesNoDamage() throws Exception {
+    stoppedWith(1, 1, 3);
+    damageLog(dataDir(3));
+    rewrite(2, text -> text + "group.1=1:2:3");
+
+    start(1, 2, 3);
+
+    awaitOutput(1, "but server 2 has the voters [1, 2, 3] with groups or an oracle");
+    assertUntouched(1, 2, 3);
+  }
+
+  @Test
   void voterThatJoinsDuringTheStandby_takesPart() throws Exception {
     stoppedWith(1, 1, 3);
     try (ServerSocket elections = electionPort(1)) {
