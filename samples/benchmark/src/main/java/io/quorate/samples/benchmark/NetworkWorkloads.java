@@ -20,6 +20,7 @@ final class NetworkWorkloads {
   private static final int AT_FOLLOWER = 0;
   private static final int AT_LEADER = 2;
 
+  private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int WAITERS = 6;
   private static final byte[] DATA = new byte[100];
 
@@ -32,7 +33,15 @@ final class NetworkWorkloads {
   static List<Workload> all() {
     return List.of(
         new Workload(
-            Group.COLD, "lock-cold", "lock at a follower, without warm-up", NetworkWorkloads::cold),
+            Group.COLD,
+            "lock-cold",
+            "lock at a follower, without warm-up",
+            round -> cold(round, COLD_OPERATIONS, 0)),
+        new Workload(
+            Group.COLD,
+            "lock-paced",
+            "ten locks per second, without warm-up",
+            round -> cold(round, 2 * COLD_OPERATIONS, PACE_NANOS)),
         new Workload(
             Group.COLD,
             "hand-over-cold",
@@ -115,13 +124,16 @@ final class NetworkWorkloads {
   }
 
   /** Counts operations instead of time, so that a faster side does not become warmer. */
-  private static Measured cold(Round round) throws Exception {
+  private static Measured cold(Round round, int operations, long paceNanos) throws Exception {
     Lock lock = lock(round, AT_FOLLOWER);
     Recorder recorder = new Recorder();
-    for (int i = 0; i < COLD_OPERATIONS; i++) {
+    for (int i = 0; i < operations; i++) {
       long start = System.nanoTime();
       use(lock);
       recorder.add(start);
+      while (System.nanoTime() - start < paceNanos) {
+        LockSupport.parkNanos(start + paceNanos - System.nanoTime());
+      }
     }
     return recorder.measured();
   }

@@ -24,6 +24,7 @@ record Target(String workload, List<Side> rivals, double goal) {
       List.of(
           new Target("lock-follower", BOTH, 1.5),
           new Target("lock-cold", BOTH, 1.3),
+          new Target("lock-paced", BOTH, NO_WORSE),
           new Target("lock-leader", BOTH, 1.05),
           new Target("lock-new", BOTH, 1.5),
           new Target("hand-over", BOTH, 1.3),

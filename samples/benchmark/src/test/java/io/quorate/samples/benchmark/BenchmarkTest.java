@@ -225,8 +225,13 @@ class BenchmarkTest {
   @Test
   @Tag("long")
   void longWorkloadsWithANetwork_runOnAllSides(@TempDir Path directory) throws Exception {
-    assertThat(run(directory, "hand-over-cold lock-960 lock-work"))
-        .containsSubsequence("**Targets**", "free locks only", "960 threads", "1 ms of work");
+    assertThat(run(directory, "lock-paced hand-over-cold lock-960 lock-work"))
+        .containsSubsequence(
+            "**Targets**",
+            "ten locks per second",
+            "free locks only",
+            "960 threads",
+            "1 ms of work");
   }
 
   @Test
