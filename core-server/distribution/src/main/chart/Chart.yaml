@@ -4,5 +4,4 @@ description: A coordination service for locks, leaders, configuration and discov
 version: 0.1.0
 appVersion: 0.1.0
 kubeVersion: ">=1.25.0-0"
-home: https://quorate.io
 keywords: [coordination, locks, leader-election, zookeeper]

@@ -10,35 +10,35 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "No server of the ensemble serves clients."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#no-quorum
+          runbook: docs/operations/runbook.md#no-quorum
       - alert: QuorateAlarm
         expr: quorate_server_alarm{job="quorate"} > 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "Server {{ $labels.server }} needs an operator. quorate status shows the reason."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#reading-the-status
+          runbook: docs/operations/runbook.md#reading-the-status
       - alert: QuorateServerDown
         expr: up{job="quorate"} == 0
         for: 2m
         labels: { severity: warning }
         annotations:
           summary: "Prometheus cannot read the metrics of {{ $labels.instance }}."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#a-server-does-not-start
+          runbook: docs/operations/runbook.md#a-server-does-not-start
       - alert: QuorateMetricsMissing
         expr: absent(up{job="quorate"})
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "Prometheus knows no server of the ensemble, so no other alert can fire."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#no-metrics
+          runbook: docs/operations/runbook.md#no-metrics
       - alert: QuorateServerNotServing
         expr: quorate_server_serving{job="quorate"} == 0
         for: 2m
         labels: { severity: warning }
         annotations:
           summary: "Server {{ $labels.server }} runs, but serves no clients."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#reading-the-status
+          runbook: docs/operations/runbook.md#reading-the-status
       - alert: QuorateMemberUnreachable
         expr: >-
           quorate_server_peer_linked{job="quorate"} == 0
@@ -47,42 +47,42 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The leader has no connection to server {{ $labels.peer }}. Another failure can stop the ensemble."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#reading-the-status
+          runbook: docs/operations/runbook.md#reading-the-status
       - alert: QuorateServerHangs
         expr: quorate_server_turn_age_seconds{job="quorate"} > 10
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "Server {{ $labels.server }} makes no progress."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#a-frozen-server
+          runbook: docs/operations/runbook.md#a-frozen-server
       - alert: QuorateServerLags
         expr: quorate_server_lag_seconds{job="quorate"} > 10
         for: 2m
         labels: { severity: warning }
         annotations:
           summary: "Server {{ $labels.server }} is more than 10 s behind the leader."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#full-disk-slow-disk
+          runbook: docs/operations/runbook.md#full-disk-slow-disk
       - alert: QuorateFrequentElections
         expr: max by (namespace, job) (increase(quorate_server_leader_changes_total{job="quorate"}[1h])) > 6
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The leader has changed more than six times in an hour."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#a-frozen-server
+          runbook: docs/operations/runbook.md#a-frozen-server
       - alert: QuorateSlowDisk
         expr: histogram_quantile(0.99, rate(quorate_server_log_sync_seconds_bucket{job="quorate"}[5m])) > 0.1
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "More than 1 % of the disk syncs of server {{ $labels.server }} take over 100 ms."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#full-disk-slow-disk
+          runbook: docs/operations/runbook.md#full-disk-slow-disk
       - alert: QuorateDiskFilling
         expr: quorate_server_disk_usable_bytes{job="quorate"} >= 0 < 2^30
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "The disk of server {{ $labels.server }} has less than 1 GiB free."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#full-disk-slow-disk
+          runbook: docs/operations/runbook.md#full-disk-slow-disk
       - alert: QuorateMemoryFilling
         expr: >-
           quorate_server_state_bytes{job="quorate"} > on (job, instance) group_left
@@ -91,74 +91,74 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The data takes more than a third of the heap of server {{ $labels.server }}."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#full-memory
+          runbook: docs/operations/runbook.md#full-memory
       - alert: QuorateCertificateExpiring
         expr: quorate_server_tls_expiry_seconds{job="quorate"} < 14 * 86400
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "A certificate of server {{ $labels.server }} expires within 14 days."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#a-certificate-expires
+          runbook: docs/operations/runbook.md#a-certificate-expires
       - alert: QuorateBackupOld
         expr: min by (namespace, job) (quorate_server_backup_age_seconds{job="quorate"}) > 26 * 3600 < +Inf
         for: 30m
         labels: { severity: warning }
         annotations:
           summary: "The newest backup is more than 26 hours old."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#no-recent-backup
+          runbook: docs/operations/runbook.md#no-recent-backup
       - alert: QuorateNoBackup
         expr: min by (namespace, job) (quorate_server_backup_age_seconds{job="quorate"}) == +Inf
         for: 26h
         labels: { severity: warning }
         annotations:
           summary: "No server knows of a backup."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#no-recent-backup
+          runbook: docs/operations/runbook.md#no-recent-backup
       - alert: QuorateArchiveLags
         expr: quorate_server_archive_lag_seconds{job="quorate"} > 300
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The log archive of server {{ $labels.server }} is more than five minutes behind."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#no-recent-backup
+          runbook: docs/operations/runbook.md#no-recent-backup
       - alert: QuorateAuditLinesLost
         expr: delta(quorate_server_audit_lost{job="quorate"}[15m]) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "Server {{ $labels.server }} loses lines of its audit log."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#full-disk-slow-disk
+          runbook: docs/operations/runbook.md#full-disk-slow-disk
       - alert: QuorateServiceUnavailable
         expr: max by (namespace, job) (quorate_server_services_unavailable{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "A service has callers, but no available instance. The console names it."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#a-service-without-instances
+          runbook: docs/operations/runbook.md#a-service-without-instances
       - alert: QuorateServiceOnMissingInstances
         expr: max by (namespace, job) (quorate_server_services_on_missing{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "The calls of a service go to instances that have crashed or are cut off. The console names it."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#missing-instances
+          runbook: docs/operations/runbook.md#missing-instances
       - alert: QuorateConfigRejected
         expr: max by (namespace, job) (quorate_server_config_rejecting{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "Processes reject their stored configuration, so new ones may not start. The console names them."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#rejected-configuration
+          runbook: docs/operations/runbook.md#rejected-configuration
       - alert: QuorateConfigNeedsRestart
         expr: max by (namespace, job) (quorate_server_config_needing_restart{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 0
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: "Processes need a restart to use their configuration. The console names them."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#configuration-that-needs-a-restart
+          runbook: docs/operations/runbook.md#configuration-that-needs-a-restart
       - alert: QuorateMixedReleases
         expr: count by (namespace, job) (count by (namespace, job, version) (quorate_server_release{job="quorate"})) > 1
         for: 24h
         labels: { severity: info }
         annotations:
           summary: "The servers have run different releases for a day."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#an-unfinished-upgrade
+          runbook: docs/operations/runbook.md#an-unfinished-upgrade

@@ -50,8 +50,7 @@ class MonitoringTest {
         .isNotEmpty()
         .allSatisfy(
             rule -> {
-              assertThat(rule.at("/annotations/runbook_url").asText().split("#", 2)[1])
-                  .isIn(anchors);
+              assertThat(rule.at("/annotations/runbook").asText().split("#", 2)[1]).isIn(anchors);
               assertThat(RULE_TESTS)
                   .content()
                   .contains("alertname=\"" + rule.path("alert").asText() + "\"");
