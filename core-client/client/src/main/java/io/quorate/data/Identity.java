@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * A user or an address that can have permissions, for example {@code ip:10.0.0.7}, {@code
@@ -48,6 +50,10 @@ public record Identity(String scheme, String id) {
   /** The schemes whose identities a server verifies. Any client can invent a digest identity. */
   public static final List<String> VERIFIED_SCHEMES = List.of(X509, SASL, USER);
 
+  /** The longest result of {@link #authorOf}. */
+  public static final int AUTHOR_CHARS_MAX = 256;
+
+  private static final int AUTHOR_NAMES_MAX = 4;
   private static final String HIDDEN = "x";
 
   /**
@@ -78,6 +84,42 @@ public record Identity(String scheme, String id) {
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform has SHA-1", e);
     }
+  }
+
+  /**
+   * {@return the name that Quorate records for the author of a change} Without a verified identity,
+   * it begins with {@code unauthenticated}.
+   *
+   * @param identities the identities of the client
+   */
+  public static String authorOf(List<Identity> identities) {
+    // The history stores this text, so another result needs a new version of the state machine.
+    String verified = names(identities, each -> VERIFIED_SCHEMES.contains(each.scheme()));
+    if (verified.isEmpty()) {
+      verified = names(identities, each -> each.scheme().equals(SUPER));
+    }
+    String author =
+        verified.isEmpty()
+            ? ("unauthenticated " + names(identities, Identity::isClaim)).strip()
+            : verified;
+    return author.substring(0, Math.min(author.length(), AUTHOR_CHARS_MAX));
+  }
+
+  private static boolean isClaim(Identity identity) {
+    // A credential without a colon is its own name, and may be a password.
+    return identity.scheme().equals(IP)
+        || (identity.scheme().equals(DIGEST)
+            && !digest(identity.id().split(":", 2)[0].getBytes(UTF_8)).equals(identity));
+  }
+
+  private static String names(List<Identity> identities, Predicate<Identity> filter) {
+    List<String> names = new ArrayList<>();
+    for (Identity identity : identities) {
+      if (names.size() < AUTHOR_NAMES_MAX && filter.test(identity)) {
+        names.add(identity.toString());
+      }
+    }
+    return String.join(", ", names);
   }
 
   /** {@return a copy in which an {@code x} replaces the hash of a digest identity} */

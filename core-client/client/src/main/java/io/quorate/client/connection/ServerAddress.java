@@ -1,6 +1,7 @@
 package io.quorate.client.connection;
 
 import io.netty.util.NetUtil;
+import io.quorate.data.Addresses;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -57,6 +58,6 @@ public record ServerAddress(String host, int port) {
 
   @Override
   public String toString() {
-    return host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;
+    return Addresses.format(host, port);
   }
 }

@@ -211,7 +211,11 @@ record Recipes(ReadableTree tree, Journal journal) {
   private Lock lock(String path, Timeline timeline) {
     LockQueue queue = LockQueue.inspect(tree, path);
     List<QueueEntry> holders = queue.holders();
-    Map<Long, Integer> inside = waitingInside(tree, path);
+    List<LockRequest> described = describe(tree, path);
+    Map<Long, Integer> inside =
+        described.stream()
+            .map(LockRequest::client)
+            .collect(Collectors.toMap(LockHolder::fencingToken, LockHolder::waiting, Math::max));
     List<Request> requests = new ArrayList<>();
     for (QueueEntry request : queue.requests().stream().limit(LIST_MAX).toList()) {
       boolean holds = holders.contains(request);
@@ -232,25 +236,15 @@ record Recipes(ReadableTree tree, Journal journal) {
         queue.kind(),
         requests,
         holders.size(),
-        waiters(queue, inside),
+        Holders.waiting(queue, described),
         longWaitSinceMillis(tree, path, queue) > 0,
         queue.pauses(tree, path).stream().limit(LIST_MAX).toList(),
         queue.warnings());
   }
 
-  /** Returns how many calls wait inside the client of each request, by its token. */
-  static Map<Long, Integer> waitingInside(ReadableTree tree, String path) {
+  static List<LockRequest> describe(ReadableTree tree, String path) {
     tree.budget().checkTime();
-    return Holders.describe(tree, path).stream()
-        .map(LockRequest::client)
-        .collect(Collectors.toMap(LockHolder::fencingToken, LockHolder::waiting, Math::max));
-  }
-
-  /** Also counts the requests that the user may not read. */
-  static long waiters(LockQueue queue, Map<Long, Integer> inside) {
-    return inside.values().stream().mapToLong(Integer::longValue).sum()
-        + queue.requests().size()
-        - queue.holders().size();
+    return Holders.describe(tree, path);
   }
 
   /**

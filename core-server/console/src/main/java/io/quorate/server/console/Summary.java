@@ -7,6 +7,7 @@ import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.server.web.HttpProblem;
@@ -122,7 +123,7 @@ final class Summary {
                           .findFirst()
                           .map(pause -> "It waits for " + pause.reason() + "."))
               .orElse("Nobody holds it. Check the limit of its permits.");
-      long waiters = Recipes.waiters(queue, Recipes.waitingInside(tree, path));
+      long waiters = Holders.waiting(queue, Recipes.describe(tree, path));
       String text = "keeps " + (waiters == 1 ? "a client" : waiters + " calls") + " waiting";
       add(new Finding(kind, path, false, text, next, sinceMillis));
     }

@@ -16,9 +16,8 @@ import io.quorate.recipes.config.Documents;
 import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.Parents;
+import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.server.web.HttpProblem;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -188,11 +187,10 @@ final class Configs {
             found -> {
               request.requireCurrent();
               Write.checkRevision(in, path, found.map(Znode::stat).orElse(null));
-              List<Op> ops = Parents.replace(path, found.orElse(null), data);
-              ops.add(0, Op.release(path, in.text("message"), "", -1, -1, in.flag("force")));
-              ops.addAll(Write.guardOf(in));
-              return client.multiAsync(ops);
+              Op release = Op.release(path, in.text("message"), "", -1, -1, in.flag("force"));
+              return ValueWrites.replace(
+                  client, release, path, found.orElse(null), data, Write.guardOf(in));
             })
-        .thenApply(done -> Write.Written.of(path, ZnodeRevision.of(done.stat(1))));
+        .thenApply(done -> Write.Written.of(path, ZnodeRevision.of(done.stat())));
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.discovery.DrainResult;
 import io.quorate.recipes.discovery.Traffic;
@@ -54,7 +55,7 @@ final class Drains {
     }
     QuorateClient client = clients.of(user);
     Traffic traffic =
-        new Traffic(client, ZnodePath.parent(path), Traffic.authorOf(user.identities()));
+        new Traffic(client, ZnodePath.parent(path), Identity.authorOf(user.identities()));
     waits.merge(user, 1, Integer::sum);
     return scheduler
         .of(user)

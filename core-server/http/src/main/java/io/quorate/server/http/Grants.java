@@ -151,11 +151,7 @@ final class Grants {
 
   private static Optional<View.State> lockAt(ZnodeReader tree, String path) {
     LockQueue queue = LockQueue.inspect(tree, path);
-    long inClients =
-        Holders.describe(tree, path, queue, READS_MAX).stream()
-            .mapToLong(it -> it.client().waiting())
-            .sum();
-    long waiters = inClients + queue.requests().size() - queue.holders().size();
+    long waiters = Holders.waiting(queue, Holders.describe(tree, path, queue, READS_MAX));
     long until =
         queue.pauses(tree, path).stream().mapToLong(LockQueue.Pause::untilMillis).max().orElse(0);
     Delay delay =
@@ -245,7 +241,8 @@ final class Grants {
               }
               return clients
                   .readState(request.user(), state -> confirm(state, queue, znode))
-                  .thenApply(stat -> Grant.of(znode, stat.version() > 0, open.timeoutMillis()));
+                  .thenApply(
+                      stat -> Grant.of(znode, LeasedQueue.isRecalled(stat), open.timeoutMillis()));
             });
   }
 

@@ -18,6 +18,7 @@ import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.ValueChange;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.status.RolloutView;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import io.quorate.server.web.User;
@@ -65,7 +66,7 @@ final class Rollouts {
 
   private record Started(User user, String id) {}
 
-  record Running(String ticket, ConfigStatus.Progress rollout) {}
+  record Running(String ticket, RolloutView rollout) {}
 
   /**
    * @param written the value at the path of the request, unless it has changed again
@@ -73,7 +74,7 @@ final class Rollouts {
   record Result(
       boolean changed,
       ConfigReleases.@Nullable Entry release,
-      ConfigStatus.Progress rollout,
+      RolloutView rollout,
       @JsonUnwrapped Write.@Nullable Written written) {}
 
   private record Run(
@@ -271,7 +272,7 @@ final class Rollouts {
                 new Result(
                     release.isPresent(),
                     release.map(ConfigReleases.Entry::of).orElse(null),
-                    ConfigStatus.Progress.of(status),
+                    RolloutView.of(status),
                     found
                         .filter(
                             stat ->
@@ -322,8 +323,7 @@ final class Rollouts {
                 () -> {
                   Running now =
                       new Running(
-                          run.session().handle.text(),
-                          ConfigStatus.Progress.of(run.rollout().status()));
+                          run.session().handle.text(), RolloutView.of(run.rollout().status()));
                   answer.complete(new Response(202, "application/json", HttpJson.write(now)));
                 });
     var unused =

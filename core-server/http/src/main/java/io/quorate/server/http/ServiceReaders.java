@@ -2,9 +2,9 @@ package io.quorate.server.http;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.data.Identity;
 import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Discovery;
-import io.quorate.recipes.discovery.Traffic;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.threads.Threads;
@@ -80,7 +80,7 @@ final class ServiceReaders {
                           Callers.announce(
                               client,
                               path,
-                              "HTTP client " + Traffic.authorOf(user.identities()),
+                              "HTTP client " + Identity.authorOf(user.identities()),
                               Discovery.UNCOUNTED_CALLS);
                     }
                   });

@@ -11,6 +11,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
+import io.quorate.data.Addresses;
+import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
@@ -27,7 +29,6 @@ import io.quorate.recipes.discovery.Traffic;
 import io.quorate.recipes.discovery.TrafficOverride;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import java.util.ArrayList;
@@ -85,7 +86,7 @@ final class Services {
           it.host(),
           it.port(),
           it.scheme(),
-          it.uriText(),
+          uriOf(it),
           it.zone(),
           it.weight(),
           it.warmth(),
@@ -113,7 +114,7 @@ final class Services {
     static Preferred of(Instance it) {
       // A weighted choice fails if all weights are 0.
       return new Preferred(
-          it.id(), it.host(), it.port(), it.uriText(), Math.max(1, it.effectiveWeight()));
+          it.id(), it.host(), it.port(), uriOf(it), Math.max(1, it.effectiveWeight()));
     }
   }
 
@@ -172,11 +173,15 @@ final class Services {
   }
 
   private static String listedName(String name, String what) {
-    if (!Roster.isListed(name)) {
-      throw HttpProblem.Code.INVALID_REQUEST.because(
-          "The %s is reserved for the znodes of recipes: '%s'.", what, name);
+    return Parameters.validated(() -> Roster.validName(name, what));
+  }
+
+  private static String uriOf(Instance instance) {
+    try {
+      return instance.uri().toString();
+    } catch (IllegalStateException e) {
+      return instance.uriText(); // Curator's uriSpec can build any text
     }
-    return Parameters.validated(() -> RecipePaths.validName(name, what));
   }
 
   private static Instance parse(String id, Znode znode) {
@@ -245,8 +250,7 @@ final class Services {
       labels.put(LABEL + "preferred", String.valueOf(preferred.contains(it)));
       labels.put(LABEL + "effective_weight", String.valueOf(it.effectiveWeight()));
       if (!it.host().isBlank() && it.port() > 0) {
-        String host = it.host().contains(":") ? "[" + it.host() + "]" : it.host();
-        all.add(new Targets(List.of(host + ":" + it.port()), labels));
+        all.add(new Targets(List.of(Addresses.format(it.host(), it.port())), labels));
       }
     }
     return all;
@@ -380,7 +384,7 @@ final class Services {
   private CompletableFuture<Long> change(
       ApiRequest request, Parameters in, Function<Traffic, CompletableFuture<Long>> change) {
     String service = ZnodePath.parent(pathIn(in, in.text("id")));
-    String author = Traffic.authorOf(request.user().identities());
+    String author = Identity.authorOf(request.user().identities());
     return clients.read(
         request.user(),
         client -> {

@@ -156,7 +156,7 @@ final class Waiter {
     }
     QueueEntry blocker = order.blockerOf(entry);
     if (blocker == null) {
-      ifStillOwn(znode, stat -> grant(znode, stat.version() > 0));
+      ifStillOwn(znode, stat -> grant(znode, LeasedQueue.isRecalled(stat)));
     } else {
       Duration minimum = order.minimumWaitFor(blocker);
       then(

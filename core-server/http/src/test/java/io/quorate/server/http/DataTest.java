@@ -60,6 +60,21 @@ class DataTest extends HttpFixture {
   }
 
   @Test
+  void emptyValue_staysAValueWhenItGetsAChild_howeverItWasWritten() throws Exception {
+    Caller http = start(1);
+    Quorate java = java("app");
+    String revision = http.post("config/set", "path", "/c/http", "value", "").text("revision");
+    java.config("/c/set", Codec.TEXT).set("");
+    java.releases("/c").draft().put("draft", bytes("")).publish();
+    for (String key : List.of("http", "set", "draft")) {
+      java.client().create("/c/" + key + "/child", bytes("1"));
+    }
+
+    assertThat(java.releases("/c").values()).containsKeys("http", "set", "draft");
+    assertThat(http.get("config?path=/c/http").text("revision")).isEqualTo(revision);
+  }
+
+  @Test
   void releases_arePublishedListedAndRolledBack() {
     Caller http = start(1);
     http.post(

@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.Quorate;
@@ -10,6 +11,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.Mirror;
 import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Pick;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.server.transport.Await;
@@ -61,7 +63,8 @@ class ServicesTest extends HttpFixture {
     String second = register("process 1");
     post("drain", "lease", second).ok();
     assertThat(pay().at("/instances/0/override/reason").asText()).isEqualTo("canary");
-    assertThat(pay().at("/instances/0/override/author").asText()).isEqualTo("ip:127.0.0.1");
+    assertThat(pay().at("/instances/0/override/author").asText())
+        .isEqualTo("unauthenticated ip:127.0.0.1");
     lose(second);
 
     String third = register("process 2");
@@ -69,6 +72,33 @@ class ServicesTest extends HttpFixture {
     http.post("leases/revoke", "lease", third).ok();
     assertThat(pay().findValues("id")).isEmpty();
     assertThat(post("traffic/resume").code()).isEqualTo("not-found");
+  }
+
+  @Test
+  void instanceOfCurator_hasTheSameUriAsInJava() throws InterruptedException {
+    start(1);
+    QuorateClient client = java("curator").client();
+    client.create("/services", null);
+    client.create("/services/pay", null);
+    client.create(
+        "/services/pay/a",
+        bytes(
+            """
+            {"name": "pay", "id": "a", "address": "fd00::7", "port": 80, "serviceType": "STATIC",
+             "uriSpec": {"parts": [{"value": "http://fd00::7:80/a b", "variable": false}]}}
+            """));
+
+    assertThat(pay().findValuesAsText("uri")).containsOnly("http://[fd00::7]:80/a%20b");
+  }
+
+  @Test
+  void reservedName_isRefusedByEveryOperation() {
+    assertThat(start(1).get("services/instances?service=.kept").code())
+        .isEqualTo("invalid-request");
+    Quorate java = java("shop");
+    assertThatIllegalArgumentException().isThrownBy(() -> java.discover(".kept"));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> java.register(".kept", Instance.at("h", 1)));
   }
 
   @Test

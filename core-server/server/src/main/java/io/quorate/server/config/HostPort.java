@@ -1,5 +1,7 @@
 package io.quorate.server.config;
 
+import io.quorate.data.Addresses;
+
 /**
  * A host name or address, and a port.
  *
@@ -73,6 +75,6 @@ public record HostPort(String host, int port) {
 
   @Override
   public String toString() {
-    return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+    return Addresses.format(host, port);
   }
 }

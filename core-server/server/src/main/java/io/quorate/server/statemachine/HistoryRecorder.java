@@ -1,7 +1,6 @@
 package io.quorate.server.statemachine;
 
 import static io.quorate.server.session.Refusal.unless;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
 import io.quorate.data.ConfigZnodes;
@@ -28,7 +27,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +35,12 @@ import org.jspecify.annotations.Nullable;
  * the memory ceiling, the history never makes a plain write fail.
  */
 final class HistoryRecorder {
-  static final int AUTHOR_CHARS_MAX = 256;
-  private static final int AUTHOR_NAMES_MAX = 4;
 
   /** The replaced data of one transaction. A larger release fails; a plain write loses the rest. */
   private static final int OLD_BYTES_MAX = 8 << 20;
 
   /** The memory of a version without its message and its data. */
-  private static final int VERSION_BYTES = 640 + AUTHOR_CHARS_MAX;
+  private static final int VERSION_BYTES = 640 + Identity.AUTHOR_CHARS_MAX;
 
   /** The work for one step along a path, see {@link WriteCost}. */
   static final int STEP_WORK = 32;
@@ -331,39 +327,8 @@ final class HistoryRecorder {
 
   private String author() {
     if (knownAuthor == null) {
-      knownAuthor = describeCaller();
+      knownAuthor = Identity.authorOf(context.caller().identities());
     }
     return knownAuthor;
-  }
-
-  /** Any client can invent a digest identity, so such a name is marked as a claim. */
-  private String describeCaller() {
-    List<Identity> identities = context.caller().identities();
-    String verified = names(identities, each -> Identity.VERIFIED_SCHEMES.contains(each.scheme()));
-    if (verified.isEmpty()) {
-      verified = names(identities, each -> each.scheme().equals(Identity.SUPER));
-    }
-    String author =
-        verified.isEmpty()
-            ? ("unauthenticated " + names(identities, HistoryRecorder::isClaim)).strip()
-            : verified;
-    return author.substring(0, Math.min(author.length(), AUTHOR_CHARS_MAX));
-  }
-
-  private static boolean isClaim(Identity identity) {
-    // A credential without a colon is its own name, and may be a password.
-    return identity.scheme().equals(Identity.IP)
-        || (identity.scheme().equals(Identity.DIGEST)
-            && !Identity.digest(identity.id().split(":", 2)[0].getBytes(UTF_8)).equals(identity));
-  }
-
-  private static String names(List<Identity> identities, Predicate<Identity> filter) {
-    List<String> names = new ArrayList<>();
-    for (Identity identity : identities) {
-      if (names.size() < AUTHOR_NAMES_MAX && filter.test(identity)) {
-        names.add(identity.toString());
-      }
-    }
-    return String.join(", ", names);
   }
 }

@@ -43,8 +43,7 @@ final class Operations {
   static long answerBytesMax(WriteOp op) {
     return switch (op.kind()) {
       case CREATE -> OpResult.FIXED_BYTES + (long) CHAR_BYTES_MAX * op.path().length();
-      case RELEASE ->
-          OpResult.FIXED_BYTES + (long) CHAR_BYTES_MAX * HistoryRecorder.AUTHOR_CHARS_MAX;
+      case RELEASE -> OpResult.FIXED_BYTES + (long) CHAR_BYTES_MAX * Identity.AUTHOR_CHARS_MAX;
       case READ -> ANSWER_BYTES_MAX;
       case MULTI -> {
         long bytes = OpResult.FIXED_BYTES;

@@ -1,5 +1,6 @@
 package io.quorate.server.status;
 
+import io.quorate.data.Addresses;
 import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ServerMessage;
@@ -175,8 +176,7 @@ public record NodeStatus(
   }
 
   private static String addressOf(EnsembleMember member) {
-    String host = member.host().contains(":") ? "[" + member.host() + "]" : member.host();
-    return member.id() + "@" + host + ":" + member.peerPort();
+    return member.id() + "@" + Addresses.format(member.host(), member.peerPort());
   }
 
   private static ServerStatus.Peer toPeer(PeerStatus peer) {

@@ -13,7 +13,7 @@ import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.Parents;
+import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.recipes.internal.Waits;
 import java.util.List;
 import java.util.Map;
@@ -429,9 +429,7 @@ public final class Config<T> extends FollowedConfig<T> {
     if (isDocument()) {
       Documents.check(path(), Releases.dataOf(current), data);
     }
-    List<Op> ops = Parents.replace(path(), current, data);
-    ops.add(0, Op.release(path(), ""));
-    return inTime.multiAsync(ops).thenApply(done -> new Znode(data, done.stat(1), done.zxid()));
+    return ValueWrites.replace(inTime, Op.release(path(), ""), path(), current, data, List.of());
   }
 
   /** Whether the syntax is checked. Any other codec defines its own format. */

@@ -11,7 +11,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.RequestTooLargeException;
 import io.quorate.client.Znode;
 import io.quorate.data.ConfigZnodes;
-import io.quorate.data.CreateMode;
 import io.quorate.data.DataLimits;
 import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
@@ -21,6 +20,7 @@ import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.recipes.internal.Waits;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -499,9 +499,7 @@ public final class Draft {
   private static List<Op> write(String path, @Nullable Znode found, byte @Nullable [] data) {
     Op set = Op.set(path, data);
     if (found == null) {
-      // The second write raises the version, which distinguishes an empty text from a folder.
-      Op create = Parents.child(path, data, CreateMode.PERSISTENT);
-      return data != null && data.length == 0 ? List.of(create, set) : List.of(create);
+      return ValueWrites.create(path, data);
     }
     if (data == null) {
       return List.of(found.stat().numChildren() == 0 ? Op.delete(path) : set);

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Set the options before {@link #start}. After that it is thread-safe.
  */
 public final class Rollout {
+  /** A {@link #check} that takes longer fails its stage. */
+  public static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
+
   private static final Stages AT_ONCE = Stages.parse("100%");
 
   private final QuorateClient client;

@@ -35,7 +35,6 @@ import java.util.stream.Stream;
  * </pre>
  */
 final class RolloutMachine {
-  private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
 
   /** The ways to release. */
   enum Mode {
@@ -125,7 +124,7 @@ final class RolloutMachine {
       }
       case APPLYING, CONFIRMING -> afterAnswers();
       case OBSERVING -> enter(Phase.CHECKING);
-      case CHECKING -> fail("the check did not finish within " + time(CHECK_TIMEOUT));
+      case CHECKING -> fail("the check did not finish within " + time(Rollout.CHECK_TIMEOUT));
       default -> throw new IllegalStateException(phase + " has no timeout.");
     }
   }
@@ -413,7 +412,7 @@ final class RolloutMachine {
       case ASKING, CONFIRMING -> Optional.of(deadline);
       case APPLYING -> Optional.of(stage == 0 ? deadline : deadline.plus(stages.observation()));
       case OBSERVING -> Optional.of(stages.observation());
-      case CHECKING -> Optional.of(CHECK_TIMEOUT);
+      case CHECKING -> Optional.of(Rollout.CHECK_TIMEOUT);
       default -> Optional.empty();
     };
   }

@@ -42,8 +42,6 @@ public final class Discovery extends LocalCopy<Long> {
   /** The time that a drain allows for requests that nobody counts, see {@link #delayDrains}. */
   public static final Duration UNCOUNTED_CALLS = Duration.ofSeconds(2);
 
-  static final String ROOT = "/services";
-
   private final String service;
   private final Strategy strategy;
   private final Predicate<? super Instance> wanted;
@@ -79,8 +77,8 @@ public final class Discovery extends LocalCopy<Long> {
   public Discovery(QuorateClient client, String service) {
     this(
         client,
-        ROOT,
-        RecipePaths.validName(service, "name of a service"),
+        ServiceZnodes.ROOT,
+        Roster.validName(service, "name of a service"),
         Strategy.weighted(),
         instance -> true);
   }
@@ -450,7 +448,7 @@ public final class Discovery extends LocalCopy<Long> {
    * @param client the client that sends the requests
    */
   public static CompletableFuture<List<String>> services(QuorateClient client) {
-    return services(client, ROOT);
+    return services(client, ServiceZnodes.ROOT);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.quorate.recipes.discovery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.data.Addresses;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HexFormat;
@@ -24,8 +25,7 @@ record InstanceUri(String scheme, String authority, String path, String rest) {
 
   /** Leaves out a negative port. */
   static InstanceUri of(String scheme, String host, int port) {
-    String name = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
-    return new InstanceUri(scheme, port < 0 ? name : name + ":" + port, "", "");
+    return new InstanceUri(scheme, Addresses.format(host, port), "", "");
   }
 
   /** Returns null if the text does not begin with {@code scheme://}. */

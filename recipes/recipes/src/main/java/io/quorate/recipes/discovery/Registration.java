@@ -58,8 +58,8 @@ public final class Registration extends PersistentNode<Instance> {
   public Registration(QuorateClient client, String service, Instance instance) {
     this(
         client,
-        Discovery.ROOT,
-        RecipePaths.validName(service, "name of a service"),
+        ServiceZnodes.ROOT,
+        Roster.validName(service, "name of a service"),
         instance,
         "%016x%016x".formatted(client.spi().nextLong(), client.spi().nextLong()),
         new Times(KEEP_IF_MISSING, Duration.ZERO, Duration.ofSeconds(DRAIN_TIMEOUT_SECONDS), null));
@@ -86,10 +86,7 @@ public final class Registration extends PersistentNode<Instance> {
     this.token = token;
     this.times = times;
     this.options = ServiceZnodes.createOptions(times.keepIfMissing());
-    if (!Roster.isListed(service) || !Roster.isListed(instance.id())) {
-      throw new IllegalArgumentException(
-          "The path of this instance has a reserved name: " + path());
-    }
+    Roster.validName(instance.id(), "id of an instance");
   }
 
   private record InstanceCodec(String service, String id, String token) implements Codec<Instance> {

@@ -258,6 +258,21 @@ public final class Roster {
   }
 
   /**
+   * {@return the name of a service or an instance}
+   *
+   * @param name the name to check
+   * @param what describes the name in the error message
+   * @throws IllegalArgumentException if it is invalid, or if readers would not list it
+   */
+  public static String validName(String name, String what) {
+    if (!isListed(RecipePaths.validName(name, what))) {
+      throw new IllegalArgumentException(
+          "The %s is reserved for the znodes of recipes: '%s'.".formatted(what, name));
+    }
+    return name;
+  }
+
+  /**
    * Reads the znodes that have changed since the last call.
    *
    * @param tree the znodes to read

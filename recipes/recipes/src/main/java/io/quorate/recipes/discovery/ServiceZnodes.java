@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceZnodes {
   /** The default znode above the services. */
-  public static final String ROOT = Discovery.ROOT;
+  public static final String ROOT = "/services";
 
   /** A page has room for so many znodes that the recipes use for themselves. */
   private static final int INTERNAL_NAMES_MAX = 12;
@@ -34,7 +34,7 @@ public final class ServiceZnodes {
    * @param service the name of the service
    */
   public static String pathOf(String service) {
-    return ZnodePath.child(Discovery.ROOT, service);
+    return ZnodePath.child(ROOT, service);
   }
 
   /**
@@ -62,7 +62,7 @@ public final class ServiceZnodes {
             && stat.dataLength() <= InstancePayload.BYTES_MAX
             && (stat.ephemeralOwner() != 0
                 || ZnodePath.isHidden(path)
-                || path.startsWith(Discovery.ROOT + "/"));
+                || path.startsWith(ROOT + "/"));
     Znode znode = isCandidate ? tree.get(path) : null;
     byte[] data = znode == null ? null : znode.data();
     // A search meets many znodes with other data, and an exception for each would be slow.

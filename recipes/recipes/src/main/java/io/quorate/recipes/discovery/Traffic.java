@@ -7,7 +7,6 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.CreateMode;
-import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.internal.Futures;
@@ -53,27 +52,6 @@ public final class Traffic {
     this.client = client;
     this.path = RecipePaths.valid(servicePath, "a service");
     this.author = author;
-  }
-
-  /**
-   * {@return the name of an operator: the last identity that the client has proved, or its address}
-   *
-   * @param identities the identities of the client
-   */
-  public static String authorOf(List<Identity> identities) {
-    String author =
-        identities.stream()
-            .filter(it -> Identity.VERIFIED_SCHEMES.contains(it.scheme()))
-            .reduce((earlier, later) -> later)
-            .or(
-                () ->
-                    identities.stream()
-                        .filter(it -> it.scheme().equals(Identity.DIGEST))
-                        .findFirst())
-            .or(() -> identities.stream().findFirst())
-            .map(Identity::toString)
-            .orElse("anonymous");
-    return author.substring(0, Math.min(author.length(), TrafficOverride.TEXT_CHARS_MAX));
   }
 
   /**
@@ -126,7 +104,7 @@ public final class Traffic {
   }
 
   private CompletableFuture<Long> change(String id, UnaryOperator<TrafficOverride> change) {
-    String at = overridePath(RecipePaths.validName(id, "id of an instance"));
+    String at = overridePath(Roster.validName(id, "id of an instance"));
     return Retries.run(
         Retries.immediate(RETRIES, Traffic::isConflict),
         (pause, task) -> task.run(),

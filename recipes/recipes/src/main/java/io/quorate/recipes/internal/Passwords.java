@@ -15,7 +15,10 @@ public final class Passwords {
   private static final Pattern IN_URL =
       Pattern.compile(
           "(?i)(?<=://)([^/\\s]+)(?=@)"
-              + "|(?<==)(?<=(?:password|pwd|secret|key|token)=)(?:\"[^\"]++|[^&;\\s\"]++)");
+              + "|(?<==)(?<="
+              + KEY
+              + "[a-z]{0,3}=)" // also "password" and "keys"
+              + "(?:\"[^\"]++|[^&;\\s\"]++)");
 
   private Passwords() {}
 

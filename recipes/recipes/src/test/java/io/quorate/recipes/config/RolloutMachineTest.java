@@ -218,6 +218,10 @@ class RolloutMachineTest {
         List.of(
             "password=\"a hunter2\"",
             "db://u:hunter2@h: bad hunter2",
+            "db?passwd=hunter2",
+            "db?pass=hunter2",
+            "db?sslPassphrase=hunter2",
+            "db?credentials=hunter2",
             "db?pwd=hunter2 bad hunter2")) {
       assertThat(Disclosure.mask(reason, Map.of())).doesNotContain("hunter2");
     }

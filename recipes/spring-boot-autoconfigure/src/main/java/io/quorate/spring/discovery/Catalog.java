@@ -1,5 +1,7 @@
 package io.quorate.spring.discovery;
 
+import static io.quorate.recipes.discovery.ServiceZnodes.ROOT;
+
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Watch;
@@ -25,7 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Catalog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
-  private static final String ROOT = "/services";
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final QuorateClient client;

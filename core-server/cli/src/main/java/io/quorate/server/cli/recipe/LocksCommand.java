@@ -72,7 +72,8 @@ public final class LocksCommand implements Callable<Integer> {
       List<WhoCommand.Request> holders =
           requests.stream().filter(LockRequest::granted).map(WhoCommand.Request::of).toList();
       return Optional.of(
-          new Lock(path, kind, holders, Holders.waiting(requests), pauses, queue.warnings()));
+          new Lock(
+              path, kind, holders, Holders.waiting(queue, requests), pauses, queue.warnings()));
     }
 
     List<List<String>> rows() {

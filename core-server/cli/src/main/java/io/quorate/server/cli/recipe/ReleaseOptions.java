@@ -5,6 +5,7 @@ import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Rollout;
 import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.internal.status.RolloutView;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
@@ -26,9 +27,6 @@ import picocli.CommandLine.Option;
 
 /** The options, the rollout and the output of all commands that make a release. */
 final class ReleaseOptions {
-  /** The limit of {@link Rollout#check}. */
-  private static final Duration CHECK_TIMEOUT_MAX = Duration.ofMinutes(1);
-
   /** Linux limits the size of an environment variable. */
   private static final int NAMES_MAX = 300;
 
@@ -71,7 +69,7 @@ final class ReleaseOptions {
       names = "--check-timeout",
       paramLabel = "DURATION",
       description = "Time after which the check counts as failed; default and maximum 1m.")
-  private Duration checkTimeout = CHECK_TIMEOUT_MAX;
+  private Duration checkTimeout = Rollout.CHECK_TIMEOUT;
 
   @Option(
       names = "--json",
@@ -126,7 +124,7 @@ final class ReleaseOptions {
       throws InterruptedException {
     String command = check;
     ShellChecks.validate("--check", command);
-    if (checkTimeout.compareTo(CHECK_TIMEOUT_MAX) > 0) {
+    if (checkTimeout.compareTo(Rollout.CHECK_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
           "--check-timeout: expected at most 1m. Use --observe to watch a stage for longer.");
     }

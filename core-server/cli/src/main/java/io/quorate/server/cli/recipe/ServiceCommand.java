@@ -2,6 +2,8 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.Addresses;
+import io.quorate.data.Identity;
 import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.DrainResult;
 import io.quorate.recipes.discovery.Instance;
@@ -10,7 +12,6 @@ import io.quorate.recipes.discovery.Roster;
 import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.recipes.discovery.TrafficOverride;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
@@ -82,7 +83,7 @@ public record ServiceCommand(QuorateCommand quorate) {
       return List.of(
           service,
           id,
-          (host.contains(":") ? "[" + host + "]" : host) + ":" + port,
+          Addresses.format(host, port),
           health + (draining ? ", draining" : "") + (missing ? ", missing" : ""),
           zone.isEmpty() ? "-" : zone,
           weight + (warmth < 100 ? " (" + warmth + "% warm)" : ""),
@@ -283,7 +284,7 @@ public record ServiceCommand(QuorateCommand quorate) {
   }
 
   private static Traffic traffic(QuorateClient client, String service) throws InterruptedException {
-    return new Traffic(client, pathOf(service), Traffic.authorOf(client.whoAmI()));
+    return new Traffic(client, pathOf(service), Identity.authorOf(client.whoAmI()));
   }
 
   private void printState(QuorateClient client, String service, String id)
@@ -303,6 +304,6 @@ public record ServiceCommand(QuorateCommand quorate) {
   }
 
   private static String pathOf(String service) {
-    return ServiceZnodes.pathOf(RecipePaths.validName(service, "name of a service"));
+    return ServiceZnodes.pathOf(Roster.validName(service, "name of a service"));
   }
 }

@@ -1,4 +1,4 @@
-/** The command server. */
+/** The commands server and hand-back. */
 @NullMarked
 package io.quorate.server.cli.server;
 

@@ -104,7 +104,7 @@ function Instances({ service: { count, preferred, missing, instances, invalid, c
     ['Zone', ({ instance }) => instance.zone],
     ['Weight', ({ instance: { weight, warmth } }) => (warmth < 100 ? `${warmth}% of ${weight}` : weight), 'number'],
     ['Gets calls', (member) => (member.preferred ? 'yes' : 'no')],
-    ['Address', ({ instance }) => `${instance.scheme}://${instance.host}:${instance.port}`, 'data wide'],
+    ['Address', ({ instance }) => instance.uriText, 'data wide'],
     instances.some(attributesOf) && ['Attributes', attributesOf, 'wide'],
     instances.some(overrideOf) && ['Override', overrideOf, 'wide'],
     ['Since', (member) => html`<${Ago} millis=${member.sinceMillis} />`, 'extra'],

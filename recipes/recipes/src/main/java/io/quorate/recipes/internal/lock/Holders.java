@@ -63,11 +63,10 @@ public record Holders(QuorateClient client, String path, LockQueue.Group group) 
     return List.copyOf(found);
   }
 
-  /** Counts the calls that wait, at the servers and inside the clients. */
-  public static long waiting(List<LockRequest> described) {
-    return described.stream()
-        .mapToLong(each -> each.client().waiting() + (each.granted() ? 0L : 1L))
-        .sum();
+  /** Counts the calls that wait at the servers, and those inside the described clients. */
+  public static long waiting(LockQueue queue, List<LockRequest> described) {
+    long inClients = described.stream().mapToLong(each -> each.client().waiting()).sum();
+    return inClients + queue.requests().size() - queue.holders().size();
   }
 
   private static LockHolder withoutCount(LockHolder it) {

@@ -7,6 +7,7 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;
 import java.util.ArrayList;
@@ -128,5 +129,10 @@ public final class LeasedQueue {
   @Override
   public String toString() {
     return what;
+  }
+
+  /** A lease never writes to its request, so each change is a recall. */
+  public static boolean isRecalled(ZnodeStat request) {
+    return request.version() > 0;
   }
 }

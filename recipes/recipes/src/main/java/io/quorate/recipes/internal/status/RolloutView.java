@@ -1,14 +1,12 @@
-package io.quorate.server.cli.recipe;
+package io.quorate.recipes.internal.status;
 
 import io.quorate.data.Zxid;
 import io.quorate.recipes.config.RolloutStatus;
-import io.quorate.server.cli.io.TextTable;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
-/** A {@link RolloutStatus} as the commands print it. */
-record RolloutView(
+/** A {@link RolloutStatus} with texts for its ids and constants. */
+public record RolloutView(
     String id,
     String message,
     List<String> paths,
@@ -20,10 +18,11 @@ record RolloutView(
     List<Mark> processes,
     List<String> restartKeys,
     List<String> unvalidatedKeys,
-    List<String> log) {
-  record Mark(String session, String name, String application, String state, String reason) {}
+    List<String> lines) {
+  public record Mark(
+      String sessionId, String name, String application, String state, String reason) {}
 
-  static RolloutView of(RolloutStatus status) {
+  public static RolloutView of(RolloutStatus status) {
     return new RolloutView(
         status.id(),
         status.message(),
@@ -50,18 +49,5 @@ record RolloutView(
 
   static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  Stream<String> lines() {
-    String title =
-        "Rollout %s of %s%s: %s%s"
-            .formatted(
-                id,
-                String.join(", ", paths),
-                message.isEmpty() ? "" : " (" + message + ")",
-                phase,
-                stage == 0 ? "" : " in stage " + stage + " of " + stages.size());
-    return Stream.concat(Stream.of("", title), log.stream().map(line -> "  " + line))
-        .map(TextTable::printable);
   }
 }
