@@ -1,7 +1,8 @@
 import asyncio
 import contextlib
 import dataclasses
-from collections.abc import Callable
+import inspect
+from collections.abc import Awaitable, Callable
 
 from ._errors import GrantLostError, LockTimeoutError, log
 from ._http import Json
@@ -52,8 +53,16 @@ class Election(Job):
                 term._is_released = True
 
     async def _work(self, term: Grant) -> None:
+        async def observed(work: Awaitable[object]) -> None:
+            term._calls.observe()
+            await work
+
+        def lead() -> object:
+            work = self._lead(term)
+            return observed(work) if inspect.isawaitable(work) else work
+
         try:
-            await self._call(self._lead, term, stop=term._stop)
+            await self._call(lead, stop=term._stop)
         except Exception as error:
             term._was_cancelled = isinstance(error, (Interrupted, *CANCELLATIONS))
             if not (term._stop.done() and isinstance(error, GrantLostError | Interrupted)):

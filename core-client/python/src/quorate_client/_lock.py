@@ -12,6 +12,7 @@ from types import TracebackType
 from typing import Any, cast
 
 from ._errors import GrantLostError, LockTimeoutError, QuorateError, RefusedError, UnavailableError, has_code, log
+from ._executors import ExecutorCalls
 from ._http import Answer
 from ._lease import Lease
 from ._runtime import Activity, Runtime, promise
@@ -43,7 +44,8 @@ class Grant:
         self._runtime = runtime
         self._pid = os.getpid()
         self._is_released = False
-        # A cancellation does not stop a thread to which the work has passed the grant.
+        self._calls = ExecutorCalls()
+        # The end of any other thread is unknown, but it may rely on the answer of remaining().
         self._has_thread = self._was_cancelled = False
         self._loss: Future[str] = promise()
         self._stop: Future[None] = promise()
@@ -84,6 +86,10 @@ class Grant:
         except GrantLostError as error:
             return error
         return None
+
+    def _can_pass_on(self) -> bool:
+        """While its work may still run, a grant keeps its safe time."""
+        return self._is_released and not (self._was_cancelled and self._has_thread)
 
     def _extend(self, answer: Answer) -> None:
         self._safe_until = answer.safe_until
@@ -152,8 +158,9 @@ class Request:
             finally:
                 renewals.cancel()
                 grant._lose("The client was closed.")
-                # While its work may still run, a grant keeps its safe time.
-                if grant._is_released and not (grant._was_cancelled and grant._has_thread):
+                if calls := grant._calls.close():
+                    self.runtime.clean_up(self._outlast(calls, lease, answer, grant))
+                elif grant._can_pass_on():
                     revoked = lease.revoke()
                     if not grant._loss.done():
                         await revoked
@@ -209,6 +216,18 @@ class Request:
             except Exception as error:
                 if has_code(error, "grant-lost", "lease-ended") or grant._safe_until - monotonic() < 0.1:
                     grant._lose(str(error) if isinstance(error, QuorateError) else repr(error))
+
+    async def _outlast(self, calls: list[Future[Any]], lease: Lease, granted: Answer, grant: Grant) -> None:
+        log.warning("%s stays taken until its cancelled calls in an executor have returned.", grant)
+        ended = asyncio.gather(*map(asyncio.wrap_future, calls), return_exceptions=True)
+        while not (await asyncio.wait([ended], timeout=lease.ttl / 5))[0]:
+            try:
+                await self._renew(lease, granted, lease.ttl)
+            except QuorateError as error:
+                if has_code(error, "grant-lost", "lease-ended"):
+                    raise
+        if grant._can_pass_on():
+            await lease.revoke()
 
 
 class _Block:
@@ -266,6 +285,7 @@ class Lock:
         except BaseException:
             block.end()
             raise
+        grant._calls.observe()
         # A timeout tells its own cancellation from that of others.
         self._scope = scope = await asyncio.timeout(None).__aenter__()
         asyncio.wrap_future(grant._loss).add_done_callback(

@@ -7,6 +7,7 @@ import os
 import sys
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import yaml
 from quorate_client import Fence, Quorate
@@ -96,7 +97,21 @@ class Command:
 
     async def delegate(self, path):
         async with quorate.lock(path) as grant:
-            await asyncio.to_thread(lambda: (self.say("granted", grant.remaining()), time.sleep(60)))
+            threading.Thread(target=lambda: self.say("granted", grant.remaining())).start()
+            await asyncio.Event().wait()
+
+    async def execute(self, path, file, how):
+        """Works in an executor until the file exists, and never asks the grant."""
+        def work():
+            self.say("works")
+            while not os.path.exists(file):
+                time.sleep(0.01)
+
+        if how == "leader":
+            return await self.keep(quorate.election(path, lambda term: asyncio.to_thread(work)))
+        async with quorate.lock(path):
+            loop = asyncio.get_running_loop()
+            await (loop.run_in_executor(ThreadPoolExecutor(), work) if how == "pool" else asyncio.gather(asyncio.to_thread(work)))
 
     async def abandon(self, path):
         loop, lock = asyncio.new_event_loop(), quorate.lock(path)
