@@ -39,14 +39,6 @@ record Application(Process process, int port, Path log) {
         + Files.readString(target.resolve("traffic.classpath")).strip();
   }
 
-  static void killAllAtExit() {
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () ->
-                    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
-  }
-
   static Application start(
       Path directory, String name, int port, List<String> classPath, List<String> settings)
       throws IOException {

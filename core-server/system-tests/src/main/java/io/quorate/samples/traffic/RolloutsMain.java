@@ -10,6 +10,7 @@ import io.quorate.server.cli.launcher.Directories;
 import io.quorate.server.cli.launcher.ServerProcess;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.process.ServerProcesses;
+import io.quorate.server.process.Signal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -61,16 +62,13 @@ public final class RolloutsMain {
   }
 
   public static void main(String[] args) {
-    Application.killAllAtExit();
+    ServerProcesses.killAllAtExit();
     System.out.println("The logs are in " + DIRECTORY);
     List<String> faults;
     try {
       Directories.delete(Files.createDirectories(DIRECTORY));
       Files.createDirectories(DIRECTORY.resolve("config"));
       ServerProcesses servers = new ServerProcesses(DIRECTORY, Application.JVM, "");
-      for (int id : servers.members()) {
-        servers.start(id);
-      }
       servers.awaitAllServing();
       try (QuorateClient client = QuorateClient.builder(servers.connectString()).build()) {
         faults = new RolloutsMain(servers, client).run();
@@ -119,14 +117,14 @@ public final class RolloutsMain {
 
     Command frozen = apply("frozen-chosen", VALID, STAGES);
     Application chosen = awaitChosen(frozen);
-    signal("STOP", chosen);
+    Signal.STOP.send(chosen.process().pid());
     finish(frozen, false, "Rolled back");
-    signal("CONT", chosen);
+    Signal.CONT.send(chosen.process().pid());
     judge("frozen-chosen", new Counts(1, 0, 0), "good");
 
-    signal("STOP", fleet.get(0));
+    Signal.STOP.send(fleet.get(0).process().pid());
     finish(apply("frozen-other", VALID, ""), true, "Unchecked: vets-0");
-    signal("CONT", fleet.get(0));
+    Signal.CONT.send(fleet.get(0).process().pid());
     judge("frozen-other", new Counts(PROCESSES, 0, 0), "frozen-other");
 
     // Shows that the counts would notice a value that reaches too many.
@@ -253,13 +251,6 @@ public final class RolloutsMain {
                   .allMatch(
                       it -> it.state() == ReaderStatus.State.APPLIED && it.rollout().isEmpty());
         });
-  }
-
-  private static void signal(String name, Application target)
-      throws IOException, InterruptedException {
-    new ProcessBuilder("sh", "-c", "kill -" + name + " " + target.process().pid())
-        .start()
-        .waitFor();
   }
 
   private static String read(Path file) {

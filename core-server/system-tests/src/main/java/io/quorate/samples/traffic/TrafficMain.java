@@ -1,6 +1,7 @@
 package io.quorate.samples.traffic;
 
 import io.quorate.server.cli.launcher.Directories;
+import io.quorate.server.process.ServerProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ public final class TrafficMain implements Callable<Integer> {
   private TrafficMain() {}
 
   public static void main(String[] args) {
-    Application.killAllAtExit();
+    ServerProcesses.killAllAtExit();
     System.exit(new CommandLine(new TrafficMain()).execute(args));
   }
 

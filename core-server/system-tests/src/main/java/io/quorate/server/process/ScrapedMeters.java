@@ -11,7 +11,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** Reads the meters of a server process from its admin port, and its live heap with a JDK tool. */
-final class ScrapedMeters {
+public final class ScrapedMeters {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
@@ -67,7 +67,7 @@ final class ScrapedMeters {
   }
 
   /** Bytes of the objects that are alive, after a full collection. */
-  long liveHeapBytes(long pid) throws IOException, InterruptedException {
+  public long liveHeapBytes(long pid) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(
                 ServerProcesses.javaTool("jcmd"), Long.toString(pid), "GC.class_histogram")

@@ -315,6 +315,14 @@ public final class ServerProcesses implements AutoCloseable {
     }
   }
 
+  public static void killAllAtExit() {
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () ->
+                    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+  }
+
   /** Kills all servers. */
   @Override
   public void close() throws InterruptedException {

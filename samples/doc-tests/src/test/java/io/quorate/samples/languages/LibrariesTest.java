@@ -15,14 +15,17 @@ import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.jdbc.FencedTransactions;
 import io.quorate.recipes.jdbc.MySqlServer;
 import io.quorate.recipes.postgres.PostgresServer;
+import io.quorate.samples.benchmark.MethodProbes;
 import io.quorate.samples.benchmark.SickDisk;
 import io.quorate.samples.clients.ClientLibraries;
 import io.quorate.samples.languages.Drivers.Driver;
 import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.process.Installation;
 import io.quorate.server.process.ServerProcesses;
 import io.quorate.server.process.Signal;
 import io.quorate.server.process.Wire;
+import java.io.File;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -42,6 +45,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
@@ -63,7 +68,21 @@ class LibrariesTest {
 
   @BeforeAll
   static void install(@TempDir Path data) throws Exception {
-    installation = new Installation(data);
+    Path probes = data.resolve("probes");
+    MethodProbes.writeSyncs(probes);
+    ServerProcesses.Hosts hosts =
+        new ServerProcesses.Hosts() {
+          @Override
+          public String ofPeer(int server) {
+            return ServerProcesses.LOOPBACK;
+          }
+
+          @Override
+          public String classPath(int server) {
+            return probes + File.pathSeparator + System.getProperty("java.class.path");
+          }
+        };
+    installation = new Installation(data, Examples.JVM, "", hosts);
     java = installation.admin;
   }
 
@@ -318,6 +337,17 @@ class LibrariesTest {
   void cancelledBlock_keepsTheSafeTimeOfItsThread() throws Exception {
     Drivers python = drivers.only("asyncio").send("a delegate @").await("a granted");
     assertHeldFor(python.run("cancel a").await("a failed"), 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"task, 5", "pool, 1", "leader, 1"})
+  void cancelledCallInAnExecutor_keepsItsGrantUntilItReturns(String how, int seconds)
+      throws Exception {
+    Drivers python = drivers.only("asyncio").run("connect 4");
+    python.send("a execute @ %s %<s".formatted(how)).await("a works");
+    assertHeldFor(python.run("cancel a").await("a failed"), seconds);
+    Files.createFile(directory.resolve(how));
+    acquire(python).forEach(Grant::close);
   }
 
   @Test

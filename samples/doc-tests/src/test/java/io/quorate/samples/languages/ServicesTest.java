@@ -14,6 +14,7 @@ import io.quorate.recipes.discovery.Pick;
 import io.quorate.samples.clients.ClientLibraries;
 import io.quorate.samples.clients.Program;
 import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.process.Installation;
 import io.quorate.server.process.ServerProcesses;
 import io.quorate.server.process.Signal;
 import java.io.IOException;
@@ -84,7 +85,7 @@ class ServicesTest {
 
   @BeforeAll
   static void install(@TempDir Path data) throws Exception {
-    installation = new Installation(data);
+    installation = new Installation(data, Examples.JVM, "", id -> ServerProcesses.LOOPBACK);
   }
 
   @AfterAll

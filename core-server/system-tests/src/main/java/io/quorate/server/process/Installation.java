@@ -1,15 +1,15 @@
-package io.quorate.samples.languages;
+package io.quorate.server.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
-import io.quorate.samples.benchmark.MethodProbes;
+import io.quorate.client.QuorateClientBuilder;
+import io.quorate.data.ServerStatus;
 import io.quorate.server.cli.CommandRun;
-import io.quorate.server.process.ServerProcesses;
-import java.io.File;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,12 +17,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Three servers with the security of docs/install.md, and the applications billing and pay. */
-final class Installation implements AutoCloseable {
-  final Path files;
-  final ServerProcesses servers;
-  final Quorate admin;
+public final class Installation implements AutoCloseable {
+  public final Path files;
+  public final ServerProcesses servers;
+  public final Quorate admin;
 
-  Installation(Path directory) throws IOException, InterruptedException {
+  /** Starts the servers. The parameters are those of {@link ServerProcesses}. */
+  public Installation(
+      Path directory, List<String> jvmOptions, String configuration, ServerProcesses.Hosts hosts)
+      throws IOException, InterruptedException {
     files = directory.resolve("ensemble");
     succeed("", "init 127.0.0.1 --dir " + files);
     Path own = files.resolve("127.0.0.1");
@@ -31,28 +34,11 @@ final class Installation implements AutoCloseable {
             .filter(line -> line.matches("(tls|peer|auth)\\..*"))
             .map(line -> line.replaceFirst("^(tls\\S+|\\S+file) = ", "$0" + own + "/"))
             .collect(Collectors.joining("\n"));
-    Path probes = directory.resolve("probes");
-    MethodProbes.writeSyncs(probes);
-    servers =
-        new ServerProcesses(
-            directory,
-            Examples.JVM,
-            settings,
-            new ServerProcesses.Hosts() {
-              @Override
-              public String ofPeer(int server) {
-                return ServerProcesses.LOOPBACK;
-              }
-
-              @Override
-              public String classPath(int server) {
-                return probes + File.pathSeparator + System.getProperty("java.class.path");
-              }
-            });
+    servers = new ServerProcesses(directory, jvmOptions, configuration + settings, hosts);
     for (int id : servers.members()) {
       awaitServer(id);
     }
-    admin = Quorate.on(connect(servers.connectString()));
+    admin = Quorate.on(asAdmin(servers.connectString()).build());
     for (String name : List.of("billing", "pay")) {
       succeed("", "certificate issue %s --dir %s".formatted(name, files));
       succeed(
@@ -67,27 +53,32 @@ final class Installation implements AutoCloseable {
     assertThat(run.exitCode()).as(run.err()).isZero();
   }
 
-  private QuorateClient connect(String addresses) {
+  private QuorateClientBuilder asAdmin(String addresses) {
     return QuorateClient.builder(addresses)
         .tls(files.resolve("admin"))
         .tokenFile(files.resolve("admin/token"))
         .sessionTimeout(Duration.ofSeconds(40))
-        .requestTimeout(Duration.ofMinutes(2))
-        .build();
+        .requestTimeout(Duration.ofMinutes(2));
   }
 
-  void awaitServer(int id) throws InterruptedException {
-    try (QuorateClient client = connect("127.0.0.1:" + servers.clientPort(id))) {
+  public void awaitServer(int id) throws InterruptedException {
+    try (QuorateClient client = asAdmin("127.0.0.1:" + servers.clientPort(id)).build()) {
       client.sync();
     }
   }
 
-  List<Long> pids() {
+  public ServerStatus status(int id) {
+    InetSocketAddress address =
+        new InetSocketAddress(ServerProcesses.LOOPBACK, servers.clientPort(id));
+    return asAdmin(servers.connectString()).statusAsync(address).join();
+  }
+
+  public List<Long> pids() {
     return servers.members().stream().map(servers::pid).toList();
   }
 
   /** Stores a value without asking its readers. */
-  void store(String folder, String key, String value) throws InterruptedException {
+  public void store(String folder, String key, String value) throws InterruptedException {
     admin.releases(folder).draft().put(key, value.getBytes(UTF_8)).publish();
   }
 

@@ -1,0 +1,64 @@
+# The runs of .ci/prove, in their order. Each checker rejects a planted fault before it judges the commit.
+# shellcheck shell=bash disable=SC2016
+
+dev() { samples/bin/dev "$@"; }
+
+# tests MODULE PATTERN: runs tests that plant a fault, and fails if the pattern matches none.
+tests() {
+  rm -rf "$1/target/surefire-reports"
+  mvn -B -ntp -Plong -pl "$1" -am test -Dtest="$2" -Dsurefire.failIfNoSpecifiedTests=false
+  grep -q '<testcase' "$1"/target/surefire-reports/TEST-*.xml
+}
+
+use_jdk() {
+  conda_prefix openjdk="$1"
+  export JAVA_HOME=$prefix/lib/jvm
+  PATH=$JAVA_HOME/bin:$PATH
+}
+
+run ci 'both tiers and all other steps of .ci/run' .ci/run
+
+run mutants 'all mutants of the server' 'dev mutants --findings 1'
+for part in 1 2 3 4 5 6 7 8; do
+  run "seeds-$part" '2,500 seeds' "dev sim --from \$((seed + 2500 * $part)) --seeds 2500 --threads $(nproc) --keep-going"
+done
+run explorer '10 minutes' 'tests core-server/simulator "ExplorerTest#mistake*"; dev explore --minutes 10'
+
+run recipe-mutants 'all mutants of the recipes' 'tests core-server/simulator "RecipeSimTest#mistake*"; dev recipe-mutants'
+run recipes '300 seeds' 'dev recipe-sim --from $seed --seeds 300 --keep-going'
+for job in partition cached-lock turns rollout; do
+  run "recipes-$job" '300 seeds' "dev recipe-sim --job $job --from \$seed --seeds 300 --keep-going"
+done
+run long 'the other tests with the tag long' \
+  'mvn -B -ntp -Plong verify -fae -Dquorate.tags=long -Dsurefire.excludes="**/RecipeMutantsTest.java"'
+
+run kill-rounds '20 rounds' 'tests core-server/system-tests "KillRoundsTest#lost*"; dev kill-rounds 20 $seed'
+run blackbox '5 minutes' 'tests core-server/system-tests HistoryJudgeTest; dev blackbox --minutes 5 --seed $seed'
+run torture '10 minutes' 'tests core-server/simulator CheckersTest; dev torture --seed $seed'
+run fuzz '5 minutes' 'tests core-server/server FuzzerTest; dev fuzz --minutes 5 --seed $seed'
+# The planted fault is a server without a compiler.
+run adversary '30 minutes' '
+  JVM_OPTS=-Dquorate.servers.jvm=-Xint rejects "waited too long" dev adversary --minutes 1 --seed 1 --only flood
+  dev adversary --minutes 30 --seed $seed'
+# These two have cases without protection, which must fail.
+run traffic 'six faults' 'dev traffic --sides quorate,unprotected'
+run rollouts 'ten applications' 'dev rollouts'
+run soak-leak 'a leak of each resource' 'rejects "These grow.*heap.*threads.*descriptors.*disk.*watches.*znodes" dev soak --leak'
+run soak '2 hours' 'dev soak'
+
+for group in image kubernetes machines release; do
+  run "install-$group" 'all tests' "dev install-test $group"
+done
+for application in bookkeeper dubbo hbase kafka solr; do
+  run "application-$application" 'one run' "dev application $application"
+done
+run application-clickhouse 'one run' 'debian clickhouse-server; dev application clickhouse'
+run application-patroni 'one run' 'debian patroni python3-kazoo postgresql-15; dev application patroni'
+
+# The other runs must not get the classes of another compiler.
+for jdk in 17 21 25; do
+  run "jdk-$jdk" 'the first tier' "use_jdk $jdk; rm -rf ../jdk; git clone -q . ../jdk; cd ../jdk; mvn -B -V -ntp verify"
+done
+
+run benchmark 'the workloads with a target' 'debian etcd-server redis-server; dev benchmark --targets --dir ../benchmark'
+run benchmark-disks 'four faults' 'dev benchmark --dir ../benchmark --rounds 1 disk-follower disk-leader disk-slow disks-stall'
