@@ -54,13 +54,16 @@ class Election(Job):
 
     async def _work(self, term: Grant) -> None:
         async def observed(work: Awaitable[object]) -> None:
-            term._calls.observe()
+            term._calls.observe(asyncio.get_running_loop())
             await work
 
         def lead() -> object:
+            if self._loop:
+                term._calls.observe(self._loop)
             work = self._lead(term)
             return observed(work) if inspect.isawaitable(work) else work
 
+        term._calls.awaits_all = True
         try:
             await self._call(lead, stop=term._stop)
         except Exception as error:

@@ -1,30 +1,38 @@
 """Notices the calls that run on in an executor after a cancellation. asyncio forgets them, and has no hook for this."""
 
 import asyncio
+import socket
+import threading
 from collections.abc import Callable
-from concurrent.futures import Executor, Future
+from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from contextvars import ContextVar
 from typing import Any
 
 _owners: ContextVar[tuple["ExecutorCalls", ...]] = ContextVar("quorate_executor_calls", default=())
+_thread = threading.local()
 
 
 class ExecutorCalls:
     """The unfinished calls that the work of one grant has passed to `asyncio.to_thread` or `run_in_executor`."""
 
     def __init__(self) -> None:
+        self.awaits_all = False
+        """Is False if the work may have left calls in the background on purpose. Then only cancelled ones count."""
         self._awaited: dict[Future[Any], asyncio.Future[Any]] = {}
         self._is_closed = False
 
-    def observe(self) -> None:
+    def observe(self, loop: asyncio.AbstractEventLoop) -> None:
         """Records the calls of the present task, and of the tasks that it starts."""
-        _wrap(asyncio.get_running_loop())
-        _owners.set((*(each for each in _owners.get() if not each._is_closed), self))
+        _wrap(loop)
+        _owners.set((*(each for each in _owners.get() if not each._is_closed and each is not self), self))
+
+    def include_this_thread(self) -> bool:
+        return self in getattr(_thread, "owners", ())
 
     def close(self) -> list[Future[Any]]:
-        """Returns the calls that still run although their callers were cancelled."""
+        """Returns the calls that the grant must outlast."""
         self._is_closed = True
-        return [call for call, awaited in self._awaited.copy().items() if awaited.cancelled()]
+        return [call for call, awaited in self._awaited.copy().items() if self.awaits_all or awaited.cancelled()]
 
 
 def _wrap(loop: asyncio.AbstractEventLoop) -> None:
@@ -34,27 +42,29 @@ def _wrap(loop: asyncio.AbstractEventLoop) -> None:
 
     def run_in_executor(executor: Executor | None, func: Callable[..., Any], *args: Any) -> asyncio.Future[Any]:
         owners = [each for each in _owners.get() if not each._is_closed]
-        if not owners:
+        if not owners or func in (socket.getaddrinfo, socket.getnameinfo):
             return run(executor, func, *args)
-        call = executor.submit(func, *args) if executor else submit_to_default(lambda: func(*args))
-        awaited = asyncio.wrap_future(call, loop=loop)
+        if executor is None or isinstance(executor, ThreadPoolExecutor):
+            call: Future[Any] = Future()
+            awaited = run(executor, _work, owners, call, func, *args)
+            awaited.add_done_callback(lambda _: call.cancel())  # This ends only a call that has not begun.
+        else:
+            call = executor.submit(func, *args)
+            awaited = asyncio.wrap_future(call, loop=loop)
         for each in owners:
             each._awaited[call] = awaited
             call.add_done_callback(each._awaited.pop)
         return awaited
 
-    def submit_to_default(function: Callable[[], object]) -> Future[Any]:
-        """A loop shows neither its default executor nor the futures of it."""
-        call: Future[Any] = Future()
-
-        def work() -> None:
-            if call.set_running_or_notify_cancel():
-                try:
-                    call.set_result(function())
-                except BaseException as error:
-                    call.set_exception(error)
-
-        run(None, work).add_done_callback(lambda _: call.cancel())  # A shutdown can drop the work.
-        return call
-
     vars(loop).update(run_in_executor=run_in_executor, _quorate_observes=True)
+
+
+def _work(owners: list[ExecutorCalls], call: Future[Any], func: Callable[..., Any], *args: Any) -> Any:
+    if not call.set_running_or_notify_cancel():
+        return None
+    _thread.owners = owners
+    try:
+        return func(*args)
+    finally:
+        _thread.owners = ()
+        call.set_result(None)

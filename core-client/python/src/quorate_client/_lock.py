@@ -57,7 +57,8 @@ class Grant:
         try:
             asyncio.get_running_loop()
         except RuntimeError:
-            self._has_thread = True
+            if not self._calls.include_this_thread():
+                self._has_thread = True
         return self._remaining()
 
     def _remaining(self) -> float:
@@ -135,7 +136,8 @@ class Request:
 
     def refuse_nesting(self) -> None:
         for place, grant in _enclosing.get():
-            if place == self.place and self.timeout and not grant._is_released and grant._pid == os.getpid():
+            is_inside = not grant._is_released or grant._calls.include_this_thread()
+            if place == self.place and self.timeout and is_inside and grant._pid == os.getpid():
                 raise RuntimeError(f"This code runs inside {grant}, and would wait for itself. Pass the grant on.")
 
     @contextlib.asynccontextmanager
@@ -218,7 +220,7 @@ class Request:
                     grant._lose(str(error) if isinstance(error, QuorateError) else repr(error))
 
     async def _outlast(self, calls: list[Future[Any]], lease: Lease, granted: Answer, grant: Grant) -> None:
-        log.warning("%s stays taken until its cancelled calls in an executor have returned.", grant)
+        log.warning("%s stays taken until its calls in an executor have returned.", grant)
         ended = asyncio.gather(*map(asyncio.wrap_future, calls), return_exceptions=True)
         while not (await asyncio.wait([ended], timeout=lease.ttl / 5))[0]:
             try:
@@ -285,7 +287,7 @@ class Lock:
         except BaseException:
             block.end()
             raise
-        grant._calls.observe()
+        grant._calls.observe(asyncio.get_running_loop())
         # A timeout tells its own cancellation from that of others.
         self._scope = scope = await asyncio.timeout(None).__aenter__()
         asyncio.wrap_future(grant._loss).add_done_callback(
@@ -317,6 +319,7 @@ class Lock:
         block, grant = self._holder
         self._is_open_in = None
         loss = grant._problem()
+        grant._calls.awaits_all = kind is not None
         grant._was_cancelled = kind is not None and (loss is not None or issubclass(kind, CANCELLATIONS))
         try:
             await self._scope.__aexit__(kind, error, trace)

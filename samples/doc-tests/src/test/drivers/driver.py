@@ -111,7 +111,7 @@ class Command:
             return await self.keep(quorate.election(path, lambda term: asyncio.to_thread(work)))
         async with quorate.lock(path):
             loop = asyncio.get_running_loop()
-            await (loop.run_in_executor(ThreadPoolExecutor(), work) if how == "pool" else asyncio.gather(asyncio.to_thread(work)))
+            await (loop.run_in_executor(ThreadPoolExecutor(), work) if how == "pool" else asyncio.shield(asyncio.to_thread(work)))
 
     async def abandon(self, path):
         loop, lock = asyncio.new_event_loop(), quorate.lock(path)

@@ -340,7 +340,7 @@ class LibrariesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"task, 5", "pool, 1", "leader, 1"})
+  @CsvSource({"shielded, 5", "pool, 1", "leader, 1"})
   void cancelledCallInAnExecutor_keepsItsGrantUntilItReturns(String how, int seconds)
       throws Exception {
     Drivers python = drivers.only("asyncio").run("connect 4");
