@@ -102,7 +102,7 @@ public final class JavaService {
                     + " "
                     + limit.value()
                     + " "
-                    + billing.eligible().size());
+                    + billing.instances().preferred().size());
         case "heap" -> {
           System.gc();
           System.out.println(

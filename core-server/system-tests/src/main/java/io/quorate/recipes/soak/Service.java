@@ -68,7 +68,10 @@ record Service(String name, Program program, Path log) {
     try {
       program.tell(command);
     } catch (IOException e) {
-      throw new IOException(name + " has ended: " + String.join("\n", program.awaitEnd()), e);
+      throw new IOException(
+          "%s has printed %s, and ended with %d."
+              .formatted(name, program.awaitEnd(), program.exitCode()),
+          e);
     }
     List<String> lines = program.awaitLine("ANSWER ");
     append(lines.subList(0, lines.size() - 1));
