@@ -11,6 +11,7 @@ from ._discovery import Discovery, Instance
 from ._election import Election, Leader
 from ._errors import UnreadableError
 from ._http import Json
+from ._executors import waits_for_this_thread
 from ._job import calling_job
 from ._lock import Grant, Lock, Request, TryLock
 from ._registration import HealthCheck, Registration
@@ -196,7 +197,8 @@ class Quorate:
             await asyncio.wrap_future(closed)
 
     def _is_in_callback(self) -> bool:
-        return (job := calling_job()) is not None and job._runtime is self._runtime
+        job = calling_job()
+        return (job is not None and job._runtime is self._runtime) or waits_for_this_thread(self._runtime)
 
     def __enter__(self) -> Self:
         self._runtime.refuse_event_loop("async with")

@@ -8,6 +8,8 @@ from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from contextvars import ContextVar
 from typing import Any
 
+from ._runtime import Runtime
+
 _owners: ContextVar[tuple["ExecutorCalls", ...]] = ContextVar("quorate_executor_calls", default=())
 _thread = threading.local()
 
@@ -15,7 +17,8 @@ _thread = threading.local()
 class ExecutorCalls:
     """The unfinished calls that the work of one grant has passed to `asyncio.to_thread` or `run_in_executor`."""
 
-    def __init__(self) -> None:
+    def __init__(self, runtime: Runtime) -> None:
+        self._runtime = runtime
         self.awaits_all = False
         """Is False if the work may have left calls in the background on purpose. Then only cancelled ones count."""
         self._awaited: dict[Future[Any], asyncio.Future[Any]] = {}
@@ -33,6 +36,10 @@ class ExecutorCalls:
         """Returns the calls that the grant must outlast."""
         self._is_closed = True
         return [call for call, awaited in self._awaited.copy().items() if self.awaits_all or awaited.cancelled()]
+
+
+def waits_for_this_thread(runtime: Runtime) -> bool:
+    return any(each._runtime is runtime for each in getattr(_thread, "owners", ()))
 
 
 def _wrap(loop: asyncio.AbstractEventLoop) -> None:

@@ -44,7 +44,7 @@ class Grant:
         self._runtime = runtime
         self._pid = os.getpid()
         self._is_released = False
-        self._calls = ExecutorCalls()
+        self._calls = ExecutorCalls(runtime)
         # The end of any other thread is unknown, but it may rely on the answer of remaining().
         self._has_thread = self._was_cancelled = False
         self._loss: Future[str] = promise()
@@ -160,6 +160,7 @@ class Request:
             finally:
                 renewals.cancel()
                 grant._lose("The client was closed.")
+                grant._calls.awaits_all |= not grant._is_released
                 if calls := grant._calls.close():
                     self.runtime.clean_up(self._outlast(calls, lease, answer, grant))
                 elif grant._can_pass_on():

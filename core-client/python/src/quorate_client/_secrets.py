@@ -25,6 +25,8 @@ class Secrets:
         kind, text = type(error).__name__, str(error).encode(errors="replace").decode()
         if self._has_decrypted and not isinstance(error, UnreadableError):
             return f"{kind}. Its message is hidden, because the configuration contains a secret."
+        if isinstance(error, KeyError):
+            text = f"{kind}: {text}"  # Its message is only the key.
         # A shortened text could end with a part of a password, which the server could not mask.
         return text if text.strip() and len(text) <= 1000 else kind
 

@@ -103,6 +103,8 @@ class Command:
     async def execute(self, path, file, how):
         """Works in an executor until the file exists, and never asks the grant."""
         def work():
+            if how == "closing":
+                quorate.close()
             self.say("works")
             while not os.path.exists(file):
                 time.sleep(0.01)

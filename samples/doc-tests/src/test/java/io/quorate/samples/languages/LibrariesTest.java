@@ -340,7 +340,7 @@ class LibrariesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"shielded, 5", "pool, 1", "leader, 1"})
+  @CsvSource({"closing, 5", "shielded, 1", "pool, 1", "leader, 1"})
   void cancelledCallInAnExecutor_keepsItsGrantUntilItReturns(String how, int seconds)
       throws Exception {
     Drivers python = drivers.only("asyncio").run("connect 4");
