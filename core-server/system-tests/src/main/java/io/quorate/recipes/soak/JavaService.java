@@ -64,6 +64,11 @@ public final class JavaService {
   }
 
   public static void main(String[] args) throws IOException, InterruptedException {
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, e) -> {
+          e.printStackTrace();
+          System.exit(1);
+        });
     try (QuorateClient client =
             QuorateClient.builder(args[0]).tls(Path.of(args[1])).clientName(args[2]).build();
         Quorate quorate = Quorate.on(client)) {
@@ -117,7 +122,7 @@ public final class JavaService {
   private void leak() throws IOException, InterruptedException {
     for (int i = 0; i < LEAKS; i++) {
       String path = "/billing/leak-" + leaked.size();
-      byte[] data = new byte[50_000];
+      byte[] data = new byte[30_000]; // eight rounds fit into the quota of the tenant
       quorate.client().create(path, data);
       quorate.client().create(path + "/child", null);
       leaked.addAll(List.of(data, SocketChannel.open(), quorate.client().watch(path, event -> {})));
