@@ -58,7 +58,8 @@ final class RoleTransitions {
   /** Founder: asks for the votes of the very first epoch. */
   void becomeFoundingCandidate(long epoch, Membership founding) {
     Invariant.check(!node.founded(), "a founded node founds");
-    node.cause("founds the ensemble, because all voters are connected and none has data");
+    node.cause(
+        "founds the ensemble, because all voters are connected and none belongs to an ensemble");
     become(Looking.candidate(node, epoch, founding, false));
   }
 

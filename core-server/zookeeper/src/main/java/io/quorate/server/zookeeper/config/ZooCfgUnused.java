@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper.config;
 
+import io.quorate.server.config.Settings;
 import java.util.List;
 
 /** Explains why settings of ZooKeeper have no effect. */
@@ -138,7 +139,9 @@ final class ZooCfgUnused {
               "snapshot.trust.empty",
               "forceSnapshotSync"),
           // Storage.
-          unused("log and snapshots are in one directory", "dataLogDir"),
+          unused(
+              "log and snapshots are in one directory. Keep it for the takeover and the way back",
+              "dataLogDir"),
           unused("old snapshots and logs are always deleted", "autopurge.purgeInterval"),
           unused("writes are always synced", "forceSync"),
           unused(
@@ -199,6 +202,9 @@ final class ZooCfgUnused {
 
   /** Returns the explanation, to follow the name of a setting without its prefix. */
   static String why(String name) {
+    if (Settings.named(name) != null) {
+      return NOT_IN_FORCE + "in this file, its name is quorate." + name;
+    }
     return GROUPS.stream()
         .filter(group -> group.holds(name))
         .findFirst()

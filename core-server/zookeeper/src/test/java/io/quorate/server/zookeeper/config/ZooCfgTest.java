@@ -161,6 +161,7 @@ class ZooCfgTest {
             admin.serverPort=8085
             ssl.keyStore.location=/etc/zk.jks
             some.thing=else
+            auth.operators=user:backup
             quorate.log.kept.bytes=1MiB
             """
                 .formatted(directory, directory),
@@ -200,7 +201,8 @@ class ZooCfgTest {
     assertThat(translated.config().founds()).isFalse();
     assertThat(translated.zooKeeperLog()).isEqualTo(directory.resolve("log"));
     assertThat(translated.notes())
-        .hasSize(7)
+        .hasSize(8)
+        .anyMatch(note -> note.endsWith("its name is quorate.auth.operators"))
         .anyMatch(note -> note.startsWith("NO SECRET between the servers"))
         .anyMatch(note -> note.contains("the first of its two ports for other servers: zoo2:2888"))
         .anyMatch(note -> note.contains(":15: ssl.keyStore.location is not used: it needs secure"))
