@@ -135,6 +135,10 @@ final class Leader implements Role {
     LogEntry entry = LogEntry.following(node.log.lastHash(), zxid, logTimeMillis(), kind, payload);
     node.log.append(List.of(entry));
     node.emit(new Effect.Append(List.of(entry)));
+    if (Zxid.counter(zxid) >= node.config.limits().counterMax()) {
+      drain(
+          "changes the epoch, because the zxid counter of epoch " + epoch + " is almost exhausted");
+    }
   }
 
   @Override
@@ -284,20 +288,9 @@ final class Leader implements Role {
   }
 
   private void propose(int count, byte[] commands) {
-    if (phase != Phase.ESTABLISHED) {
-      return;
-    }
-    if (hasRoom()) {
+    if (phase == Phase.ESTABLISHED) {
       append(EntryKind.COMMANDS, node.log.lastZxid() + count, commands);
-    } else {
-      drain(
-          "changes the epoch, because the zxid counter of epoch " + epoch + " is almost exhausted");
     }
-  }
-
-  /** Whether the epoch has zxids for another entry. */
-  private boolean hasRoom() {
-    return Zxid.counter(node.log.lastZxid()) < node.config.limits().counterMax();
   }
 
   private void drain(String why) {
@@ -314,7 +307,6 @@ final class Leader implements Role {
    */
   private boolean mayChangeMembership() {
     return phase == Phase.ESTABLISHED
-        && hasRoom()
         && node.log.deliveredZxid() >= Math.max(epochZxid(), node.membership().zxid());
   }
 
@@ -532,7 +524,7 @@ final class Leader implements Role {
       beginRound();
     }
     boolean drained = phase == Phase.DRAINING && node.log.committedZxid() == node.log.lastZxid();
-    if (drained && handsOver) {
+    if (drained && (handsOver || !node.membership().isVoter(node.id()))) {
       resign("leadership handed over");
     } else if (drained && node.atRest()) {
       long greatest = epoch;

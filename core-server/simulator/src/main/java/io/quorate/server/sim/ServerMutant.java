@@ -225,14 +225,17 @@ record ServerMutant(Mutant mutant, Preset preset) {
               "sequence(parentFound.creations())",
               "sequence(parentFound.childCount())",
               Preset.CALM),
-          mutation(
-              "counter-overflows",
-              REPLICATION + "Leader.java",
-              "if (hasRoom()) {\n"
-                  + "      append(EntryKind.COMMANDS, node.log.lastZxid() + count, commands);",
-              "if (epoch > 0) {\n"
-                  + "      append(EntryKind.COMMANDS, hasRoom() ? node.log.lastZxid() + count :"
-                  + " Zxid.of(epoch + 1, count - 1), commands);",
+          new ServerMutant(
+              new Mutant(
+                      "counter-overflows",
+                      REPLICATION + "Leader.java",
+                      "Zxid.counter(zxid) >= node.config.limits().counterMax()",
+                      "epoch < 0")
+                  .and(
+                      "node.log.lastZxid() + count, commands",
+                      "Zxid.counter(node.log.lastZxid()) < node.config.limits().counterMax() ?"
+                          + " node.log.lastZxid() + count : Zxid.of(epoch + 1, count - 1),"
+                          + " commands"),
               Preset.LIMITS),
           mutation(
               "time-by-wall-clock",
