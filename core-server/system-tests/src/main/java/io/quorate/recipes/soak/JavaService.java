@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -80,7 +79,9 @@ public final class JavaService {
   private void work() {
     while (!threads.isShutdown()) {
       // All services compete for the key of the present second.
-      for (Object key : List.of(UUID.randomUUID(), System.currentTimeMillis() / 1000)) {
+      for (Object key :
+          List.of(
+              quorate.client().clientName() + "-" + grants, System.currentTimeMillis() / 1000)) {
         try (Grant grant = quorate.lock("/billing/locks", key).acquire(Duration.ofSeconds(1));
             Pick pick = billing.pick()) {
           pick.answered(grants.incrementAndGet() % 10 == 0 ? 503 : 200);

@@ -37,9 +37,17 @@ public final class SoakMain {
           "-XX:MarkSweepDeadRatio=0",
           "-XX:SoftRefLRUPolicyMSPerMB=0");
 
-  /** With small files, the disk use reaches its limit within the first quarter. */
+  /**
+   * The disk use reaches its limit within the first quarter, and few empty locks blur the count of
+   * znodes.
+   */
   private static final String SETTINGS =
-      "log.segment.bytes = 1MiB\nlog.kept.bytes = 2MiB\nsnapshot.every.commands = 5000\n";
+      """
+      log.segment.bytes = 1MiB
+      log.kept.bytes = 2MiB
+      snapshot.every.commands = 5000
+      sweep.containers.interval = 5s
+      """;
 
   private static final Duration ROUND = Duration.ofMinutes(3);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
