@@ -184,7 +184,10 @@ class Quorate:
         return {"service": check.segment("service", name), "root": f"{self._runtime.namespace}/services"}
 
     def close(self) -> None:
-        """Stops all jobs. A lock whose block still runs is lost, and passes on after its safe time."""
+        """Stops all jobs. A lock whose block still runs is lost, and passes on after its safe time.
+
+        While a grant is kept for a call in an executor, this method waits for that call without a limit.
+        """
         self._runtime.refuse_event_loop("await aclose()")
         closed = self._runtime.close()
         if not self._is_in_callback():

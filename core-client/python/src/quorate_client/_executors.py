@@ -23,6 +23,7 @@ class ExecutorCalls:
         """Is False if the work may have left calls in the background on purpose. Then only cancelled ones count."""
         self._awaited: dict[Future[Any], asyncio.Future[Any]] = {}
         self._is_closed = False
+        self._may_hold_the_grant = True
 
     def observe(self, loop: asyncio.AbstractEventLoop) -> None:
         """Records the calls of the present task, and of the tasks that it starts."""
@@ -30,16 +31,18 @@ class ExecutorCalls:
         _owners.set((*(each for each in _owners.get() if not each._is_closed and each is not self), self))
 
     def include_this_thread(self) -> bool:
-        return self in getattr(_thread, "owners", ())
+        return self._may_hold_the_grant and self in getattr(_thread, "owners", ())
 
     def close(self) -> list[Future[Any]]:
         """Returns the calls that the grant must outlast."""
         self._is_closed = True
-        return [call for call, awaited in self._awaited.copy().items() if self.awaits_all or awaited.cancelled()]
+        calls = [call for call, awaited in self._awaited.copy().items() if self.awaits_all or awaited.cancelled()]
+        self._may_hold_the_grant = bool(calls)
+        return calls
 
 
 def waits_for_this_thread(runtime: Runtime) -> bool:
-    return any(each._runtime is runtime for each in getattr(_thread, "owners", ()))
+    return any(each._runtime is runtime and each._may_hold_the_grant for each in getattr(_thread, "owners", ()))
 
 
 def _wrap(loop: asyncio.AbstractEventLoop) -> None:

@@ -115,6 +115,19 @@ class Command:
             loop = asyncio.get_running_loop()
             await (loop.run_in_executor(ThreadPoolExecutor(), work) if how == "pool" else asyncio.shield(asyncio.to_thread(work)))
 
+    async def background(self, path):
+        def work():
+            released.wait()
+            with quorate.lock(path):
+                self.say("granted")
+
+        released = threading.Event()
+        async with quorate.lock(path):
+            worker = asyncio.create_task(asyncio.to_thread(work))
+            await asyncio.sleep(0)
+        released.set()
+        await worker
+
     async def abandon(self, path):
         loop, lock = asyncio.new_event_loop(), quorate.lock(path)
         loop.run_until_complete(lock.__aenter__())

@@ -351,6 +351,11 @@ class LibrariesTest {
   }
 
   @Test
+  void workerThatOutlivesItsBlock_canTakeTheLockItself() throws Exception {
+    drivers.only("asyncio").send("a background @").await("a granted").await("a ended");
+  }
+
+  @Test
   void lockOfAClosedEventLoop_passesOn() throws Exception {
     Drivers python = drivers.only("threads").run("connect 4").send("a abandon @");
     python.await("a failed RuntimeError An event loop was closed").run("crowd @ 1");
