@@ -29,8 +29,11 @@ run recipes '300 seeds' 'dev recipe-sim --from $seed --seeds 300 --keep-going'
 for job in partition cached-lock turns rollout; do
   run "recipes-$job" '300 seeds' "dev recipe-sim --job $job --from \$seed --seeds 300 --keep-going"
 done
-run long 'the other tests with the tag long' \
-  'mvn -B -ntp -Plong verify -fae -Dquorate.tags=long -Dsurefire.excludes="**/RecipeMutantsTest.java"'
+run long 'the tests with the tag long' '
+  debian etcd-server redis-server
+  mvn -B -ntp -Plong verify -fae -Dquorate.tags=long -Dsurefire.excludes="**/RecipeMutantsTest.java"'
+run full-size 'the other tests, with more rounds' '
+  mvn -B -ntp -Plong verify -fae -Dquorate.tags="!long" -Dsurefire.excludes="**/MutantsTest.java,**/SimulatorTest.java"'
 
 run kill-rounds '20 rounds' 'tests core-server/system-tests "KillRoundsTest#lost*"; dev kill-rounds 20 $seed'
 run blackbox '5 minutes' 'tests core-server/system-tests HistoryJudgeTest; dev blackbox --minutes 5 --seed $seed'
@@ -38,7 +41,8 @@ run torture '10 minutes' 'tests core-server/simulator CheckersTest; dev torture 
 run fuzz '5 minutes' 'tests core-server/server FuzzerTest; dev fuzz --minutes 5 --seed $seed'
 # The planted fault is a server without a compiler.
 run adversary '30 minutes' '
-  JVM_OPTS=-Dquorate.servers.jvm=-Xint rejects "waited too long" dev adversary --minutes 1 --seed 1 --only flood
+  JVM_OPTS="-Xmx768m -XX:TieredStopAtLevel=1 -Dquorate.servers.jvm=-Xint" \
+    rejects "waited too long" dev adversary --minutes 1 --seed 1 --only flood
   dev adversary --minutes 30 --seed $seed'
 # These two have cases without protection, which must fail.
 run traffic 'six faults' 'dev traffic --sides quorate,unprotected'
@@ -60,5 +64,6 @@ for jdk in 17 21 25; do
   run "jdk-$jdk" 'the first tier' "use_jdk $jdk; rm -rf ../jdk; git clone -q . ../jdk; cd ../jdk; mvn -B -V -ntp verify"
 done
 
-run benchmark 'the workloads with a target' 'debian etcd-server redis-server; dev benchmark --targets --dir ../benchmark'
-run benchmark-disks 'four faults' 'dev benchmark --dir ../benchmark --rounds 1 disk-follower disk-leader disk-slow disks-stall'
+# These fail on a wrong answer, but not on a slow one. Read their tables.
+run benchmark 'measures the workloads with a target' 'debian etcd-server redis-server; dev benchmark --targets --dir ../benchmark'
+run benchmark-disks 'measures four faults' 'dev benchmark --dir ../benchmark --rounds 1 disk-follower disk-leader disk-slow disks-stall'

@@ -15,7 +15,7 @@ jobs:
       matrix:
         include:
           - name: The tag long, with all mutants of the recipes
-            run: mvn -B -ntp -Plong verify -Dquorate.tags=long
+            run: . .ci/install.sh && debian etcd-server redis-server && mvn -B -ntp -Plong verify -Dquorate.tags=long
           - name: The other tests in full size
             run: mvn -B -ntp -Plong verify -Dquorate.tags='!long'
           - name: All mutants of the server
