@@ -430,7 +430,9 @@ class RecipeCommandsTest {
       assertThat(late.err()).contains("may still use the instance: bob");
     }
     assertThat(succeed("service", "ls"))
-        .contains("drained by digest:eve:x: dump", "cart has callers, but no available instance");
+        .contains(
+            "drained by unauthenticated ip:127.0.0.1, digest:eve:x: dump",
+            "cart has callers, but no available instance");
     assertThat(succeed("config", "ls", "/")).doesNotContain(".quorate-");
     assertThat(succeed("service", "drain", "cart", "1", "--reason=dump", "--wait=1m"))
         .contains("All callers have confirmed");
