@@ -192,11 +192,12 @@ class BrowserTest {
       browser.click("Set weight");
       browser.type("Weight", "3");
       browser.type("Reason", "larger host", Keys.ENTER);
-      browser.awaitText("3\\s+yes", "weight set by \\S+ larger host");
+      browser.awaitText("3\\s+yes", "weight set by unauthenticated \\S+ larger host");
       browser.click("Drain");
       check(browser, "gets no new calls");
       browser.type("Reason", "heap dump", Keys.ENTER);
-      browser.awaitText("none available", "drained and weight set by \\S+ heap dump");
+      browser.awaitText(
+          "none available", "drained and weight set by unauthenticated \\S+ heap dump");
       browser.click("Resume");
       browser.click("Apply");
       browser.awaitText("Done: Resume", "3\\s+yes");
