@@ -12,7 +12,7 @@ tests() {
 
 use_jdk() {
   conda_prefix openjdk="$1"
-  export JAVA_HOME=$prefix/lib/jvm
+  export JAVA_HOME=${prefix:?}/lib/jvm
   PATH=$JAVA_HOME/bin:$PATH
 }
 
