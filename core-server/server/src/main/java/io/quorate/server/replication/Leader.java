@@ -524,7 +524,7 @@ final class Leader implements Role {
       beginRound();
     }
     boolean drained = phase == Phase.DRAINING && node.log.committedZxid() == node.log.lastZxid();
-    if (drained && (handsOver || !node.membership().isVoter(node.id()))) {
+    if (drained && (handsOver || node.leaving || !node.membership().isVoter(node.id()))) {
       resign("leadership handed over");
     } else if (drained && node.atRest()) {
       long greatest = epoch;
