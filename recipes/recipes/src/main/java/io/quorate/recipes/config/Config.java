@@ -57,17 +57,11 @@ public final class Config<T> extends FollowedConfig<T> {
   /** As it was when this copy last changed; null if it does not exist. */
   private volatile @Nullable Znode copied;
 
-  /** Whether the value was read; confined to the executor. */
+  /** Whether the value is from the servers or the local copy; confined to the executor. */
   private boolean stored;
-
-  /** The newest valid value from the servers, or the initial one. Never from the local copy. */
-  private volatile @Nullable T trusted;
 
   /** The entries for the local copy; null before the first valid or missing value. */
   private volatile @Nullable Map<String, byte[]> lastValid;
-
-  /** Whether the value is from the local copy; confined to the executor. */
-  private boolean restored;
 
   /**
    * Use {@code Quorate.config}.
@@ -83,7 +77,7 @@ public final class Config<T> extends FollowedConfig<T> {
   }
 
   /**
-   * Sets a value to use until the stored one is loaded, or if there is none.
+   * Sets a value to use until the stored one is loaded, and whenever there is none.
    *
    * @param initialValue the value, which is not written
    * @return this
@@ -91,7 +85,6 @@ public final class Config<T> extends FollowedConfig<T> {
   public Config<T> initially(T initialValue) {
     initial = Objects.requireNonNull(initialValue, "initialValue");
     value = initialValue;
-    trusted = initialValue;
     return this;
   }
 
@@ -171,7 +164,6 @@ public final class Config<T> extends FollowedConfig<T> {
       // The application can have stricter rules than when it saved the value.
       value = parse(saved.getBytes(ISO_8859_1), true, check);
       stored = true;
-      restored = true;
     } catch (RuntimeException | Error e) {
       checked(
           path(), new InvalidValueException(path(), 0, "in the local copy: " + e.getMessage(), e));
@@ -214,22 +206,17 @@ public final class Config<T> extends FollowedConfig<T> {
   @Override
   Runnable checkpoint() {
     T oldValue = value;
-    T oldTrusted = trusted;
     Map<String, byte[]> oldEntries = lastValid;
     return () -> {
       value = oldValue;
-      trusted = oldTrusted;
       lastValid = oldEntries;
     };
   }
 
   @Override
   Verdict check(ConfigReader.Values candidate) {
-    if (!candidate.znodes().containsKey(path())) {
-      // A running process keeps its last value.
-      return initial == null
-          ? Verdict.rejected(path() + ": the application cannot start without this value")
-          : Verdict.UNTESTABLE.needsRestart(List.of(path()));
+    if (initial == null && !candidate.znodes().containsKey(path())) {
+      return Verdict.rejected(path() + ": the application cannot start without this value");
     }
     var unused = open(candidate, false);
     Object used = codec;
@@ -241,6 +228,9 @@ public final class Config<T> extends FollowedConfig<T> {
 
   @Override
   T open(ConfigReader.Values candidate, boolean isInUse) {
+    if (initial != null && !candidate.znodes().containsKey(path())) {
+      return initial;
+    }
     try {
       // A candidate in use has passed the check, which may be slow.
       return parse(
@@ -254,18 +244,16 @@ public final class Config<T> extends FollowedConfig<T> {
   @Nullable T store(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
     Znode found = znodes.get(path());
     copied = found;
-    needsRestart = false;
     if (found == null || isUnset(found)) {
       checked(path(), initial == null ? absent() : null);
       rejection = initial == null ? path() + " does not exist" : null;
       lastValid = Map.of();
-      if (restored && initial != null) {
-        restored = false;
-        value = initial;
-        return initial;
+      if (!stored || initial == null) {
+        return null;
       }
-      needsRestart = !Objects.equals(value, initial);
-      return null;
+      stored = false;
+      value = initial;
+      return initial;
     }
     if (changes.isEmpty()) {
       return null;
@@ -274,8 +262,6 @@ public final class Config<T> extends FollowedConfig<T> {
     rejection = next == null ? reasonAt(path()) : null;
     if (next != null) {
       value = next;
-      trusted = next;
-      restored = false;
       lastValid = Map.of(path(), Objects.requireNonNullElse(found.data(), new byte[0]));
       stored = true;
     }
@@ -369,7 +355,7 @@ public final class Config<T> extends FollowedConfig<T> {
             current -> {
               T before =
                   current == null || isUnset(current)
-                      ? trusted
+                      ? initial
                       : parse(current.data(), true, any -> {});
               if (before == null) {
                 throw absent();

@@ -35,9 +35,6 @@ abstract class FollowedConfig<C> extends LocalCopy<C> {
   /** Why the last change of the stored values was rejected. */
   @Nullable String rejection;
 
-  /** Whether the value in use was deleted, so that a new process would get another one. */
-  boolean needsRestart;
-
   private Map<String, Znode> znodes = Map.of();
   private boolean isReadable;
   private long zxid;
@@ -134,13 +131,11 @@ abstract class FollowedConfig<C> extends LocalCopy<C> {
       if (rejection != null && candidate == null) {
         return completedFuture(Verdict.rejected(rejection));
       }
-      Verdict accepted =
-          needsRestart ? Verdict.ACCEPTED.needsRestart(List.of(path())) : Verdict.ACCEPTED;
       return listenersReturned()
           .handle(
               (done, failure) ->
                   failure == null
-                      ? accepted
+                      ? Verdict.ACCEPTED
                       : Verdict.rejected(
                           "a listener of "
                               + path()

@@ -158,7 +158,7 @@ class ConfigTrapsTest extends EnsembleFixture {
     createParent(writer);
     writer.create(path, json(7));
     BlockingQueue<Limits> values = new LinkedBlockingQueue<>();
-    try (Config<Limits> config = limits(reader).start()) {
+    try (Config<Limits> config = Quorate.on(reader).config(path, Json.of(Limits.class)).start()) {
       config.onChange(now -> values.add(now));
       take(values);
 
@@ -642,14 +642,13 @@ class ConfigTrapsTest extends EnsembleFixture {
   }
 
   @Test
-  void updateOfADeletedValue_beginsWithTheOneThatIsShown() throws InterruptedException {
+  void updateOfADeletedValue_beginsWithTheInitialOne() throws InterruptedException {
     QuorateClient client = client("a");
     try (Config<Limits> config = limits(client).initially(new Limits(1)).start()) {
       config.set(new Limits(40));
       client.delete(path);
 
-      assertThat(config.value().max()).isEqualTo(40);
-      assertThat(config.update(old -> new Limits(old.max() * 2)).max()).isEqualTo(80);
+      assertThat(config.update(old -> new Limits(old.max() * 2)).max()).isEqualTo(2);
     }
   }
 }

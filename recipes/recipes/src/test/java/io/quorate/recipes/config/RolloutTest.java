@@ -505,15 +505,26 @@ class RolloutTest extends EnsembleFixture {
   }
 
   @Test
-  void deletedValueThatStaysInUse_needsARestart() throws InterruptedException {
+  void deletion_isTriedInStages_withTheInitialValue() throws InterruptedException {
     App a = app("a");
 
-    end(put("other", "x").delete("pool").rollout().deadline(LONG), Outcome.RELEASED);
+    Rollout rollout = waiting(releases.draft().delete("pool").rollout());
+    awaitValue(a, 9);
+    assertThat(stored()).isEqualTo("1");
+    releases.approve(rollout.id(), 1);
 
-    assertThat(a.config.value()).isEqualTo(1);
-    assertThat(releases.readers())
-        .map(ReaderStatus::state)
-        .containsExactly(ReaderStatus.State.NEEDS_RESTART);
+    end(rollout, Outcome.RELEASED);
+    assertThat(a.config.value()).isEqualTo(9);
+  }
+
+  /** A process that starts between an abort and its undo has not seen the rollout either. */
+  @Test
+  void undoOfTheFirstValue_reachesAProcessThatStartedWithIt() throws InterruptedException {
+    App a = app("a");
+
+    releases.undo(1).publish();
+
+    awaitValue(a, 9);
   }
 
   @Test
