@@ -19,6 +19,7 @@ from ._runtime import Activity, Runtime, promise
 
 _LONGEST_WAIT = 7 * 24 * 3600
 _GRACE = 2  # Seconds after a timeout in which the servers can still answer.
+_ENDED = ("grant-lost", "lease-ended")
 CANCELLATIONS = (asyncio.CancelledError, TimeoutError, BaseExceptionGroup)
 
 
@@ -185,7 +186,7 @@ class Request:
                 return lease, answer
             except BaseException as error:
                 lease.revoke()  # Even a request without an answer may have got the lock.
-                if not has_code(error, "not-granted", "lease-ended", "grant-lost"):
+                if not has_code(error, "not-granted", *_ENDED):
                     raise
                 if end - monotonic() < 0.01:
                     raise LockTimeoutError(cast(RefusedError, error).detail) from None
@@ -217,17 +218,18 @@ class Request:
                 await asyncio.sleep(max(0.01, grant.remaining() / 5))
                 grant._extend(await self._renew(lease, granted, grant.remaining()))
             except Exception as error:
-                if has_code(error, "grant-lost", "lease-ended") or grant._safe_until - monotonic() < 0.1:
+                if has_code(error, *_ENDED) or grant._safe_until - monotonic() < 0.1:
                     grant._lose(str(error) if isinstance(error, QuorateError) else repr(error))
 
     async def _outlast(self, calls: list[Future[Any]], lease: Lease, granted: Answer, grant: Grant) -> None:
+        """Unlike `_keep`, this renews even after the safe time, because nothing can stop these calls."""
         log.warning("%s stays taken until its calls in an executor have returned.", grant)
         ended = asyncio.gather(*map(asyncio.wrap_future, calls), return_exceptions=True)
         while not (await asyncio.wait([ended], timeout=lease.ttl / 5))[0]:
             try:
                 await self._renew(lease, granted, lease.ttl)
             except QuorateError as error:
-                if has_code(error, "grant-lost", "lease-ended"):
+                if has_code(error, *_ENDED):
                     raise
         if grant._can_pass_on():
             await lease.revoke()
