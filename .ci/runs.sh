@@ -14,6 +14,9 @@ use_jdk() {
   conda_prefix openjdk="$1"
   export JAVA_HOME=${prefix:?}/lib/jvm
   PATH=$JAVA_HOME/bin:$PATH
+  # A Maven mirror can have a certificate that only the machine's list of authorities accepts.
+  debian ca-certificates-java
+  ln -sf /etc/ssl/certs/java/cacerts "$JAVA_HOME/lib/security/cacerts"
 }
 
 run ci 'both tiers and all other steps of .ci/run' .ci/run
