@@ -69,4 +69,5 @@ done
 
 # These fail on a wrong answer, but not on a slow one. Read their tables.
 run benchmark 'measures the workloads with a target' 'debian etcd-server redis-server; dev benchmark --targets --dir ../benchmark'
+run benchmark-tls 'measures writes with TLS' 'dev benchmark --dir ../benchmark --millis 5000 tls-16x32 tls-16x1 tls-1x1'
 run benchmark-disks 'measures four faults' 'dev benchmark --dir ../benchmark --rounds 1 disk-follower disk-leader disk-slow disks-stall'

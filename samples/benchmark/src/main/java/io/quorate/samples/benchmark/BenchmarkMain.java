@@ -6,6 +6,8 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -142,7 +144,7 @@ final class BenchmarkMain {
     if (!all && Files.exists(file())) {
       Results earlier = Results.read(file());
       // Results under other conditions can't be compared with the new ones.
-      stored = earlier.conditions().equals(conditions()) ? earlier : stored;
+      stored = earlier.conditions().equals(results.conditions()) ? earlier : stored;
     }
     // The workloads with TLS need longer rounds, so they run only on request.
     List<Workload> chosen =
@@ -256,8 +258,10 @@ final class BenchmarkMain {
   }
 
   private static String conditions() {
-    return "%d processors, Java %s, servers with %s"
+    return "Measured on %s with commit %s: %d processors, Java %s, servers with %s"
         .formatted(
+            LocalDate.now(ZoneOffset.UTC),
+            System.getenv().getOrDefault("QUORATE_COMMIT", "unknown"),
             Runtime.getRuntime().availableProcessors(),
             System.getProperty("java.version"),
             String.join(" ", Ensemble.FLAGS));

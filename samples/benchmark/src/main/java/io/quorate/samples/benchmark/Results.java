@@ -14,7 +14,7 @@ import java.util.function.ToDoubleFunction;
 /**
  * The results of a benchmark, as stored in its JSON file.
  *
- * @param conditions the machine and the settings
+ * @param conditions the day, the commit, the machine and the settings
  * @param roundTripNanos between the servers of the workloads with a network; 0 if none has run
  * @param workloads in the order of {@link Workload#ALL}
  */
