@@ -251,6 +251,22 @@ class ImportRolloutTest {
     assertThat(readers().get(0).state()).isEqualTo(ReaderStatus.State.APPLIED);
   }
 
+  @ConfigurationProperties(value = "strict", ignoreUnknownFields = false)
+  public static class Strict {
+    public void setRate(int rate) {}
+  }
+
+  @Test
+  void misspelledKey_isRefusedByABeanThatAllowsNoUnknownFields() throws Exception {
+    start(Strict.class);
+
+    RolloutStatus status = ask("strict.raet: 1");
+
+    assertThat(status.outcome()).isEqualTo(Outcome.REFUSED);
+    assertThat(status.reason()).contains("strict.raet");
+    assertThat(ask("strict.rate: 1").outcome()).isEqualTo(Outcome.CHECKED);
+  }
+
   /** Apollo #4539 and #5581: no deletion in a stage. Nacos #13057: deaf after an abort. */
   @Test
   void candidate_addsDeletesAndImportsFiles_andLeavesNoTrace() throws Exception {
