@@ -56,6 +56,9 @@ final class KeyEncryption {
 
   private static final int TRADITIONAL_SALT_BYTES = 8;
 
+  /** The limit of the JDK's key stores. A damaged number could stall a server's start for hours. */
+  private static final int ROUNDS_MAX = 5_000_000;
+
   private KeyEncryption() {}
 
   /** Decrypts an {@code ENCRYPTED PRIVATE KEY}. */
@@ -64,6 +67,7 @@ final class KeyEncryption {
     List<Der> info = Der.fieldsOf(encrypted);
     List<Der> scheme = field(info, 0).fields();
     if (!field(scheme, 0).hex().equals(PBES2)) {
+      var unused = rounds(field(scheme, 1).fields());
       return decryptOlderScheme(encrypted, password);
     }
     List<Der> derivation = field(field(scheme, 1).fields(), 0).fields();
@@ -74,7 +78,7 @@ final class KeyEncryption {
     // The salt and the rounds, then optionally the length of the key, then optionally the digest.
     List<Der> parameters = field(derivation, 1).fields();
     byte[] salt = field(parameters, 0).content;
-    int rounds = new BigInteger(field(parameters, 1).content).intValueExact();
+    int rounds = rounds(parameters);
     List<Der> last = field(parameters, parameters.size() - 1).fields();
     String digest = DIGESTS.get(last.isEmpty() ? HMAC_SHA1 : last.get(0).hex());
     if (digest == null) {
@@ -86,6 +90,16 @@ final class KeyEncryption {
             .generateSecret(new PBEKeySpec(password, salt, rounds, cipher.keyBytes() * Byte.SIZE))
             .getEncoded();
     return decrypt(cipher, key, field(encryption, 1).content, field(info, 1).content);
+  }
+
+  /** The parameters of each scheme begin with the salt and the rounds. */
+  private static int rounds(List<Der> parameters) throws GeneralSecurityException {
+    BigInteger rounds = new BigInteger(1, field(parameters, 1).content);
+    if (rounds.signum() == 0 || rounds.compareTo(BigInteger.valueOf(ROUNDS_MAX)) > 0) {
+      throw new GeneralSecurityException(
+          "the key's encryption has %d rounds instead of 1 to %d".formatted(rounds, ROUNDS_MAX));
+    }
+    return rounds.intValue();
   }
 
   /** Decrypts a key with a scheme of PKCS #5 version 1.5 or of PKCS #12. */

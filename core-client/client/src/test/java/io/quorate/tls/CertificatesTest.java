@@ -74,6 +74,8 @@ class CertificatesTest {
     "rsa.crt, rsa-3des.key, '', 'the key is encrypted, and there is no password', openssl pkey",
     "ec.crt, ec-scrypt.key, changeit, encryption is not supported, openssl pkcs8 -topk8",
     "ec.crt, ec-camellia.key, changeit, encryption is not supported, openssl pkcs8 -topk8",
+    "ec.crt, ec-slow.key, changeit, ec-slow.key, 5000001 rounds instead of 1 to 5000000",
+    "ec.crt, ec-pkcs12-slow.key, changeit, slow.key, 5000001 rounds instead of 1 to 5000000",
     "ec.crt, openssh.key, '', OPENSSH PRIVATE KEY, ssh-keygen -p -m PKCS8",
     "ec.crt, rsa.key, '', rsa.key, the key belongs to another certificate",
     "ec.crt, rsa-pkcs1.key, '', rsa-pkcs1.key, the key belongs to another certificate",
