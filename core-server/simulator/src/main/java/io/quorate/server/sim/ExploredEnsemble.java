@@ -34,6 +34,7 @@ final class ExploredEnsemble {
     50 * SimConfig.MILLI, 40 * SimConfig.MILLI, 30 * SimConfig.MILLI
   };
 
+  private static final int HEARTBEAT_TICKS = 2;
   private static final int TICKS_MAX = 80;
   private static final int STEPS_MAX = 20_000;
 
@@ -266,7 +267,10 @@ final class ExploredEnsemble {
 
   private void rest() {
     settle();
-    for (int ticks = 0; ticks < TICKS_MAX && !isQuiet(); ticks++) {
+    // A follower with a hanging disk tells its position only in the answer to a heartbeat.
+    boolean hasUnsynced = servers.stream().anyMatch(ExploredServer::hasWork);
+    int ticksMin = hasUnsynced ? HEARTBEAT_TICKS : 0;
+    for (int ticks = 0; ticks < TICKS_MAX && (ticks < ticksMin || !isQuiet()); ticks++) {
       for (ExploredServer server : servers) {
         int place = Math.floorMod(server.id() - first, SERVERS);
         clocksNanos[server.id()] += TICKS_NANOS[place];
