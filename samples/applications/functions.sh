@@ -170,8 +170,10 @@ start_server() {
 
 # statuses: prints one line of JSON for each server that answers.
 statuses() {
+  [ -z "${QUORATE_TLS:-}" ] ||
+    set -- --cacert "$QUORATE_TLS/ca.crt" --cert "$QUORATE_TLS/tls.crt" --key "$QUORATE_TLS/tls.key"
   for admin_port in 21121 21122 21123; do
-    http "127.0.0.1:$admin_port/status" 2>/dev/null && echo
+    http "$@" "${QUORATE_TLS:+https://}127.0.0.1:$admin_port/status" 2>/dev/null && echo
   done
 }
 
