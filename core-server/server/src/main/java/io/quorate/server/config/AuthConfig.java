@@ -38,10 +38,7 @@ public record AuthConfig(
             value = "quorate",
             doc = "Audience that a signed token must name.")
         String jwtAudience,
-    @Setting(
-            name = "auth.viewers",
-            doc = "May read metrics and status, as clients on loopback always may.")
-        List<Identity> viewers,
+    @Setting(name = "auth.viewers", doc = "May read metrics and status.") List<Identity> viewers,
     @Setting(
             name = "auth.operators",
             doc = "May also set every quota, and take backups of all data.")
