@@ -187,7 +187,8 @@ public final class Config<T> extends FollowedConfig<T> {
   /**
    * Adds a listener for changes.
    *
-   * @param listener gets the loaded value, if any, and then each new valid value
+   * @param listener gets the loaded value, if any, and then each new valid value. After a deletion,
+   *     it gets the initial value, if any
    */
   public void onChange(Consumer<? super T> listener) {
     addListener(listener);
@@ -206,9 +207,11 @@ public final class Config<T> extends FollowedConfig<T> {
   @Override
   Runnable checkpoint() {
     T oldValue = value;
+    boolean wasStored = stored;
     Map<String, byte[]> oldEntries = lastValid;
     return () -> {
       value = oldValue;
+      stored = wasStored;
       lastValid = oldEntries;
     };
   }
@@ -228,13 +231,15 @@ public final class Config<T> extends FollowedConfig<T> {
 
   @Override
   T open(ConfigReader.Values candidate, boolean isInUse) {
-    if (initial != null && !candidate.znodes().containsKey(path())) {
-      return initial;
-    }
+    // A candidate in use has passed the check, which may be slow.
+    Consumer<? super T> checking = isInUse ? any -> {} : check;
+    Znode proposed = candidate.znodes().get(path());
     try {
-      // A candidate in use has passed the check, which may be slow.
-      return parse(
-          Releases.dataOf(candidate.znodes().get(path())), isInUse, isInUse ? any -> {} : check);
+      if (proposed == null && initial != null) {
+        checking.accept(initial);
+        return initial;
+      }
+      return parse(Releases.dataOf(proposed), isInUse, checking);
     } catch (RuntimeException | Error e) {
       throw new CodecException(path() + ": " + RolloutTexts.of(e), e);
     }

@@ -517,7 +517,39 @@ class RolloutTest extends EnsembleFixture {
     assertThat(a.config.value()).isEqualTo(9);
   }
 
-  /** A process that starts between an abort and its undo has not seen the rollout either. */
+  @Test
+  void deletion_isRefusedIfTheInitialValueIsInvalid() {
+    Quorate.on(client("a"))
+        .config(path + "/pool", Codec.TEXT)
+        .initially("none")
+        .validate(Integer::parseInt)
+        .start();
+    awaitReport("a", 1);
+
+    end(releases.draft().delete("pool").rollout().deadline(LONG), Outcome.REFUSED);
+  }
+
+  @Test
+  void deletion_worksAfterAnotherOneWasUndoneToAnInvalidValue() throws InterruptedException {
+    App a = app("a");
+    put("pool", "sixty").publish();
+    await("the rejection", () -> a.config.problem().isPresent());
+    end(
+        releases
+            .draft()
+            .delete("pool")
+            .rollout()
+            .deadline(LONG)
+            .stages(Stages.parse("100%").observe(Duration.ZERO))
+            .check(now -> failedFuture(new IOException("errors"))),
+        Outcome.ROLLED_BACK);
+    awaitValue(a, 1);
+
+    releases.draft().delete("pool").publish();
+
+    awaitValue(a, 9);
+  }
+
   @Test
   void undoOfTheFirstValue_reachesAProcessThatStartedWithIt() throws InterruptedException {
     App a = app("a");
