@@ -258,10 +258,11 @@ final class BenchmarkMain {
   }
 
   private static String conditions() {
+    String commit = System.getenv().getOrDefault("QUORATE_COMMIT", "");
     return "Measured on %s with commit %s: %d processors, Java %s, servers with %s"
         .formatted(
             LocalDate.now(ZoneOffset.UTC),
-            System.getenv().getOrDefault("QUORATE_COMMIT", "unknown"),
+            commit.isEmpty() ? "unknown" : commit,
             Runtime.getRuntime().availableProcessors(),
             System.getProperty("java.version"),
             String.join(" ", Ensemble.FLAGS));
