@@ -77,7 +77,7 @@ public final class Config<T> extends FollowedConfig<T> {
   }
 
   /**
-   * Sets a value to use until the stored one is loaded, and whenever there is none.
+   * Sets a value to use until the stored one is loaded, and while no value is stored.
    *
    * @param initialValue the value, which is not written
    * @return this
