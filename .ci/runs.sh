@@ -27,14 +27,15 @@ for part in 1 2 3 4 5 6 7 8; do
 done
 run explorer '10 minutes' 'tests core-server/simulator "ExplorerTest#mistake*"; dev explore --minutes 10'
 
-run recipe-mutants 'all mutants of the recipes' 'tests core-server/simulator "RecipeSimTest#mistake*"; dev recipe-mutants'
+run recipe-mutants 'all mutants for the tests of the recipes' 'dev recipe-mutants'
+# This includes the mutants for the simulator of the recipes.
+run long 'the tests with the tag long' '
+  debian etcd-server redis-server
+  mvn -B -ntp -Plong verify -fae -Dquorate.tags=long -Dsurefire.excludes="**/RecipeMutantsTest.java"'
 run recipes '300 seeds' 'dev recipe-sim --from $seed --seeds 300 --keep-going'
 for job in partition cached-lock turns rollout; do
   run "recipes-$job" '300 seeds' "dev recipe-sim --job $job --from \$seed --seeds 300 --keep-going"
 done
-run long 'the tests with the tag long' '
-  debian etcd-server redis-server
-  mvn -B -ntp -Plong verify -fae -Dquorate.tags=long -Dsurefire.excludes="**/RecipeMutantsTest.java"'
 run full-size 'the other tests, with more rounds' '
   mvn -B -ntp -Plong verify -fae -Dquorate.tags="!long" -Dsurefire.excludes="**/MutantsTest.java,**/SimulatorTest.java"'
 
