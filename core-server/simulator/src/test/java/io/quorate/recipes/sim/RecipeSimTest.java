@@ -188,13 +188,13 @@ class RecipeSimTest {
     Path classes = mutant.edit().compile(work);
     Run run = new Run(mutant.seed(), mutant.preset(), mutant.job());
     String text = said(mutant.edit().java(classes, run.arguments()).start());
-    for (int next = 1; next <= NEXT_MAX && !text.contains("FAIL"); next++) {
+    for (int next = 1; next <= NEXT_MAX && !text.contains("FAIL seed="); next++) {
       run = new Run(mutant.seed() + next, mutant.preset(), mutant.job());
       text = said(mutant.edit().java(classes, run.arguments()).start());
     }
 
-    assertThat(text).contains("FAIL").contains("rule=");
-    assertThat(said(Mutant.javaWithout(run.arguments()).start())).contains("PASS");
+    assertThat(text).contains("FAIL seed=").contains("rule=");
+    assertThat(said(Mutant.javaWithout(run.arguments()).start())).contains("PASS seed=");
   }
 
   private static String said(Process process) throws IOException, InterruptedException {
