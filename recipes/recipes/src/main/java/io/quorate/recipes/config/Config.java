@@ -89,7 +89,8 @@ public final class Config<T> extends FollowedConfig<T> {
   }
 
   /**
-   * Checks each value that is read, to be written, or proposed by a {@link Rollout}.
+   * Checks the initial value, and each value that is read, to be written, or proposed by a {@link
+   * Rollout}.
    *
    * @param checking throws an exception if the value is wrong. It must have no side effects, and
    *     can run on several threads at once
@@ -139,8 +140,15 @@ public final class Config<T> extends FollowedConfig<T> {
    * Begins to load the value in the background.
    *
    * @return this
+   * @throws IllegalArgumentException if the initial value fails the check of {@link #validate}
    */
   public Config<T> start() {
+    try {
+      Optional.ofNullable(initial).ifPresent(check);
+    } catch (RuntimeException | Error e) {
+      throw new IllegalArgumentException(
+          "The initial value of %s is invalid: %s".formatted(path(), RolloutTexts.of(e)), e);
+    }
     keepOnDisk(this::entries, this::restore);
     follow();
     return this;
@@ -231,15 +239,13 @@ public final class Config<T> extends FollowedConfig<T> {
 
   @Override
   T open(ConfigReader.Values candidate, boolean isInUse) {
-    // A candidate in use has passed the check, which may be slow.
-    Consumer<? super T> checking = isInUse ? any -> {} : check;
     Znode proposed = candidate.znodes().get(path());
+    if (proposed == null && initial != null) {
+      return initial;
+    }
     try {
-      if (proposed == null && initial != null) {
-        checking.accept(initial);
-        return initial;
-      }
-      return parse(Releases.dataOf(proposed), isInUse, checking);
+      // A candidate in use has passed the check, which may be slow.
+      return parse(Releases.dataOf(proposed), isInUse, isInUse ? any -> {} : check);
     } catch (RuntimeException | Error e) {
       throw new CodecException(path() + ": " + RolloutTexts.of(e), e);
     }

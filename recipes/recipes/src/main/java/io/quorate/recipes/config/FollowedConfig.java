@@ -144,9 +144,7 @@ abstract class FollowedConfig<C> extends LocalCopy<C> {
     }
 
     private Optional<Runnable> unstoredState() {
-      boolean isUnstored =
-          rejection != null || znodes.values().stream().allMatch(it -> it.data() == null);
-      return Optional.ofNullable(settled()).filter(any -> isUnstored).map(any -> checkpoint());
+      return rejection == null || settled() == null ? Optional.empty() : Optional.of(checkpoint());
     }
 
     private List<ZnodeChange> changesTo(Map<String, Znode> next) {

@@ -518,15 +518,50 @@ class RolloutTest extends EnsembleFixture {
   }
 
   @Test
-  void deletion_isRefusedIfTheInitialValueIsInvalid() {
-    Quorate.on(client("a"))
-        .config(path + "/pool", Codec.TEXT)
-        .initially("none")
-        .validate(Integer::parseInt)
-        .start();
-    awaitReport("a", 1);
+  void invalidInitialValue_failsTheStart_becauseADeletionWouldPutItIntoUse() {
+    Config<String> config =
+        Quorate.on(client("a"))
+            .config(path + "/pool", Codec.TEXT)
+            .initially("none")
+            .validate(Integer::parseInt);
 
-    end(releases.draft().delete("pool").rollout().deadline(LONG), Outcome.REFUSED);
+    assertThatThrownBy(config::start)
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("initial value", "/pool", "none");
+  }
+
+  @Test
+  void deletion_doesNotRestoreTheLocalCopy_ofAProcessThatJoinedTheLastStage(@TempDir Path directory)
+      throws InterruptedException {
+    try (Quorate earlier = Quorate.on(client("earlier")).keepLocalCopy(directory)) {
+      earlier.config(path + "/pool", Codec.TEXT).start().await(LONG);
+    }
+    app("a");
+    CompletableFuture<Boolean> passes = new CompletableFuture<>();
+    Rollout rollout =
+        pool("2").stages(Stages.parse("100%").observe(Duration.ZERO)).check(now -> passes).start();
+    await("the last stage", () -> stored().equals("2"));
+    int follower = ensemble.followers().get(0);
+    ensemble.kill(follower);
+
+    try (Quorate late =
+        Quorate.connect(ensemble.connectString(follower)).keepLocalCopy(directory)) {
+      Config<String> config = late.config(path + "/pool", Codec.TEXT);
+      try {
+        config.start().await(LONG);
+        assertThat(config.value()).isEqualTo("1");
+      } finally {
+        ensemble.restart(follower);
+      }
+      await("the stored value", () -> config.value().equals("2"));
+      passes.complete(true);
+      assertThat(rollout.await().outcome()).isEqualTo(Outcome.RELEASED);
+
+      releases.draft().delete("pool").publish();
+
+      await("the deletion", () -> config.problem().isPresent());
+      assertThat(config.value()).isEqualTo("2");
+    }
   }
 
   @Test
