@@ -368,6 +368,25 @@ class DistributedLockTest extends LockTestBase {
   }
 
   @Test
+  void ownZnodeDeletedAfterTheHolderHasReadIt_isALoss() throws InterruptedException {
+    QuorateClient operator = client("operator");
+    BlockingQueue<GrantLoss> losses = new LinkedBlockingQueue<>();
+    CompletableFuture<Boolean> recalled = new CompletableFuture<>();
+    lock(client("holder"))
+        .acquire(LONG)
+        .onLost(losses::add)
+        .onRecall(() -> recalled.complete(true));
+    String znode = path + "/" + names(operator).get(0);
+    // The recall proves the read, so only a watch can show the deletion.
+    operator.set(znode, operator.get(znode).data());
+    get(recalled);
+
+    operator.delete(znode);
+
+    assertThat(take(losses).cause()).isEqualTo(GrantLoss.Cause.ZNODE_DELETED);
+  }
+
+  @Test
   void waiterWhoseZnodeIsDeleted_queuesAgain() throws InterruptedException {
     QuorateClient holder = client("holder");
     QuorateClient waiter = client("waiter");

@@ -93,9 +93,9 @@ public record RecipeMutant(Mutant mutant, String test) {
           mutant(
               "watch-only-the-predecessor",
               KERNEL + "OwnZnode.java",
-              "    if (closed) {\n",
-              "    if (!closed) {\n",
-              "recipes.traps.LockContractTest#C13"),
+              "client.existsAsync(znode.path(), new Watcher())",
+              "client.existsAsync(znode.path())",
+              "recipes.lock.DistributedLockTest#ownZnodeDeletedAfterTheHolderHasReadIt_isALoss"),
           mutant(
               "lead-on-after-lost",
               KERNEL + "Tenure.java",
@@ -107,7 +107,7 @@ public record RecipeMutant(Mutant mutant, String test) {
               RECIPES + "internal/TransactionBatcher.java",
               "newest.get(0).zxid() == event.zxid()",
               "newest.get(0).zxid() < 0",
-              "recipes.RequestCountsTest#treeCache_followsWholeTransactions_withoutARead"),
+              "recipes.internal.TransactionBatcherTest#taskThatIsQueuedBetweenTwoEvents_runsAfterTheirWholeTransaction"),
           mutant(
               "next-permit-not-woken",
               KERNEL + "PermitPolicy.java",
