@@ -1,6 +1,7 @@
 package io.quorate.server.adversary;
 
 import io.quorate.client.Consistency;
+import io.quorate.client.Deadline;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
@@ -8,6 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.cli.launcher.Directories;
 import io.quorate.server.process.ServerProcesses;
+import io.quorate.server.process.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +75,11 @@ public final class AdversaryMain implements Callable<Integer> {
               + " which the other attacks need.")
   private boolean backups;
 
+  @CommandLine.Option(
+      names = "--freeze",
+      description = "Freezes a server for 3 s instead of attacking. The command must then fail.")
+  private boolean freezes;
+
   private final List<String> problems = new ArrayList<>();
   private final List<Bystander.Wait> waits = new ArrayList<>();
   private volatile String present = "the warm-up";
@@ -99,7 +106,11 @@ public final class AdversaryMain implements Callable<Integer> {
         ServerProcesses.await("the first requests", () -> bystander.count() >= FIRST_REQUESTS);
       }
       warmUp(bystanders);
-      attack(servers, bystanders);
+      if (freezes) {
+        freeze(servers.pid(1));
+      } else {
+        attack(servers, bystanders);
+      }
       if (areAlive(servers)) {
         for (Bystander bystander : bystanders) {
           bystander.close();
@@ -125,6 +136,14 @@ public final class AdversaryMain implements Callable<Integer> {
     for (Bystander bystander : bystanders) {
       ServerProcesses.await("the warm-up", () -> bystander.count() >= WARM_UP_REQUESTS);
     }
+  }
+
+  private void freeze(long pid) throws IOException, InterruptedException {
+    present = "the freeze";
+    Signal.STOP.send(pid);
+    Deadline end = Deadline.after(Duration.ofSeconds(3), System::nanoTime);
+    ServerProcesses.await("the end of the freeze", end::hasPassed);
+    Signal.CONT.send(pid);
   }
 
   private void attack(ServerProcesses servers, List<Bystander> bystanders)

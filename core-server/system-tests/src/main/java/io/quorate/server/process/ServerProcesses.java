@@ -113,8 +113,7 @@ public final class ServerProcesses implements AutoCloseable {
 
   public ServerProcesses(Path directory, List<String> jvmOptions, String configuration, Hosts hosts)
       throws IOException {
-    String instead = System.getProperty("quorate.servers.jvm", "");
-    this.jvmOptions = instead.isEmpty() ? List.copyOf(jvmOptions) : List.of(instead.split(" "));
+    this.jvmOptions = List.copyOf(jvmOptions);
     this.hosts = hosts;
     Iterator<Integer> ports = FreePorts.find(3 * hosts.count()).iterator();
     for (int id = 1; id <= hosts.count(); id++) {
