@@ -127,6 +127,7 @@ class GroupTrapsTest extends EnsembleFixture {
       await("the last one", () -> group.members().find("second").isPresent());
       assertThat(group.members().ids()).containsExactly("first", "second");
       tree.await(LONG);
+      await("the last one in the tree", () -> tree.children(path).contains("second"));
       assertThat(tree.children(path)).containsExactly("first", "second");
     }
   }
