@@ -43,7 +43,9 @@ run kill-rounds '20 rounds' 'tests core-server/system-tests "KillRoundsTest#lost
 run blackbox '5 minutes' 'tests core-server/system-tests HistoryJudgeTest; dev blackbox --minutes 5 --seed $seed'
 run torture '10 minutes' 'tests core-server/simulator CheckersTest; dev torture --seed $seed'
 run fuzz '5 minutes' 'tests core-server/server FuzzerTest; dev fuzz --minutes 5 --seed $seed'
-run adversary '30 minutes' 'rejects "waited too long" dev adversary --freeze; dev adversary --minutes 30 --seed $seed'
+run adversary '30 minutes' '
+  rejects "waited too long.*attack=the freeze" dev adversary --freeze
+  dev adversary --minutes 30 --seed $seed'
 # These two have cases without protection, which must fail.
 run traffic 'six faults' 'dev traffic --sides quorate,unprotected'
 run rollouts 'ten applications' 'dev rollouts'

@@ -565,6 +565,19 @@ class RolloutTest extends EnsembleFixture {
   }
 
   @Test
+  void revertedRepair_bringsBackTheValueFromBeforeTheRollout() throws InterruptedException {
+    App a = app("a");
+    put("pool", "sixty").publish();
+    await("the rejection", () -> a.config.problem().isPresent());
+    end(pool("2").stages(QUICK), Outcome.RELEASED);
+    awaitValue(a, 2);
+
+    put("pool", "sixty").publish();
+
+    awaitValue(a, 1);
+  }
+
+  @Test
   void deletion_worksAfterAnotherOneWasUndoneToAnInvalidValue() throws InterruptedException {
     App a = app("a");
     put("pool", "sixty").publish();
