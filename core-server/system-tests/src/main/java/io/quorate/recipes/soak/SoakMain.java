@@ -152,8 +152,9 @@ public final class SoakMain {
     switch (fault) {
       case KILL_SERVER -> kill(2 + round % 2);
       case KILL_MAJORITY -> kill(2, 3);
-      case FREEZE_SERVER -> freeze(List.of(servers.pid(1 + round % 3)));
-      case FREEZE_SERVICES -> freeze(residents.stream().map(each -> each.program().pid()).toList());
+      case FREEZE_SERVER -> Signal.freeze(List.of(servers.pid(1 + round % 3)), FAULT);
+      case FREEZE_SERVICES ->
+          Signal.freeze(residents.stream().map(each -> each.program().pid()).toList(), FAULT);
       case KILL_SERVICE -> {
         deployed.program().close();
         deployed = startNext();
@@ -171,16 +172,6 @@ public final class SoakMain {
     pause(FAULT.toNanos());
     for (int id : ids) {
       servers.start(id);
-    }
-  }
-
-  private static void freeze(List<Long> pids) throws IOException, InterruptedException {
-    for (long pid : pids) {
-      Signal.STOP.send(pid);
-    }
-    pause(FAULT.toNanos());
-    for (long pid : pids) {
-      Signal.CONT.send(pid);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.quorate.server.adversary;
 
 import io.quorate.client.Consistency;
-import io.quorate.client.Deadline;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
@@ -107,7 +106,8 @@ public final class AdversaryMain implements Callable<Integer> {
       }
       warmUp(bystanders);
       if (freezes) {
-        freeze(servers.pid(1));
+        present = "the freeze";
+        Signal.freeze(List.of(servers.pid(1)), Duration.ofSeconds(3));
       } else {
         attack(servers, bystanders);
       }
@@ -136,14 +136,6 @@ public final class AdversaryMain implements Callable<Integer> {
     for (Bystander bystander : bystanders) {
       ServerProcesses.await("the warm-up", () -> bystander.count() >= WARM_UP_REQUESTS);
     }
-  }
-
-  private void freeze(long pid) throws IOException, InterruptedException {
-    present = "the freeze";
-    Signal.STOP.send(pid);
-    Deadline end = Deadline.after(Duration.ofSeconds(3), System::nanoTime);
-    ServerProcesses.await("the end of the freeze", end::hasPassed);
-    Signal.CONT.send(pid);
   }
 
   private void attack(ServerProcesses servers, List<Bystander> bystanders)

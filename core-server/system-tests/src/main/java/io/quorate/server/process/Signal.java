@@ -1,6 +1,9 @@
 package io.quorate.server.process;
 
+import io.quorate.client.Deadline;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 
 /** The POSIX signals that tests send to processes. */
 public enum Signal {
@@ -12,6 +15,19 @@ public enum Signal {
   TERM,
   /** Ends the process at once. */
   KILL;
+
+  /** Pauses the processes for some seconds, and returns when they run again. */
+  public static void freeze(List<Long> pids, Duration length)
+      throws IOException, InterruptedException {
+    for (long pid : pids) {
+      STOP.send(pid);
+    }
+    ServerProcesses.await(
+        "the end of the freeze", Deadline.after(length, System::nanoTime)::hasPassed);
+    for (long pid : pids) {
+      CONT.send(pid);
+    }
+  }
 
   /** Does nothing to a process that is gone. */
   public void send(long pid) throws IOException, InterruptedException {
