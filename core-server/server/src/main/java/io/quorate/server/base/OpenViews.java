@@ -58,18 +58,31 @@ public final class OpenViews {
 
   private void charge(Predicate<View> sees, long partBytes) {
     int oldest = views.size() - 1;
-    if (!sees.test(views.get(oldest))) {
+    if (!isSeenUpTo(oldest, sees)) {
       return;
     }
     for (int low = 0; low < oldest; ) {
       int middle = (low + oldest) >>> 1;
-      if (sees.test(views.get(middle))) {
+      if (isSeenUpTo(middle, sees)) {
         oldest = middle;
       } else {
         low = middle + 1;
       }
     }
     recent.merge(views.get(oldest).pin().generation(), partBytes, Long::sum);
+  }
+
+  /**
+   * Whether an open view at or before an index sees a part. A closed view must not be read, because
+   * the writer changes its pages in place.
+   */
+  private boolean isSeenUpTo(int index, Predicate<View> sees) {
+    for (int i = index; i >= 0; i--) {
+      if (!views.get(i).pin().isClosed()) {
+        return sees.test(views.get(i));
+      }
+    }
+    return false;
   }
 
   /** The parts that were retired since the newest pin are back in the current structure. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.WriteOp;
+import io.quorate.seeds.SeededTest;
+import io.quorate.server.base.Generations;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.TreeView;
 import java.util.ArrayList;
@@ -88,6 +90,51 @@ class OpenViewsTest {
     }
     views.forEach(StateView::close);
     assertThat(machine.views().retainedBytes()).isZero();
+  }
+
+  @Test
+  void writesAfterAViewWasClosed_succeedAlthoughTheyEmptyItsPages() {
+    write(create("/n0/first"));
+    StateView view = machine.view();
+    write(set("/n0"));
+    view.close();
+
+    write(new WriteOp.Delete("/n0/first", -1));
+    write(create("/n0/second"));
+    write(new WriteOp.Delete("/n0/second", -1));
+
+    assertThat(machine.views().retainedBytes()).isZero();
+  }
+
+  @SeededTest(100)
+  void closedViews_areNeverRead_andTheOpenOnesStillCount(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Generations generations = new Generations();
+    List<Generations.Pin> pins = new ArrayList<>();
+    int firstThatSees = random.nextInt(6);
+    for (int i = 0; i < 6; i++) {
+      Generations.Pin pin = generations.pin();
+      boolean sees = i >= firstThatSees;
+      pins.add(pin);
+      generations
+          .views()
+          .add(
+              pin,
+              (key, part) -> {
+                assertThat(pin.isClosed()).isFalse();
+                return sees;
+              });
+    }
+    pins.stream().filter(any -> random.nextBoolean()).forEach(Generations.Pin::close);
+
+    generations.views().retire(new byte[0], "part", 1);
+
+    List<Generations.Pin> seeing = pins.subList(firstThatSees, pins.size());
+    while (!seeing.stream().allMatch(Generations.Pin::isClosed)) {
+      assertThat(generations.views().retainedBytes()).isOne();
+      pins.get(random.nextInt(pins.size())).close();
+    }
+    assertThat(generations.views().retainedBytes()).isZero();
   }
 
   @Test
