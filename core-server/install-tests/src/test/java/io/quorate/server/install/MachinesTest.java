@@ -136,8 +136,8 @@ class MachinesTest {
         "n5",
         """
         useradd --system zookeeper; chown -R zookeeper zookeeper; mv zookeeper /var/lib
-        mkdir /etc/zookeeper
-        printf 'dataDir=/var/lib/zookeeper\\nclientPort=2181\\n' >/etc/zookeeper/zoo.cfg
+        mkdir -p /etc/zookeeper/conf
+        printf 'dataDir=/var/lib/zookeeper\\nclientPort=2181\\n' >/etc/zookeeper/conf/zoo.cfg
         apt-get install -y ./quorate.deb </dev/null
         install -D -m 644 -t /etc/systemd/system/quorate.service.d override.conf
         systemctl daemon-reload; systemctl enable --now quorate

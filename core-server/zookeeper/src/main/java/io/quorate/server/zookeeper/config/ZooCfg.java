@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
@@ -95,13 +96,14 @@ public final class ZooCfg {
     this.environment = environment;
     this.idWithoutFile = idWithoutFile;
     properties.forEach(
-        (name, value) -> {
-          if (name.startsWith(PROPERTY)) {
-            this.properties.put(name.substring(PROPERTY.length()), value.strip());
-          } else if (WITHOUT_PREFIX.contains(name)) {
-            this.properties.put(name, value.strip());
-          }
-        });
+        (name, value) -> keyOf(name).ifPresent(key -> this.properties.put(key, value.strip())));
+  }
+
+  /** Returns the setting for a system property, if the property is one of ZooKeeper. */
+  private static Optional<String> keyOf(String property) {
+    return property.startsWith(PROPERTY)
+        ? Optional.of(property.substring(PROPERTY.length()))
+        : Optional.of(property).filter(WITHOUT_PREFIX::contains);
   }
 
   /**
@@ -198,6 +200,7 @@ public final class ZooCfg {
     readOurs();
     ZooCfgSecurity.refuseMissingProtections(this, authenticatesPeers());
     servers.giveSecret();
+    problems.addAll(StartScripts.check(cfg.file(), this::isMissing));
     ServerConfig config =
         ConfigParser.of(cfg.file(), List.copyOf(given.values()), problems, environment);
     noteUnused();
@@ -217,6 +220,14 @@ public final class ZooCfg {
         servers.dynamicFile(config),
         Boolean.parseBoolean(
             cfg.values().getOrDefault(TIMES_TO_LIVE, properties.get(TIMES_TO_LIVE))));
+  }
+
+  /** Whether a system property of ZooKeeper has no value here. Those for its logging need none. */
+  private boolean isMissing(String property) {
+    return keyOf(property)
+        .filter(key -> !key.startsWith("log.") && !key.equals("root.logger"))
+        .filter(key -> !names().contains(key))
+        .isPresent();
   }
 
   private boolean authenticatesPeers() {

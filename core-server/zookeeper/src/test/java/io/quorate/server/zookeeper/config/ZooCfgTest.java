@@ -88,6 +88,43 @@ class ZooCfgTest {
     assertThat(read.namesAdminPort()).isEqualTo(needed);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "java.env, zookeeper.sessionRequireClientSASLAuth",
+    "java.env, zookeeper.DigestAuthenticationProvider.superDigest",
+    "zookeeper-env.sh, java.security.auth.login.config",
+    "zookeeper-env.sh, zookeeper.ssl.crl",
+    "environment, zookeeper.superUser",
+    "environment, zookeeper.enforce.auth.enabled",
+  })
+  void optionThatOnlyAStartScriptHas_isRefusedWithoutItsValue(String script, String option)
+      throws IOException {
+    Files.writeString(
+        directory.resolve(script),
+        "\nexport JVMFLAGS=\"-Dzookeeper.log.dir=/log -D" + option + "=hunter2\"");
+
+    assertThatThrownBy(() -> read("clientPort=2181\ndataDir=" + directory))
+        .hasMessageContaining(script + ":2: -D" + option)
+        .hasMessageNotContaining("hunter2");
+  }
+
+  @Test
+  void optionsOfAStartScript_areAcceptedIfRepeatedOrOnlyForLogging() throws IOException {
+    Files.writeString(
+        directory.resolve("java.env"),
+        """
+        # JVMFLAGS=-Dzookeeper.skipACL=yes
+        JVMFLAGS="-Xmx1g -Dzookeeper.log.dir=/log -DtickTime=1 -Dzookeeper.enforceQuota=true"
+        """);
+    String cfg = "clientPort=2181\ndataDir=" + directory + "\n";
+
+    assertThat(
+            List.of(
+                read(cfg + "enforceQuota=true"),
+                read(cfg, Map.of("zookeeper.enforceQuota", "true"))))
+        .allMatch(each -> each.config().zooKeeper().enforcesQuotas());
+  }
+
   @Test
   void hardQuotas_refuseOnlyIfAskedTo() throws IOException {
     String cfg = "clientPort=2181\ndataDir=" + directory + "\n";
