@@ -183,7 +183,7 @@ final class DemoShop implements AutoCloseable {
     releases
         .draft()
         .message("Import the configuration of the shop")
-        .put("application.yml", "db:\n  pool-size: 5\nlogging.level.root: debug\n".getBytes(UTF_8))
+        .put("application.yml", "db:\n  pool-size: 5\nlogging.level.root: info\n".getBytes(UTF_8))
         .put("application-prod.yml", "logging.level.root: warn\n".getBytes(UTF_8))
         .put("billing.properties", "invoice.due-days=30\n".getBytes(UTF_8))
         .put("storefront.yml", storefront.getBytes(UTF_8))
