@@ -2,7 +2,9 @@ package io.quorate.server.cli.server;
 
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigParser;
+import io.quorate.server.config.ConfigProblem;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.zookeeper.config.DynamicConfigFile;
@@ -66,12 +68,26 @@ final class ServerSource {
       @Nullable ZooKeeperVolume zooKeeper,
       ZooKeeperMembers members,
       boolean needsAdminPort,
-      @Nullable DynamicConfigFile dynamicFile) {}
+      @Nullable DynamicConfigFile dynamicFile,
+      List<ConfigProblem> lostOptions) {}
 
   /**
    * @param defaults further settings by their names, which need Quorate's own format
    */
   Found read(Environment environment, Map<String, String> defaults) throws IOException {
+    Found found = find(environment, defaults);
+    if (!found.lostOptions().isEmpty()) {
+      throw new ConfigException(found.lostOptions());
+    }
+    return found;
+  }
+
+  /** Reads the members again. A changed start script must not end a standby. */
+  ZooKeeperMembers readMembers(Environment environment) throws IOException {
+    return find(environment, Map.of()).members();
+  }
+
+  private Found find(Environment environment, Map<String, String> defaults) throws IOException {
     if (container) {
       return readContainer(new ZooImage(environment), defaults);
     }
@@ -92,7 +108,8 @@ final class ServerSource {
         null,
         ZooKeeperMembers.UNKNOWN,
         true,
-        null);
+        null,
+        List.of());
   }
 
   private static Found of(ZooCfg.Translated translated) {
@@ -102,7 +119,8 @@ final class ServerSource {
         new ZooKeeperVolume(translated.zooKeeperData(), translated.zooKeeperLog()),
         translated.members(),
         translated.namesAdminPort(),
-        translated.dynamicFile());
+        translated.dynamicFile(),
+        translated.lostOptions());
   }
 
   /** A container behaves like one of ZooKeeper, unless it has a list of servers in our format. */
@@ -128,7 +146,7 @@ final class ServerSource {
     volumes.requireOneHistory(config.dataDir());
     ContainerVolumes.requireAccess(volumes.data(), volumes.log());
     ZooKeeperVolume volume = new ZooKeeperVolume(volumes.data(), volumes.log());
-    return new Found(config, List.of(), volume, ZooKeeperMembers.UNKNOWN, true, null);
+    return new Found(config, List.of(), volume, ZooKeeperMembers.UNKNOWN, true, null, List.of());
   }
 
   /** Returns ZooKeeper's configuration of a container, with the directories in its volumes. */

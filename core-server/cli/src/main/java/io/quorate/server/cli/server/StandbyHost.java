@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /** Connects a {@link Standby} with the process of {@code quorate server}. */
 record StandbyHost(CliContext context, ServerSource source) implements Standby.Host {
@@ -41,7 +40,7 @@ record StandbyHost(CliContext context, ServerSource source) implements Standby.H
 
   @Override
   public ZooKeeperMembers readMembers() throws IOException {
-    return source.read(context.environment(), Map.of()).members();
+    return source.readMembers(context.environment());
   }
 
   /** Loading the classes of a server takes longer than the rest of a takeover. */

@@ -113,4 +113,18 @@ class SecurityCommandsTest {
     ZooCfgFiles.write(file, text + "quorate.peer.secret=known to the servers only\n");
     assertThat(CommandRun.of("", check).exitCode()).isZero();
   }
+
+  @Test
+  void server_refusesToLoseTheLoginsThatJavaEnvRequires() throws IOException {
+    Files.writeString(
+        directory.resolve("java.env"), "JVMFLAGS=-Dzookeeper.enforce.auth.enabled=true");
+    Path file =
+        ZooCfgFiles.write(directory.resolve("zoo.cfg"), "clientPort=2181\ndataDir=" + directory);
+
+    CommandRun refused =
+        CommandRun.of("", "server", "--zoo-cfg", file.toString(), "--check-config");
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCodes.CONFIG);
+    assertThat(refused.err()).contains("java.env:1", "SERVER_JVMFLAGS");
+  }
 }

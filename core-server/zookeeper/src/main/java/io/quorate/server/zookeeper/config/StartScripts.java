@@ -21,40 +21,41 @@ final class StartScripts {
   /** The last one is Debian's. */
   private static final List<String> NAMES = List.of("java.env", "zookeeper-env.sh", "environment");
 
-  private static final Pattern OPTION = Pattern.compile("-D([\\w.]+)=");
+  /** Also matches comments, in order to skip them. */
+  private static final Pattern OPTION = Pattern.compile("(?m)^[ \\t]*#.*|-D(?<name>[\\w.-]+)=");
 
   private StartScripts() {}
 
   /** Returns a problem for each system property in the scripts that the server would miss. */
   static List<ConfigProblem> check(Path zooCfg, Predicate<String> isMissing) {
+    return NAMES.stream()
+        .map(zooCfg::resolveSibling)
+        .filter(Files::isRegularFile)
+        .flatMap(script -> checkScript(script, isMissing).stream())
+        .toList();
+  }
+
+  private static List<ConfigProblem> checkScript(Path script, Predicate<String> isMissing) {
+    String text;
+    try {
+      text = Files.readString(script, ISO_8859_1);
+    } catch (IOException e) {
+      return ConfigException.ofFile(script, "a readable start script", e.toString()).problems();
+    }
     List<ConfigProblem> problems = new ArrayList<>();
-    for (String name : NAMES) {
-      Path script = zooCfg.resolveSibling(name);
-      int number = 0;
-      for (String line : linesOf(script)) {
-        number++;
-        Matcher option = OPTION.matcher(line.strip().startsWith("#") ? "" : line);
-        while (option.find()) {
-          if (isMissing.test(option.group(1))) {
-            problems.add(
-                new ConfigProblem(
-                    script.toString(),
-                    number,
-                    "-D" + option.group(1),
-                    "the same setting in zoo.cfg or in the variable SERVER_JVMFLAGS",
-                    "it only in this script, which Quorate does not run"));
-          }
-        }
+    for (Matcher option = OPTION.matcher(text); option.find(); ) {
+      String name = option.group("name");
+      if (name != null && isMissing.test(name)) {
+        problems.add(
+            new ConfigProblem(
+                script.toString(),
+                (int) text.substring(0, option.end()).lines().count(),
+                "-D" + name,
+                "this option in Quorate's environment variable SERVER_JVMFLAGS",
+                "it only in a script that Quorate does not run. Remove it there if the server does"
+                    + " not need it"));
       }
     }
     return problems;
-  }
-
-  private static List<String> linesOf(Path script) {
-    try {
-      return Files.isRegularFile(script) ? Files.readAllLines(script, ISO_8859_1) : List.of();
-    } catch (IOException e) {
-      throw ConfigException.ofFile(script, "a readable start script of ZooKeeper", e.toString());
-    }
   }
 }

@@ -79,6 +79,7 @@ public final class ZooCfg {
   private final String idWithoutFile;
 
   private final TreeMap<String, String> properties = new TreeMap<>();
+  private final Set<String> propertyNames;
   private final TreeSet<String> used = new TreeSet<>();
 
   /** The translated settings, by their names in Quorate. */
@@ -95,6 +96,7 @@ public final class ZooCfg {
     this.cfg = cfg;
     this.environment = environment;
     this.idWithoutFile = idWithoutFile;
+    propertyNames = properties.keySet();
     properties.forEach(
         (name, value) -> keyOf(name).ifPresent(key -> this.properties.put(key, value.strip())));
   }
@@ -115,6 +117,7 @@ public final class ZooCfg {
    * @param namesAdminPort whether the file sets the admin port
    * @param dynamicFile null unless the server has to rewrite one
    * @param allowsTimesToLive whether ZooKeeper would support znodes with a time to live
+   * @param lostOptions those that only a start script has; a server must not start without them
    */
   public record Translated(
       ServerConfig config,
@@ -124,9 +127,11 @@ public final class ZooCfg {
       ZooKeeperMembers members,
       boolean namesAdminPort,
       @Nullable DynamicConfigFile dynamicFile,
-      boolean allowsTimesToLive) {
+      boolean allowsTimesToLive,
+      List<ConfigProblem> lostOptions) {
     public Translated {
       notes = List.copyOf(notes);
+      lostOptions = List.copyOf(lostOptions);
     }
   }
 
@@ -140,7 +145,7 @@ public final class ZooCfg {
   }
 
   static Translated read(Path file, Map<String, String> properties, Environment environment) {
-    return new ZooCfg(fileAt(file), properties, environment, "").translate();
+    return new ZooCfg(fileAt(file), properties, environment, "").translate(file);
   }
 
   /** Reads the {@code zoo.cfg} of a container. Errors are those of {@link #read}. */
@@ -162,7 +167,7 @@ public final class ZooCfg {
   private static Translated read(ZooImage image, ZooCfgFile cfg) {
     ZooCfg translation = new ZooCfg(cfg, systemProperties(), image.environment(), image.id());
     image.checkVariables(translation.problems, translation.notes);
-    return translation.translate();
+    return translation.translate(image.file());
   }
 
   private static Map<String, String> systemProperties() {
@@ -181,7 +186,10 @@ public final class ZooCfg {
     }
   }
 
-  private Translated translate() {
+  /**
+   * @param file need not exist; the start scripts are beside it
+   */
+  private Translated translate(Path file) {
     Path dataDir = directory("dataDir");
     Path dataLogDir = cfg.get("dataLogDir") == null ? null : directory("dataLogDir");
     if (cfg.lineOf("dataLogDir") > 0) { // the image sets one for all its users
@@ -200,7 +208,6 @@ public final class ZooCfg {
     readOurs();
     ZooCfgSecurity.refuseMissingProtections(this, authenticatesPeers());
     servers.giveSecret();
-    problems.addAll(StartScripts.check(cfg.file(), this::isMissing));
     ServerConfig config =
         ConfigParser.of(cfg.file(), List.copyOf(given.values()), problems, environment);
     noteUnused();
@@ -219,13 +226,17 @@ public final class ZooCfg {
             || !environment.get(Environment.variableFor("admin.port")).isEmpty(),
         servers.dynamicFile(config),
         Boolean.parseBoolean(
-            cfg.values().getOrDefault(TIMES_TO_LIVE, properties.get(TIMES_TO_LIVE))));
+            cfg.values().getOrDefault(TIMES_TO_LIVE, properties.get(TIMES_TO_LIVE))),
+        StartScripts.check(file, this::isMissing));
   }
 
   /** Whether a system property of ZooKeeper has no value here. Those for its logging need none. */
   private boolean isMissing(String property) {
+    if (property.equals("java.security.krb5.conf") || property.equals("java.security.properties")) {
+      return !propertyNames.contains(property); // the JVM reads these, so zoo.cfg cannot set them
+    }
     return keyOf(property)
-        .filter(key -> !key.startsWith("log.") && !key.equals("root.logger"))
+        .filter(key -> !ZooCfgUnused.isForLogging(key))
         .filter(key -> !names().contains(key))
         .isPresent();
   }

@@ -5,6 +5,9 @@ import java.util.List;
 
 /** Explains why settings of ZooKeeper have no effect. */
 final class ZooCfgUnused {
+  private static final Group LOGGING =
+      unused("conf/logback.xml configures the log", "log.", "root.", "console.", "tracelog.");
+
   private static final String NOT_IN_FORCE = "IS NOT IN FORCE: ";
 
   /** Settings with the same explanation. The first group with the beginning of a name counts. */
@@ -165,7 +168,7 @@ final class ZooCfgUnused {
               "pathStats."),
           unused("there is no JMX", "jmx."),
           unused("long pauses of the JVM are always logged", "jvm.pause."),
-          unused("conf/logback.xml configures the log", "log.", "root.", "console.", "tracelog."),
+          LOGGING,
           unused(
               "it only concerns how ZooKeeper works inside",
               "bitHashCacheSize",
@@ -199,6 +202,10 @@ final class ZooCfgUnused {
               "watcherClean"));
 
   private ZooCfgUnused() {}
+
+  static boolean isForLogging(String name) {
+    return LOGGING.holds(name);
+  }
 
   /** Returns the explanation, to follow the name of a setting without its prefix. */
   static String why(String name) {

@@ -94,18 +94,21 @@ class ZooCfgTest {
     "java.env, zookeeper.DigestAuthenticationProvider.superDigest",
     "zookeeper-env.sh, java.security.auth.login.config",
     "zookeeper-env.sh, zookeeper.ssl.crl",
-    "environment, zookeeper.superUser",
+    "environment, zookeeper.superUser.kafka-admin",
+    "environment, java.security.krb5.conf",
     "environment, zookeeper.enforce.auth.enabled",
   })
-  void optionThatOnlyAStartScriptHas_isRefusedWithoutItsValue(String script, String option)
+  void optionThatOnlyAStartScriptHas_isReportedWithoutItsValue(String script, String option)
       throws IOException {
     Files.writeString(
         directory.resolve(script),
         "\nexport JVMFLAGS=\"-Dzookeeper.log.dir=/log -D" + option + "=hunter2\"");
 
-    assertThatThrownBy(() -> read("clientPort=2181\ndataDir=" + directory))
-        .hasMessageContaining(script + ":2: -D" + option)
-        .hasMessageNotContaining("hunter2");
+    assertThat(read("clientPort=2181\ndataDir=" + directory).lostOptions())
+        .singleElement()
+        .asString()
+        .contains(script + ":2: -D" + option)
+        .doesNotContain("hunter2");
   }
 
   @Test
@@ -122,7 +125,7 @@ class ZooCfgTest {
             List.of(
                 read(cfg + "enforceQuota=true"),
                 read(cfg, Map.of("zookeeper.enforceQuota", "true"))))
-        .allMatch(each -> each.config().zooKeeper().enforcesQuotas());
+        .allMatch(each -> each.lostOptions().isEmpty());
   }
 
   @Test

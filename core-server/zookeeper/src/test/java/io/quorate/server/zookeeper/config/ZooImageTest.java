@@ -52,6 +52,14 @@ class ZooImageTest {
   }
 
   @Test
+  void mountedStartScript_countsWithoutAZooCfg() throws IOException {
+    Files.writeString(
+        directory.resolve("java.env"), "JVMFLAGS=-Dzookeeper.enforce.auth.enabled=true");
+
+    assertThat(read().lostOptions()).hasSize(1);
+  }
+
+  @Test
   void backslashInADirectory_isNoEscape() {
     Path path = directory.resolve("all\\users");
 
