@@ -13,6 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +27,20 @@ class ZooImageTest {
       "ZOO_SERVERS=server.1=zoo1:2888:3888;2181  server.2=zoo2:2888:3888;2181\n"
           + "server.3=zoo3:2888:3888;2181";
 
+  private final Properties properties = (Properties) System.getProperties().clone();
+
   @TempDir private Path directory;
+
+  /** Other tests set these for the ZooKeeper servers that they run in this JVM. */
+  @BeforeEach
+  void hideZooKeeperProperties() {
+    System.getProperties().keySet().removeIf(name -> name.toString().startsWith("zookeeper."));
+  }
+
+  @AfterEach
+  void restoreProperties() {
+    System.getProperties().putAll(properties);
+  }
 
   private ZooCfg.Translated read(String... variables) {
     Map<String, String> all = new HashMap<>();
