@@ -21,7 +21,10 @@ class QueueContractTest extends RecipeContract {
 
   @Override
   Use use(QuorateClient client, String path, Runnable heard) {
-    return Use.ofGrant(Quorate.on(client).queue(path, Codec.TEXT).pollAsync(LONG), heard);
+    // The long run can need more than the default timeout to take all its items.
+    return Use.ofGrant(
+        Quorate.on(client).queue(path, Codec.TEXT).visibility(Duration.ofHours(1)).pollAsync(LONG),
+        heard);
   }
 
   @Override

@@ -56,6 +56,9 @@ abstract class RecipeContract extends EnsembleFixture {
   private static final int HERD = LONG_RUN ? 1_000 : 40;
   private static final int HERD_CLIENTS = 10;
 
+  /** Each waiter can list all others, so the whole herd would not queue within one timeout. */
+  private static final int HERD_BATCH = 100;
+
   /** The system property with the comma-separated traps to test. All are tested by default. */
   static final String ONLY = "quorate.traps";
 
@@ -803,6 +806,9 @@ abstract class RecipeContract extends EnsembleFixture {
     awaitZnodes(admin, path, znodesInEffect() + HERD_CLIENTS);
     while (waiting.size() < HERD) {
       waiting.add(begin(client, path));
+      if (waiting.size() % HERD_BATCH == 0) {
+        awaitNoMoreReads(proxy, client);
+      }
     }
     awaitNoMoreReads(proxy, client); // all have found their predecessor
     return waiting;
