@@ -63,6 +63,9 @@ class QueueTrapsTest extends EnsembleFixture {
           .start();
     }
 
+    // Each thousand items have their own timeout, so that the long run does not measure speed.
+    IntStream.rangeClosed(1, BACKLOG / 1_000)
+        .forEach(n -> await(n + " thousand items", () -> done.size() >= n * 1_000));
     await("an empty queue", () -> get(producer.sizesAsync()).equals(new QueueSizes(0, 0, 0, 0)));
 
     assertThat(done).hasSize(BACKLOG);
