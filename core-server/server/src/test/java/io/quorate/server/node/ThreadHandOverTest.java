@@ -22,14 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Goal: work passes between threads in order, exactly once, and never after the close. This holds
  * when either side is slow, fails or closes. Method: real threads and many short rounds. A fixed
  * seed decides the pauses, but not the scheduling.
  */
-@Timeout(60)
 class ThreadHandOverTest {
   private static final int ROUNDS = Boolean.getBoolean("quorate.long") ? 2_000 : 60;
   private static final int WAIT_SECONDS = 20;

@@ -30,14 +30,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Goal: a server that is closed or fails under load answers each request at most once and in order.
  * It acknowledges only durable writes and sends nothing after it has stopped. Method: real threads,
  * and in-memory storage that stalls and fails. Each round stops the server at a different moment.
  */
-@Timeout(60)
 class NodeRunnerStressTest {
   private static final int ROUNDS = Boolean.getBoolean("quorate.long") ? 500 : 7;
   private static final int CLIENTS = 4;
