@@ -49,6 +49,12 @@ public final class SoakMain {
       sweep.containers.interval = 5s
       """;
 
+  /**
+   * The caches of a restarted server fill within a round. With larger ones, its heap would measure
+   * the number of writes since its start. The planted leak does not fit into this budget.
+   */
+  private static final String SMALL_CACHES = "limits.memory.budget = 16MiB\n";
+
   private static final Duration ROUND = Duration.ofMinutes(3);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(250);
@@ -102,9 +108,10 @@ public final class SoakMain {
     ServerProcesses.killAllAtExit();
     Path directory = Files.createTempDirectory("quorate-soak");
     System.out.println("The logs and usage.txt are in " + directory);
+    String settings = leaks ? SETTINGS : SETTINGS + SMALL_CACHES;
     String problem;
     try (Installation installation =
-        new Installation(directory, JVM, SETTINGS, id -> ServerProcesses.LOOPBACK)) {
+        new Installation(directory, JVM, settings, id -> ServerProcesses.LOOPBACK)) {
       List<Usage.Series> growing = new SoakMain(installation, directory).run(length, leaks);
       problem =
           growing.isEmpty()
