@@ -22,7 +22,7 @@ final class StartScripts {
   private static final List<String> NAMES = List.of("java.env", "zookeeper-env.sh", "environment");
 
   /** Also matches comments, in order to skip them. */
-  private static final Pattern OPTION = Pattern.compile("(?m)^[ \\t]*#.*|-D(?<name>[\\w.-]+)=");
+  private static final Pattern OPTION = Pattern.compile("(?m)^[ \\t]*#.*|-D(?<name>[\\w.-]+)");
 
   private StartScripts() {}
 
