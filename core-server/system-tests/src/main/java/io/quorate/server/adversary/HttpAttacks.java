@@ -95,9 +95,10 @@ final class HttpAttacks {
         Map<String, Object> fields = new HashMap<>(usual);
         fields.put(field.getKey(), limitOf(operation, field.getValue()));
         byte[] request = bytesOf(operation.with(fields));
-        crowd.send(size(20, 1), i -> request);
-        if (!field.getKey().equals("waitMillis") && !field.getKey().equals("after")) {
-          crowd.read(1);
+        if (field.getKey().equals("waitMillis") || field.getKey().equals("after")) {
+          crowd.send(size(20, 1), i -> request);
+        } else {
+          crowd.sendAndRead(size(20, 1), request, 1);
         }
         crowd.close();
       }
@@ -302,8 +303,7 @@ final class HttpAttacks {
   private void leases() {
     int each = size(400, 20);
     String request = new String(bytesOf(call("createLease", "ttlMillis", 30_000)), UTF_8);
-    crowd.send(size(50, 10), i -> request.repeat(each).getBytes(UTF_8));
-    crowd.read(each);
+    crowd.sendAndRead(size(50, 10), request.repeat(each).getBytes(UTF_8), each);
     hold("with all leases");
   }
 
@@ -311,8 +311,7 @@ final class HttpAttacks {
     create(TARGET, null);
     for (String id : List.of("openReader", "publish")) {
       byte[] request = bytesOf(call(id, "dryRun", true, "waitMillis", 0));
-      crowd.send(size(2_000, 10), i -> request);
-      crowd.read(1);
+      crowd.sendAndRead(size(2_000, 10), request, 1);
       hold("after " + id);
     }
   }

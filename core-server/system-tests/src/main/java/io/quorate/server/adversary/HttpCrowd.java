@@ -34,10 +34,14 @@ final class HttpCrowd implements AutoCloseable {
     return call.header("Via", "1.1 adversary").bytes();
   }
 
-  /** Opens connections, and sends bytes on each of them. */
+  /** Opens connections that never read, and sends bytes on each of them. */
   void send(int count, IntFunction<byte[]> bytes) {
+    send(count, bytes, /* reads= */ false);
+  }
+
+  private void send(int count, IntFunction<byte[]> bytes, boolean reads) {
     for (int i = 0; i < count; i++) {
-      RawConnection connection = open();
+      RawConnection connection = open(reads);
       connections.add(connection);
       try {
         connection.send(bytes.apply(i));
@@ -47,10 +51,14 @@ final class HttpCrowd implements AutoCloseable {
     }
   }
 
-  private RawConnection open() {
+  private RawConnection open(boolean reads) {
     try {
       Socket socket = new Socket();
-      socket.setReceiveBufferSize(4 << 10); // unread answers must stay in the server
+      if (!reads) {
+        // This keeps unread answers in the server. A reader would stall with such a buffer:
+        // its window can stay below one segment, and Linux then waits up to two minutes.
+        socket.setReceiveBufferSize(4 << 10);
+      }
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
       return new RawConnection(socket);
     } catch (IOException e) {
@@ -58,9 +66,11 @@ final class HttpCrowd implements AutoCloseable {
     }
   }
 
-  /** Reads answers from each connection, unless the server closes it. */
-  void read(int answers) {
-    for (RawConnection connection : connections) {
+  /** Sends bytes on new connections. Then reads answers from each, unless the server closes it. */
+  void sendAndRead(int count, byte[] bytes, int answers) {
+    int first = connections.size();
+    send(count, i -> bytes, /* reads= */ true);
+    for (RawConnection connection : connections.subList(first, connections.size())) {
       try {
         for (int i = 0; i < answers; i++) {
           RawConnection.Answer answer = connection.read();
