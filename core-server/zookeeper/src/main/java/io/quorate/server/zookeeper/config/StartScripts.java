@@ -18,18 +18,20 @@ import java.util.regex.Pattern;
  * turn authentication on. Quorate does not run them, so it refuses to start without their settings.
  */
 final class StartScripts {
-  /** The last one is Debian's. */
-  private static final List<String> NAMES = List.of("java.env", "zookeeper-env.sh", "environment");
+  /** The last two are Debian's. */
+  private static final List<String> NAMES =
+      List.of("java.env", "zookeeper-env.sh", "environment", "../../default/zookeeper");
 
   /** Also matches comments, in order to skip them. */
-  private static final Pattern OPTION = Pattern.compile("(?m)^[ \\t]*#.*|-D(?<name>[\\w.-]+)");
+  private static final Pattern OPTION =
+      Pattern.compile("(?m)^[ \\t]*#.*|-D(?<name>[\\w.-]+)(?<sign>=)?");
 
   private StartScripts() {}
 
   /** Returns a problem for each system property in the scripts that the server would miss. */
   static List<ConfigProblem> check(Path zooCfg, Predicate<String> isMissing) {
     return NAMES.stream()
-        .map(zooCfg::resolveSibling)
+        .map(name -> zooCfg.resolveSibling(name).normalize())
         .filter(Files::isRegularFile)
         .flatMap(script -> checkScript(script, isMissing).stream())
         .toList();
@@ -45,7 +47,7 @@ final class StartScripts {
     List<ConfigProblem> problems = new ArrayList<>();
     for (Matcher option = OPTION.matcher(text); option.find(); ) {
       String name = option.group("name");
-      if (name != null && isMissing.test(name)) {
+      if (option.group("sign") != null && isMissing.test(name)) {
         problems.add(
             new ConfigProblem(
                 script.toString(),

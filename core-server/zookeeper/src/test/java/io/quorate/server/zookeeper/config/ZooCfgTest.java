@@ -112,11 +112,23 @@ class ZooCfgTest {
   }
 
   @Test
+  void optionInDebiansDefaults_isReported() throws IOException {
+    Path defaults = Files.createDirectory(directory.resolve("default")).resolve("zookeeper");
+    Files.writeString(defaults, "JAVA_OPTS=-Dzookeeper.enforce.auth.enabled=true");
+
+    assertThat(StartScripts.check(directory.resolve("zookeeper/conf/zoo.cfg"), name -> true))
+        .singleElement()
+        .asString()
+        .startsWith(defaults + ":1");
+  }
+
+  @Test
   void optionsOfAStartScript_areAcceptedIfRepeatedOrOnlyForLogging() throws IOException {
     Files.writeString(
         directory.resolve("java.env"),
         """
         # JVMFLAGS=-Dzookeeper.skipACL=yes
+        WITHOUT_VALUE=-Dreadonlymode.enabled
         JVMFLAGS="-Xmx1g -Dzookeeper.log.dir=/log -DtickTime=1 -Dzookeeper.enforceQuota=true"
         """);
     String cfg = "clientPort=2181\ndataDir=" + directory + "\n";
