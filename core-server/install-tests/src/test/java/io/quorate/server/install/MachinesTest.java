@@ -126,23 +126,43 @@ class MachinesTest {
   }
 
   @Test
-  void service_takesOverFromZooKeeper() throws IOException {
+  void service_takesOverFromZooKeeper_andKeepsItsDataThroughItsPurge() throws IOException {
     String page = "docs/operations/migrate-from-zookeeper.md";
     shell.write("override.conf", String.join("\n", Shell.block(page, "As a service")));
     shell.run(
         "scp -r quorate.deb override.conf %s/core-server/zookeeper/src/test/resources/zookeeper n5:"
             .formatted(Shell.REPOSITORY));
+    shell.run("scp \"$CACHE/zookeeper.deb\" n5:");
     on(
         "n5",
         """
-        useradd --system zookeeper; chown -R zookeeper zookeeper; mv zookeeper /var/lib
-        mkdir -p /etc/zookeeper/conf
-        printf 'dataDir=/var/lib/zookeeper\\nclientPort=2181\\n' >/etc/zookeeper/conf/zoo.cfg
         apt-get install -y ./quorate.deb </dev/null
+        dpkg --install --force-depends zookeeper.deb
+        # ZooKeeper's sample configuration uses /tmp, which the unit must not hide.
+        printf 'dataDir=/var/lib/zookeeper\\ndataLogDir=/tmp/zookeeper\\n' >>/etc/zookeeper/conf/zoo.cfg
+        mkdir -p /tmp/zookeeper/version-2; mv zookeeper/version-2/log.* /tmp/zookeeper/version-2
+        mv zookeeper/version-2 /var/lib/zookeeper; chown -R zookeeper /var/lib/zookeeper /tmp/zookeeper
         install -D -m 644 -t /etc/systemd/system/quorate.service.d override.conf
         systemctl daemon-reload; systemctl enable --now quorate
         """);
+    shell.await("ssh n5 systemctl is-failed quorate");
+    shell.await("ssh n5 journalctl -u quorate | grep 'apt purge zookeeper'");
+
+    on(
+        "n5",
+        """
+        echo quorate.data.dir=/var/lib/quorate-zk/data >>/etc/zookeeper/conf/zoo.cfg
+        systemctl start quorate
+        """);
     assertThat(shell.await("quorate get /a --connect n5")).isEqualTo("kept");
+
+    on(
+        "n5",
+        """
+        systemctl stop quorate; dpkg --purge zookeeper
+        test ! -e /var/lib/zookeeper
+        quorate check /var/lib/quorate-zk/data
+        """);
   }
 
   @Test

@@ -21,11 +21,14 @@ import io.quorate.server.kubernetes.StatefulSet;
 import io.quorate.server.kubernetes.StatefulSetReconciler;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
+import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.threads.Worker;
+import io.quorate.server.zookeeper.migration.DebianPackage;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -104,6 +107,7 @@ public final class ServerCommand implements Callable<Integer> {
     if (!settings.dns().isOn() && !settings.dns().services().isEmpty()) {
       output.warning("dns.services has no effect, because dns.port is off");
     }
+    checkDataDir(settings.dataDir());
     if (checkConfig) {
       checkFiles(settings);
       context.out().print(settings.toText());
@@ -131,6 +135,26 @@ public final class ServerCommand implements Callable<Integer> {
       run(ready, found, host, reconciler);
     }
     return ExitCodes.OK;
+  }
+
+  /** A server with data only warns, so that the installation of a package cannot keep it down. */
+  private void checkDataDir(Path dataDir) throws IOException {
+    if (!DebianPackage.purges(Path.of("/"), dataDir)) {
+      return;
+    }
+    String danger = "\"apt purge zookeeper\" would delete the data in " + dataDir;
+    if (!RealDisk.hasHistory(dataDir)) {
+      throw new CommandFailure(
+          ExitCodes.CONFIG,
+          danger
+              + ". Expected a data.dir outside /var/lib/zookeeper. In zoo.cfg, add"
+              + " quorate.data.dir=/var/lib/quorate-zk/data. See step 1 of"
+              + " docs/operations/migrate-from-zookeeper.md.");
+    }
+    output.warning(
+        danger
+            + ". Stop this server, move that directory out of /var/lib/zookeeper, and set data.dir"
+            + " (quorate.data.dir in zoo.cfg).");
   }
 
   /** Returns the result of {@link Standby#await}. */

@@ -7,6 +7,7 @@ import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.ConfigProblem;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.zookeeper.config.DynamicConfigFile;
 import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.config.ZooImage;
@@ -79,7 +80,31 @@ final class ServerSource {
     if (!found.lostOptions().isEmpty()) {
       throw new ConfigException(found.lostOptions());
     }
+    if (zooCfg != null && found.zooKeeper() != null) {
+      requireNoMissedData(found.zooKeeper().data(), found.config().dataDir());
+    }
     return found;
+  }
+
+  /** A server with its own {@code data.dir} could begin empty, although there is data. */
+  private static void requireNoMissedData(Path zooKeeperData, Path dataDir) {
+    Path usual = ZooCfg.defaultDataDir(zooKeeperData);
+    if (dataDir.normalize().equals(usual) || RealDisk.hasHistory(dataDir)) {
+      return;
+    }
+    if (!Files.isReadable(zooKeeperData)) {
+      throw new CommandFailure(
+          ExitCodes.CONFIG,
+          ("Expected a readable dataDir, but this process cannot read %s. Check its user, and"
+               + " PrivateTmp and ProtectHome of its unit. For a new server, create the directory.")
+              .formatted(zooKeeperData));
+    }
+    if (RealDisk.hasHistory(usual)) {
+      throw new CommandFailure(
+          ExitCodes.CONFIG,
+          "Expected the data of this server in %s, but found it in %s. Move it: mv -T %2$s %1$s"
+              .formatted(dataDir, usual));
+    }
   }
 
   /** Reads the members again. A changed start script must not end a standby. */

@@ -169,11 +169,11 @@ final class Comparison implements AutoCloseable {
       throw new ImportRequiredException(
           """
           Other servers have started without comparing their data with %s, which may have newer writes.
-          If no client has used them yet, stop them and move their directory "quorate" away.
+          If no client has used them yet, stop them and move their data.dir (here %3$s) away.
           Server %d needs files of ZooKeeper too, so replace its version-2 by a copy from another server.
           To join them and lose these writes, move %1$s away.\
           """
-              .formatted(volume.snapshots(), voters.get(0)));
+              .formatted(volume.snapshots(), voters.get(0), config.dataDir()));
     }
     fence(files, host);
     files.markImported();

@@ -170,6 +170,11 @@ public final class ZooCfg {
     return translation.translate(image.file());
   }
 
+  /** Returns the default of {@code data.dir} for ZooKeeper's {@code dataDir}. */
+  public static Path defaultDataDir(Path zooKeeperData) {
+    return zooKeeperData.resolve("quorate");
+  }
+
   private static Map<String, String> systemProperties() {
     Properties all = System.getProperties();
     return all.stringPropertyNames().stream()
@@ -195,7 +200,7 @@ public final class ZooCfg {
     if (cfg.lineOf("dataLogDir") > 0) { // the image sets one for all its users
       used.remove("dataLogDir");
     }
-    give("data.dir", dataDir.resolve("quorate").toString(), "dataDir");
+    give("data.dir", defaultDataDir(dataDir).toString(), "dataDir");
     ZooCfgServers servers = new ZooCfgServers(this, cfg, environment.hostName());
     servers.readId(dataDir, idWithoutFile);
     readClientPlace(servers.readPlaces());
