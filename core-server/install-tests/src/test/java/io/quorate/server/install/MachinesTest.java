@@ -142,6 +142,7 @@ class MachinesTest {
         printf 'dataDir=/var/lib/zookeeper\\ndataLogDir=/tmp/zookeeper\\n' >>/etc/zookeeper/conf/zoo.cfg
         mkdir -p /tmp/zookeeper/version-2; mv zookeeper/version-2/log.* /tmp/zookeeper/version-2
         mv zookeeper/version-2 /var/lib/zookeeper; chown -R zookeeper /var/lib/zookeeper /tmp/zookeeper
+        echo extendedTypesEnabled=true >>/etc/zookeeper/conf/zoo.cfg
         install -D -m 644 -t /etc/systemd/system/quorate.service.d override.conf
         systemctl daemon-reload; systemctl enable --now quorate
         """);
@@ -151,7 +152,7 @@ class MachinesTest {
     on(
         "n5",
         """
-        echo quorate.data.dir=/var/lib/quorate-zk/data >>/etc/zookeeper/conf/zoo.cfg
+        echo QUORATE_DATA_DIR=/var/lib/quorate-zk/data >/etc/default/quorate
         systemctl start quorate
         """);
     assertThat(shell.await("quorate get /a --connect n5")).isEqualTo("kept");
@@ -159,10 +160,13 @@ class MachinesTest {
     on(
         "n5",
         """
-        systemctl stop quorate; dpkg --purge zookeeper
+        set -a; . /etc/default/quorate
+        quorate hand-back --zoo-cfg /etc/zookeeper/conf/zoo.cfg --dry-run
+        systemctl stop quorate; dpkg --purge zookeeper; rm -r /tmp/zookeeper
         test ! -e /var/lib/zookeeper
-        quorate check /var/lib/quorate-zk/data
+        dpkg --install --force-depends zookeeper.deb; systemctl start quorate
         """);
+    assertThat(shell.await("quorate get /a --connect n5")).isEqualTo("kept");
   }
 
   @Test

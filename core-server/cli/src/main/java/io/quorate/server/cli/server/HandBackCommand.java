@@ -52,7 +52,7 @@ public final class HandBackCommand implements Callable<Integer> {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "The data directory of the Quorate server. Default: from zoo.cfg.")
+      description = "The data directory of the Quorate server. Default: its data.dir.")
   private @Nullable Path dataDir;
 
   @Option(

@@ -147,14 +147,14 @@ public final class ServerCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCodes.CONFIG,
           danger
-              + ". Expected a data.dir outside /var/lib/zookeeper. In zoo.cfg, add"
-              + " quorate.data.dir=/var/lib/quorate-zk/data. See step 1 of"
+              + ". Expected a data.dir outside /var/lib/zookeeper. Set the variable"
+              + " QUORATE_DATA_DIR=/var/lib/quorate-zk/data. See \"As a service\" in"
               + " docs/operations/migrate-from-zookeeper.md.");
     }
     output.warning(
         danger
-            + ". Stop this server, move that directory out of /var/lib/zookeeper, and set data.dir"
-            + " (quorate.data.dir in zoo.cfg).");
+            + ". Stop this server, move that directory out of /var/lib/zookeeper, and set"
+            + " QUORATE_DATA_DIR.");
   }
 
   /** Returns the result of {@link Standby#await}. */
