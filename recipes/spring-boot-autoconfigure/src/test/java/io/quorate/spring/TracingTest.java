@@ -14,6 +14,8 @@ import io.micrometer.tracing.brave.bridge.BraveCurrentTraceContext;
 import io.micrometer.tracing.brave.bridge.BraveTracer;
 import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
 import io.quorate.Quorate;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.lock.Acquirable;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import io.quorate.spring.SchedulerLockTest.Jobs;
@@ -79,6 +81,28 @@ class TracingTest {
     public Mono<?> locked(Runnable body, Mono<?> work) {
       body.run();
       return work;
+    }
+  }
+
+  /** With Brave's defaults, a pooled thread keeps the span of the thread that has created it. */
+  @Test
+  void hold_ignoresTheSpanOfTheCallbackThread(EmbeddedEnsemble ensemble) {
+    Spans spans = new Spans();
+    try (Tracing tracing = spans.tracing()) {
+      ObservationRegistry registry = spans.observations(tracing);
+      TraceContext foreign = tracing.tracer().newTrace().context();
+      Acquirable<? extends Grant> lock;
+      try (var scope = tracing.currentTraceContext().newScope(foreign)) {
+        var builder = ensemble.clientBuilder("traced").observations(registry);
+        lock = Quorate.on(ensemble.client(builder)).lock("/locks/async");
+        lock.acquireAsync(TIMEOUT).join().close();
+        spans.expect(ensemble, "quorate.lock.wait", "quorate.lock.hold");
+      }
+
+      Observation.createNotStarted("caller", registry)
+          .observe(() -> lock.acquireAsync(TIMEOUT).join().close());
+
+      spans.expect(ensemble, "caller", WAIT, HOLD);
     }
   }
 

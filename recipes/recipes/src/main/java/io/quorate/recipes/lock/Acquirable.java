@@ -104,7 +104,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
         request,
         client.spi().newSerialExecutor("an observation handler"),
         acquired -> {
-          observation.granted(kernelGrants(acquired));
+          observation.grantedInCallback(kernelGrants(acquired));
           if (!result.complete(acquired)) {
             giveBack(acquired);
           }

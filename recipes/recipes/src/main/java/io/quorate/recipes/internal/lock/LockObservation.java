@@ -29,6 +29,7 @@ public final class LockObservation {
   private static final Logger LOG = LoggerFactory.getLogger(LockObservation.class);
 
   private final ObservationRegistry registry;
+  private final @Nullable Observation caller;
   private final Observation wait;
   private final Observation hold;
   private final boolean mayWait;
@@ -43,6 +44,7 @@ public final class LockObservation {
   public LockObservation(
       ObservationRegistry registry, String type, List<String> paths, Duration timeout) {
     this.registry = registry;
+    this.caller = registry.getCurrentObservation();
     this.mayWait = timeout.compareTo(Duration.ZERO) > 0;
     this.wait = create(registry, "quorate.lock.wait", type, paths);
     this.hold = create(registry, "quorate.lock.hold", type, paths);
@@ -80,6 +82,16 @@ public final class LockObservation {
     logFailure(() -> hold.highCardinalityKeyValue("token", tokens).start());
     holding.set(true);
     follow(acquired);
+  }
+
+  /**
+   * As {@link #granted}, but not on the caller's thread. A tracer prefers the span of the current
+   * thread as the parent, and a pooled thread can have inherited the span of an earlier call.
+   */
+  public void grantedInCallback(List<AbstractGrant> acquired) {
+    try (Subscription scope = scope(caller)) {
+      granted(acquired);
+    }
   }
 
   /** Sets the grants that end the hold. This runs no handler, so any thread can call it. */
