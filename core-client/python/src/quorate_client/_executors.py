@@ -21,7 +21,7 @@ class ExecutorCalls:
         self._runtime = runtime
         self.awaits_all = False
         """Is False if the work may have left calls in the background on purpose. Then only cancelled ones count."""
-        self._awaited: dict[Future[Any], asyncio.Future[Any]] = {}
+        self._awaited: dict[Future[Any], asyncio.Future[Any] | None] = {}
         self._is_closed = False
         self._may_hold_the_grant = True
 
@@ -36,7 +36,11 @@ class ExecutorCalls:
     def close(self) -> list[Future[Any]]:
         """Returns the calls that the grant must outlast."""
         self._is_closed = True
-        calls = [call for call, awaited in self._awaited.copy().items() if self.awaits_all or awaited.cancelled()]
+        calls = [
+            call
+            for call, awaited in self._awaited.copy().items()
+            if self.awaits_all or (awaited is not None and awaited.cancelled())
+        ]
         self._may_hold_the_grant = bool(calls)
         return calls
 
@@ -54,17 +58,26 @@ def _wrap(loop: asyncio.AbstractEventLoop) -> None:
         owners = [each for each in _owners.get() if not each._is_closed]
         if not owners or func in (socket.getaddrinfo, socket.getnameinfo):
             return run(executor, func, *args)
-        if executor is None or isinstance(executor, ThreadPoolExecutor):
-            call: Future[Any] = Future()
-            awaited = run(executor, _work, owners, call, func, *args)
-            awaited.add_done_callback(lambda _: call.cancel())  # This ends only a call that has not begun.
-        else:
-            call = executor.submit(func, *args)
-            awaited = asyncio.wrap_future(call, loop=loop)
+        call: Future[Any] = Future()
+        awaited = None
         for each in owners:
-            each._awaited[call] = awaited
-            call.add_done_callback(each._awaited.pop)
-        return awaited
+            each._awaited[call] = None  # The call can begin, and the client can close, before the executor returns.
+        try:
+            if executor is None or isinstance(executor, ThreadPoolExecutor):
+                awaited = run(executor, _work, owners, call, func, *args)
+                awaited.add_done_callback(lambda _: call.cancel())  # This ends only a call that has not begun.
+            else:
+                submitted = executor.submit(func, *args)
+                submitted.add_done_callback(lambda _: call.cancel())
+                awaited = asyncio.wrap_future(submitted, loop=loop)
+            return awaited
+        except BaseException:
+            call.cancel()
+            raise
+        finally:
+            for each in owners:
+                each._awaited[call] = awaited
+                call.add_done_callback(each._awaited.pop)
 
     vars(loop).update(run_in_executor=run_in_executor, _quorate_observes=True)
 

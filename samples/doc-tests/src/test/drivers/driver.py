@@ -40,6 +40,15 @@ async def until(condition):
             return
 
 
+class SlowPool(ThreadPoolExecutor):
+    """Lets a call run for a while before `submit` returns."""
+
+    def submit(self, *arguments):
+        call = super().submit(*arguments)
+        time.sleep(0.5)
+        return call
+
+
 class Command:
     def __init__(self, name):
         self.name = name
@@ -103,9 +112,9 @@ class Command:
     async def execute(self, path, file, how):
         """Works in an executor until the file exists, and never asks the grant."""
         def work():
+            self.say("works")
             if how == "closing":
                 quorate.close()
-            self.say("works")
             while not os.path.exists(file):
                 time.sleep(0.01)
 
@@ -113,7 +122,8 @@ class Command:
             return await self.keep(quorate.election(path, lambda term: asyncio.to_thread(work)))
         async with quorate.lock(path):
             loop = asyncio.get_running_loop()
-            await (loop.run_in_executor(ThreadPoolExecutor(), work) if how == "pool" else asyncio.shield(asyncio.to_thread(work)))
+            pool = SlowPool() if how == "closing" else ThreadPoolExecutor()
+            await (asyncio.shield(asyncio.to_thread(work)) if how == "shielded" else loop.run_in_executor(pool, work))
 
     async def background(self, path):
         def work():
