@@ -137,7 +137,9 @@ public final class ServerCommand implements Callable<Integer> {
     return ExitCodes.OK;
   }
 
-  /** A server with data only warns, so that the installation of a package cannot keep it down. */
+  /**
+   * Refuses a directory that a purge would delete. A server with data must restart, so it warns.
+   */
   private void checkDataDir(Path dataDir) throws IOException {
     if (!DebianPackage.purges(Path.of("/"), dataDir)) {
       return;

@@ -22,7 +22,7 @@ final class StartScripts {
   private static final List<String> NAMES =
       List.of("java.env", "zookeeper-env.sh", "environment", "../../default/zookeeper");
 
-  /** Also matches comments, in order to skip them. */
+  /** Also matches comments, in order to skip them. A required sign would take quadratic time. */
   private static final Pattern OPTION =
       Pattern.compile("(?m)^[ \\t]*#.*|-D(?<name>[\\w.-]+)(?<sign>=)?");
 

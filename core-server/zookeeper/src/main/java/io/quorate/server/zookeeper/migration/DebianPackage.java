@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The package {@code zookeeper} of Debian and Ubuntu, which operators purge after a migration. */
+/** Debian's package {@code zookeeper}, which operators purge after a migration. */
 public final class DebianPackage {
   /** This script deletes {@link #DATA}. It stays after {@code apt remove}, until the purge. */
   private static final String PURGE_SCRIPT = "var/lib/dpkg/info/zookeeper.postrm";
