@@ -138,23 +138,32 @@ class MachinesTest {
         """
         apt-get install -y ./quorate.deb </dev/null
         dpkg --install --force-depends zookeeper.deb
-        # ZooKeeper's sample configuration uses /tmp, which the unit must not hide.
-        printf 'dataDir=/var/lib/zookeeper\\ndataLogDir=/tmp/zookeeper\\n' >>/etc/zookeeper/conf/zoo.cfg
-        mkdir -p /tmp/zookeeper/version-2; mv zookeeper/version-2/log.* /tmp/zookeeper/version-2
-        mv zookeeper/version-2 /var/lib/zookeeper; chown -R zookeeper /var/lib/zookeeper /tmp/zookeeper
+        # ZooKeeper's sample configuration uses /tmp, which the unit hides.
+        echo dataDir=/tmp/zookeeper >>/etc/zookeeper/conf/zoo.cfg
+        mv zookeeper /tmp; chown -R zookeeper /tmp/zookeeper
         echo extendedTypesEnabled=true >>/etc/zookeeper/conf/zoo.cfg
         install -D -m 644 -t /etc/systemd/system/quorate.service.d override.conf
         systemctl daemon-reload; systemctl enable --now quorate
         """);
-    shell.await("ssh n5 systemctl is-failed quorate");
-    shell.await("ssh n5 journalctl -u quorate | grep 'apt purge zookeeper'");
+    awaitRefusal("PrivateTmp");
+
+    on(
+        "n5",
+        """
+        mv /tmp/zookeeper/version-2 /var/lib/zookeeper; sed -i s,=/tmp/,=/var/lib/, /etc/zookeeper/conf/zoo.cfg
+        systemctl start quorate
+        """);
+    awaitRefusal("apt purge zookeeper");
 
     on(
         "n5",
         """
         echo QUORATE_DATA_DIR=/var/lib/quorate-zk/data >/etc/default/quorate
-        systemctl start quorate
+        chmod 644 /var/lib/zookeeper; systemctl start quorate
         """);
+    awaitRefusal("cannot read");
+
+    on("n5", "chmod 755 /var/lib/zookeeper; systemctl start quorate");
     assertThat(shell.await("quorate get /a --connect n5")).isEqualTo("kept");
 
     on(
@@ -162,11 +171,16 @@ class MachinesTest {
         """
         set -a; . /etc/default/quorate
         quorate hand-back --zoo-cfg /etc/zookeeper/conf/zoo.cfg --dry-run
-        systemctl stop quorate; dpkg --purge zookeeper; rm -r /tmp/zookeeper
+        systemctl stop quorate; dpkg --purge zookeeper
         test ! -e /var/lib/zookeeper
         dpkg --install --force-depends zookeeper.deb; systemctl start quorate
         """);
     assertThat(shell.await("quorate get /a --connect n5")).isEqualTo("kept");
+  }
+
+  private void awaitRefusal(String reason) {
+    shell.await("ssh n5 systemctl is-failed quorate");
+    shell.await("ssh n5 journalctl -u quorate | grep '%s'".formatted(reason));
   }
 
   @Test

@@ -21,14 +21,11 @@ import io.quorate.server.kubernetes.StatefulSet;
 import io.quorate.server.kubernetes.StatefulSetReconciler;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
-import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.threads.Worker;
-import io.quorate.server.zookeeper.migration.DebianPackage;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -97,7 +94,7 @@ public final class ServerCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ServerSource from = Objects.requireNonNullElseGet(source, ServerSource::new);
     StatefulSet pods = firstPod == null ? null : new StatefulSet(PeerAddress.parse(firstPod));
-    ServerSource.Found found = from.read(context.environment(), settingsOf(pods));
+    ServerSource.Found found = from.read(context.environment(), settingsOf(pods), output::warning);
     found.notes().forEach(output::warning);
     context
         .environment()
@@ -107,7 +104,6 @@ public final class ServerCommand implements Callable<Integer> {
     if (!settings.dns().isOn() && !settings.dns().services().isEmpty()) {
       output.warning("dns.services has no effect, because dns.port is off");
     }
-    checkDataDir(settings.dataDir());
     if (checkConfig) {
       checkFiles(settings);
       context.out().print(settings.toText());
@@ -128,35 +124,13 @@ public final class ServerCommand implements Callable<Integer> {
     ServerConfig ready = standBy(settings, found, host);
     while (ready == null && !context.stop().isRequested()) {
       output.info("ZooKeeper's members have changed, so the standby begins again");
-      found = from.read(context.environment(), Map.of());
+      found = from.read(context.environment(), Map.of(), output::warning);
       ready = standBy(found.config(), found, host);
     }
     if (ready != null) {
       run(ready, found, host, reconciler);
     }
     return ExitCodes.OK;
-  }
-
-  /**
-   * Refuses a directory that a purge would delete. A server with data must restart, so it warns.
-   */
-  private void checkDataDir(Path dataDir) throws IOException {
-    if (!DebianPackage.purges(Path.of("/"), dataDir)) {
-      return;
-    }
-    String danger = "\"apt purge zookeeper\" would delete the data in " + dataDir;
-    if (!RealDisk.hasHistory(dataDir)) {
-      throw new CommandFailure(
-          ExitCodes.CONFIG,
-          danger
-              + ". Expected a data.dir outside /var/lib/zookeeper. Set the variable"
-              + " QUORATE_DATA_DIR=/var/lib/quorate-zk/data. See \"As a service\" in"
-              + " docs/operations/migrate-from-zookeeper.md.");
-    }
-    output.warning(
-        danger
-            + ". Stop this server, move that directory out of /var/lib/zookeeper, and set"
-            + " QUORATE_DATA_DIR.");
   }
 
   /** Returns the result of {@link Standby#await}. */

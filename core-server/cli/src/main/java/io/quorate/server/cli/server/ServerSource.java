@@ -7,12 +7,12 @@ import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.ConfigProblem;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.zookeeper.config.DynamicConfigFile;
 import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.config.ZooImage;
 import io.quorate.server.zookeeper.config.ZooKeeperMembers;
 import io.quorate.server.zookeeper.migration.ContainerVolumes;
+import io.quorate.server.zookeeper.migration.HostDirectories;
 import io.quorate.server.zookeeper.migration.ZooKeeperData;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import java.io.IOException;
@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -75,36 +76,21 @@ final class ServerSource {
   /**
    * @param defaults further settings by their names, which need Quorate's own format
    */
-  Found read(Environment environment, Map<String, String> defaults) throws IOException {
+  Found read(Environment environment, Map<String, String> defaults, Consumer<String> warnings)
+      throws IOException {
     Found found = find(environment, defaults);
     if (!found.lostOptions().isEmpty()) {
       throw new ConfigException(found.lostOptions());
     }
-    if (zooCfg != null && found.zooKeeper() != null) {
-      requireNoMissedData(found.zooKeeper().data(), found.config().dataDir());
+    HostDirectories host = new HostDirectories(ROOT, found.config().dataDir());
+    if (found.zooKeeper() != null) {
+      host.requireNoHiddenData(found.zooKeeper());
+      if (!container) {
+        host.checkEmptyStart(found.zooKeeper(), warnings);
+      }
     }
+    host.requireSafetyFromPurge(warnings);
     return found;
-  }
-
-  /** A server with its own {@code data.dir} could begin empty, although there is data. */
-  private static void requireNoMissedData(Path zooKeeperData, Path dataDir) {
-    Path usual = ZooCfg.defaultDataDir(zooKeeperData);
-    if (dataDir.normalize().equals(usual) || RealDisk.hasHistory(dataDir)) {
-      return;
-    }
-    if (!Files.isReadable(zooKeeperData)) {
-      throw new CommandFailure(
-          ExitCodes.CONFIG,
-          ("Expected a readable dataDir, but this process cannot read %s. Check its user, and"
-               + " PrivateTmp and ProtectHome of its unit. For a new server, create the directory.")
-              .formatted(zooKeeperData));
-    }
-    if (RealDisk.hasHistory(usual)) {
-      throw new CommandFailure(
-          ExitCodes.CONFIG,
-          "Expected the data of this server in %s, but found it in %s. Move it: mv -T %2$s %1$s"
-              .formatted(dataDir, usual));
-    }
   }
 
   /** Reads the members again. A changed start script must not end a standby. */

@@ -446,8 +446,9 @@ class SuccessionTest {
 
   @Test
   void hostThatCannotBeFenced_refusesToStart() throws Exception {
-    Path file = Files.createFile(directory.resolve("file"));
-    rewrite(3, text -> text + "dataLogDir=" + file.resolve("log"));
+    Path log = Files.createDirectory(directory.resolve("log"));
+    Files.createFile(log.resolve("version-2"));
+    rewrite(3, text -> text + "dataLogDir=" + log);
 
     assertThat(run("server", "--zoo-cfg", zooCfg(3)).err())
         .contains("Make that directory writable");

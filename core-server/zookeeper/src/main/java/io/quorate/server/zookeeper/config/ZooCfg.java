@@ -170,11 +170,6 @@ public final class ZooCfg {
     return translation.translate(image.file());
   }
 
-  /** Returns the default of {@code data.dir} for ZooKeeper's {@code dataDir}. */
-  public static Path defaultDataDir(Path zooKeeperData) {
-    return zooKeeperData.resolve("quorate");
-  }
-
   private static Map<String, String> systemProperties() {
     Properties all = System.getProperties();
     return all.stringPropertyNames().stream()
@@ -200,7 +195,7 @@ public final class ZooCfg {
     if (cfg.lineOf("dataLogDir") > 0) { // the image sets one for all its users
       used.remove("dataLogDir");
     }
-    give("data.dir", defaultDataDir(dataDir).toString(), "dataDir");
+    give("data.dir", dataDir.resolve("quorate").toString(), "dataDir");
     ZooCfgServers servers = new ZooCfgServers(this, cfg, environment.hostName());
     servers.readId(dataDir, idWithoutFile);
     readClientPlace(servers.readPlaces());

@@ -1,21 +1,16 @@
 package io.quorate.server.zookeeper.migration;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.quorate.server.zookeeper.migration.DataSearch.OURS;
+import static io.quorate.server.zookeeper.migration.ZooKeeperFiles.VERSION_DIRECTORY;
 
 import io.quorate.server.storage.file.RealDisk;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,33 +29,15 @@ public final class ContainerVolumes {
           "zookeeper/data",
           "opt/zookeeper-3.4.13/data");
 
-  private static final String VERSION = ZooKeeperFiles.VERSION_DIRECTORY;
-  private static final String OURS = "quorate";
-
   /** How far below a mount a data directory can be. */
   private static final int DEPTH = 3;
-
-  /** Docker, podman and containerd give an anonymous volume a random name. */
-  private static final Pattern ANONYMOUS = Pattern.compile(".*/[0-9a-f]{64}(/_data)?");
-
-  private static final Pattern OF_THE_SYSTEM = Pattern.compile("/|/(proc|sys|dev)(/.*)?");
-  private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
   private final Path root;
 
   /** Tells for each mount whether it is an anonymous volume. */
   private final TreeMap<Path, Boolean> mounts = new TreeMap<>();
 
-  private final List<Path> withSnapshots = new ArrayList<>();
-  private final List<Path> withLogs = new ArrayList<>();
-
-  /** Their directory {@code version-2} has neither snapshots nor logs. */
-  private final List<Path> withoutFiles = new ArrayList<>();
-
-  /** Their directory {@code quorate} has a history. */
-  private final List<Path> homes = new ArrayList<>();
-
-  private final List<Path> unreadable = new ArrayList<>();
+  private final DataSearch seen = new DataSearch();
 
   private ContainerVolumes(Path root) {
     this.root = root;
@@ -114,10 +91,10 @@ public final class ContainerVolumes {
     ContainerVolumes volumes = new ContainerVolumes(root);
     Path usual = data == null ? root.resolve("data") : data;
     Path usualLog = log == null ? root.resolve("datalog") : log;
-    volumes.visit(usual, 0);
+    volumes.seen.visit(usual, 0);
     // The chart mounts a volume of Bitnami's chart at /data.
-    volumes.visit(usual.resolve("data"), 0);
-    volumes.visit(usualLog, 0);
+    volumes.seen.visit(usual.resolve("data"), 0);
+    volumes.seen.visit(usualLog, 0);
     if (data == null) {
       volumes.visitAll();
     }
@@ -137,7 +114,9 @@ public final class ContainerVolumes {
     }
     ContainerVolumes volumes = new ContainerVolumes(root);
     volumes.visitAll();
-    List<Path> found = volumes.withSnapshots.isEmpty() ? volumes.withLogs : volumes.withSnapshots;
+    volumes.requireCompleteSearch();
+    List<Path> found =
+        volumes.seen.withSnapshots.isEmpty() ? volumes.seen.withLogs : volumes.seen.withSnapshots;
     if (!found.isEmpty()) {
       throw new ImportRequiredException(
           """
@@ -150,14 +129,12 @@ public final class ContainerVolumes {
 
   /** Refuses directories of ZooKeeper that the user of this process could not take over. */
   public static void requireAccess(Path data, Path log) throws IOException {
-    ContainerVolumes volumes = new ContainerVolumes(data);
-    volumes.visit(data, 0);
-    volumes.visit(log, 0);
-    if (!volumes.unreadable.isEmpty()) {
-      throw noAccess("read", volumes.unreadable.get(0), "");
+    List<Path> unreadable = DataSearch.of(data, log).unreadable;
+    if (!unreadable.isEmpty()) {
+      throw noAccess("read", unreadable.get(0), "");
     }
     if (!new ZooKeeperDirectories(data, log).isWritable()) {
-      throw noAccess("write to", log.resolve(VERSION), "");
+      throw noAccess("write to", log.resolve(VERSION_DIRECTORY), "");
     }
   }
 
@@ -177,143 +154,67 @@ public final class ContainerVolumes {
   }
 
   private void visitAll() throws IOException {
-    Path table = root.resolve("proc/self/mountinfo");
-    String text = Files.exists(table) ? new String(Files.readAllBytes(table), UTF_8) : "";
-    for (String line : text.lines().toList()) {
-      String[] fields = line.split(" ", -1);
-      String point =
-          ESCAPE
-              .matcher(fields[4])
-              .replaceAll(
-                  octal ->
-                      Matcher.quoteReplacement(
-                          Character.toString(Integer.parseInt(octal.group(1), 8))));
-      if (!OF_THE_SYSTEM.matcher(point).matches()) {
-        mounts.put(root.resolve(point.substring(1)), ANONYMOUS.matcher(fields[3]).matches());
-      }
+    for (Mount mount : Mount.all(root)) {
+      mounts.put(mount.point(), mount.isAnonymousVolume());
     }
     for (String each : OF_OTHER_IMAGES) {
-      visit(root.resolve(each).resolve("..").normalize(), 1);
+      seen.visit(root.resolve(each).resolve("..").normalize(), 1);
     }
     for (Path each : mounts.keySet()) {
-      visit(each, DEPTH);
+      seen.visit(each, DEPTH);
     }
   }
 
-  private void visit(Path directory, int depth) throws IOException {
-    for (Path child : directoriesIn(directory)) {
-      String name = String.valueOf(child.getFileName());
-      try {
-        if (name.equals(VERSION)) {
-          classify(directory);
-        } else if (name.equals(OURS) && RealDisk.hasHistory(child)) {
-          add(homes, directory);
-        } else if (name.equals(OURS)) {
-          if (!Files.isReadable(child)) {
-            unreadable.add(child);
-          }
-        } else if (depth > 0 && !name.startsWith(".") && !name.equals("lost+found")) {
-          visit(child, depth - 1);
-        }
-      } catch (FileSystemException e) {
-        unreadable.add(child);
-      }
-    }
-  }
-
-  /** {@link Files#isDirectory} would make a directory without permissions look like a file. */
-  private List<Path> directoriesIn(Path directory) throws IOException {
-    List<Path> found = new ArrayList<>();
-    if (isDirectory(directory)) {
-      try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
-        for (Path child : children) {
-          if (isDirectory(child)) {
-            found.add(child);
-          }
-        }
-      } catch (FileSystemException e) {
-        unreadable.add(directory);
-      }
-    }
-    found.sort(null);
-    return found;
-  }
-
-  private boolean isDirectory(Path path) throws IOException {
-    try {
-      return Files.readAttributes(path, BasicFileAttributes.class).isDirectory();
-    } catch (FileSystemException e) {
-      // A link can point to a volume that is not mounted.
-      if (!(e instanceof NoSuchFileException)
-          || (path.endsWith(VERSION) && Files.isSymbolicLink(path))) {
-        unreadable.add(path);
-      }
-      return false;
-    }
-  }
-
-  private void classify(Path directory) throws IOException {
-    ZooKeeperFiles files = ZooKeeperFiles.find(directory, directory);
-    if (files.isEmpty()) {
-      add(withoutFiles, directory);
-    }
-    if (!files.snapshots().isEmpty()) {
-      add(withSnapshots, directory);
-    }
-    if (!files.logs().isEmpty()) {
-      add(withLogs, directory);
-    }
-  }
-
-  /** One directory can be visible under several paths. */
-  private static void add(List<Path> directories, Path directory) throws IOException {
-    for (Path each : directories) {
-      if (Files.isSameFile(each, directory)) {
-        return;
-      }
-    }
-    directories.add(directory);
-  }
-
-  private Found choose(Path usual, Path usualLog, boolean logIsGiven) throws IOException {
-    boolean hasData = !withSnapshots.isEmpty() || !withLogs.isEmpty();
-    for (Path each : unreadable) {
-      if (each.endsWith(VERSION)
-          || (homes.isEmpty() && (withSnapshots.isEmpty() || withLogs.isEmpty()))) {
+  /** Refuses an unreadable directory, unless the data is clearly elsewhere. */
+  private void requireCompleteSearch() throws IOException {
+    for (Path each : seen.unreadable) {
+      if (each.endsWith(VERSION_DIRECTORY)
+          || (seen.homes.isEmpty() && (seen.withSnapshots.isEmpty() || seen.withLogs.isEmpty()))) {
         throw noAccess("read", each, ".\nIf the data is elsewhere, name its place in ZOO_DATA_DIR");
       }
     }
-    if (!hasData) {
-      Path home = homes.contains(usual) ? usual : homes.isEmpty() ? newHome(usual) : only(homes);
+  }
+
+  private Found choose(Path usual, Path usualLog, boolean logIsGiven) throws IOException {
+    requireCompleteSearch();
+    if (!seen.hasData()) {
+      Path home =
+          seen.homes.contains(usual)
+              ? usual
+              : seen.homes.isEmpty() ? newHome(usual) : only(seen.homes);
       return new Found(home.resolve(OURS), home, usualLog, null);
     }
     ignoreCopies();
-    Path log = logIsGiven ? usualLog : withLogs.isEmpty() ? null : only(withLogs);
+    Path log = logIsGiven ? usualLog : seen.withLogs.isEmpty() ? null : only(seen.withLogs);
     Path data;
-    if (!withSnapshots.isEmpty()) {
-      data = only(withSnapshots);
-    } else if (!withoutFiles.isEmpty()) { // ZooKeeper 3.4 begins without a snapshot
-      data = only(withoutFiles);
+    if (!seen.withSnapshots.isEmpty()) {
+      data = only(seen.withSnapshots);
+    } else if (!seen.withoutFiles.isEmpty()) { // ZooKeeper 3.4 begins without a snapshot
+      data = only(seen.withoutFiles);
     } else {
-      data = withLogs.contains(usualLog) ? usual : only(withLogs);
+      data = seen.withLogs.contains(usualLog) ? usual : only(seen.withLogs);
     }
     if (log == null) {
-      log = !withoutFiles.isEmpty() ? only(withoutFiles) : data.equals(usual) ? usualLog : data;
+      log =
+          !seen.withoutFiles.isEmpty()
+              ? only(seen.withoutFiles)
+              : data.equals(usual) ? usualLog : data;
     }
     Path home = data.startsWith(usual) ? usual : data;
-    Path other = homes.isEmpty() || homes.contains(home) ? null : homes.get(0).resolve(OURS);
+    Path other =
+        seen.homes.isEmpty() || seen.homes.contains(home) ? null : seen.homes.get(0).resolve(OURS);
     return new Found(home.resolve(OURS), data, log, other);
   }
 
   /** After the import, a backup or an export on a volume must not prevent a restart. */
   private void ignoreCopies() {
-    List<Path> copies = new ArrayList<>(withSnapshots);
-    for (Path home : homes) {
+    List<Path> copies = new ArrayList<>(seen.withSnapshots);
+    for (Path home : seen.homes) {
       copies.removeAll(List.of(home, home.resolve("data")));
     }
-    if (copies.size() < withSnapshots.size()) {
-      withSnapshots.removeAll(copies);
-      withLogs.removeAll(copies);
+    if (copies.size() < seen.withSnapshots.size()) {
+      seen.withSnapshots.removeAll(copies);
+      seen.withLogs.removeAll(copies);
     }
   }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param log ZooKeeper's {@code dataLogDir}; null if it has none
  */
 public record ZooKeeperVolume(Path data, @Nullable Path log) {
-  private Path logDirectory() {
+  Path logDirectory() {
     return log == null ? data : log;
   }
 

@@ -179,5 +179,8 @@ class ContainerVolumesTest {
     Files.createSymbolicLink(path, path);
 
     assertThatThrownBy(this::search).hasMessageContainingAll("cannot read " + path, "user: ");
+    assertThatThrownBy(
+            () -> ContainerVolumes.requireNoData(root, root.resolve("other"), root.resolve("new")))
+        .hasMessageContaining("cannot read " + path);
   }
 }

@@ -1,0 +1,80 @@
+package io.quorate.server.zookeeper.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.quorate.server.base.Progress;
+import io.quorate.server.config.ConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HostDirectoriesTest {
+  @TempDir Path root;
+
+  private final List<String> warnings = new ArrayList<>();
+
+  @ParameterizedTest
+  @CsvSource({
+    "var/lib/zookeeper, true",
+    "var/lib/zookeeper/quorate, true",
+    "var/lib/missing/../zookeeper/quorate, true",
+    "link/quorate, true",
+    "var/lib/zookeeper/other-disk/quorate, false",
+    "var/lib/zookeeper-2/quorate, false"
+  })
+  void placeThatAPurgeDeletes_isRefused(String directory, boolean isDeleted) throws IOException {
+    Path data = Files.createDirectories(root.resolve("var/lib/zookeeper/data"));
+    Files.createSymbolicLink(root.resolve("link"), data);
+    Files.createSymbolicLink(
+        data.resolveSibling("other-disk"), Files.createDirectory(root.resolve("disk")));
+    HostDirectories host = new HostDirectories(root, root.resolve(directory));
+    host.requireSafetyFromPurge(warnings::add);
+
+    installZooKeeper();
+
+    ConfigException refusal =
+        catchThrowableOfType(
+            ConfigException.class, () -> host.requireSafetyFromPurge(warnings::add));
+    assertThat(refusal != null).isEqualTo(isDeleted);
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void serverWithData_onlyWarnsOfThePurge() throws IOException {
+    installZooKeeper();
+    Path dataDir = root.resolve("var/lib/zookeeper/quorate");
+    new ZooKeeperVolume(Path.of("src/test/resources/zookeeper"), null)
+        .importInto(dataDir, false, remark -> {}, Progress.NONE);
+
+    new HostDirectories(root, dataDir).requireSafetyFromPurge(warnings::add);
+
+    assertThat(warnings).singleElement().asString().contains("would delete the data in " + dataDir);
+  }
+
+  @Test
+  void directoryBehindAPrivateTmp_isNotTakenForNew() throws IOException {
+    ZooKeeperVolume volume = new ZooKeeperVolume(root.resolve("tmp/zookeeper"), null);
+    HostDirectories host = new HostDirectories(root, volume.data().resolve("quorate"));
+    host.checkEmptyStart(volume, warnings::add);
+
+    Files.writeString(
+        Files.createDirectories(root.resolve("proc/self")).resolve("mountinfo"),
+        "9 8 254:1 /tmp/systemd-private-0a-quorate.service-x/tmp /tmp rw - ext4 /dev/vda rw\n");
+
+    assertThatThrownBy(() -> host.checkEmptyStart(volume, warnings::add))
+        .hasMessageContaining("PrivateTmp");
+  }
+
+  private void installZooKeeper() throws IOException {
+    Path scripts = Files.createDirectories(root.resolve("var/lib/dpkg/info"));
+    Files.createFile(scripts.resolve("zookeeper.postrm"));
+  }
+}
