@@ -3,11 +3,14 @@
 import asyncio
 import socket
 import threading
+import weakref
 from collections.abc import Callable
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from contextvars import ContextVar
+from functools import partial
 from typing import Any
 
+from ._errors import GrantLostError
 from ._runtime import Runtime
 
 _owners: ContextVar[tuple["ExecutorCalls", ...]] = ContextVar("quorate_executor_calls", default=())
@@ -21,6 +24,8 @@ class ExecutorCalls:
         self._runtime = runtime
         self.awaits_all = False
         """Is False if the work may have left calls in the background on purpose. Then only cancelled ones count."""
+        self.is_in_block = False
+        """Is True during the block of a lock, which can run on after its client has closed."""
         self._awaited: dict[Future[Any], asyncio.Future[Any] | None] = {}
         self._is_closed = False
         self._may_hold_the_grant = True
@@ -28,7 +33,7 @@ class ExecutorCalls:
     def observe(self, loop: asyncio.AbstractEventLoop) -> None:
         """Records the calls of the present task, and of the tasks that it starts."""
         _wrap(loop)
-        _owners.set((*(each for each in _owners.get() if not each._is_closed and each is not self), self))
+        _owners.set((*(each for each in _active_owners() if each is not self), self))
 
     def include_this_thread(self) -> bool:
         return self._may_hold_the_grant and self in getattr(_thread, "owners", ())
@@ -49,13 +54,17 @@ def waits_for_this_thread(runtime: Runtime) -> bool:
     return any(each._runtime is runtime and each._may_hold_the_grant for each in getattr(_thread, "owners", ()))
 
 
+def _active_owners() -> list[ExecutorCalls]:
+    return [each for each in _owners.get() if each.is_in_block or not each._is_closed]
+
+
 def _wrap(loop: asyncio.AbstractEventLoop) -> None:
     if hasattr(loop, "_quorate_observes"):
         return
     run = loop.run_in_executor
 
     def run_in_executor(executor: Executor | None, func: Callable[..., Any], *args: Any) -> asyncio.Future[Any]:
-        owners = [each for each in _owners.get() if not each._is_closed]
+        owners = _active_owners()
         if not owners or func in (socket.getaddrinfo, socket.getnameinfo):
             return run(executor, func, *args)
         call: Future[Any] = Future()
@@ -63,8 +72,12 @@ def _wrap(loop: asyncio.AbstractEventLoop) -> None:
         for each in owners:
             each._awaited[call] = None  # The call can begin, and the client can close, before the executor returns.
         try:
+            if any(each._is_closed and each.is_in_block for each in owners):
+                raise GrantLostError("The client was closed, so its lock cannot protect a new call in an executor.")
             if executor is None or isinstance(executor, ThreadPoolExecutor):
-                awaited = run(executor, _work, owners, call, func, *args)
+                work = partial(_work, owners, call, func, *args)
+                weakref.finalize(work, call.cancel)  # The executor can drop the call after the loop has closed.
+                awaited = run(executor, work)
                 awaited.add_done_callback(lambda _: call.cancel())  # This ends only a call that has not begun.
             else:
                 submitted = executor.submit(func, *args)

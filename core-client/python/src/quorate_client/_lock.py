@@ -290,6 +290,7 @@ class Lock:
         except BaseException:
             block.end()
             raise
+        grant._calls.is_in_block = True
         grant._calls.observe(asyncio.get_running_loop())
         # A timeout tells its own cancellation from that of others.
         self._scope = scope = await asyncio.timeout(None).__aenter__()
@@ -322,6 +323,7 @@ class Lock:
         block, grant = self._holder
         self._is_open_in = None
         loss = grant._problem()
+        grant._calls.is_in_block = False
         grant._calls.awaits_all = kind is not None
         grant._was_cancelled = kind is not None and (loss is not None or issubclass(kind, CANCELLATIONS))
         try:

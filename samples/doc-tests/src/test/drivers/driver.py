@@ -10,7 +10,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import yaml
-from quorate_client import Fence, Quorate
+from quorate_client import Fence, GrantLostError, Quorate
 
 THREADS = sys.argv[1] == "threads"
 quorate, health, jobs, stopped, tasks = None, "UP", {}, set(), {}
@@ -124,6 +124,27 @@ class Command:
             loop = asyncio.get_running_loop()
             pool = SlowPool() if how == "closing" else ThreadPoolExecutor()
             await (asyncio.shield(asyncio.to_thread(work)) if how == "shielded" else loop.run_in_executor(pool, work))
+
+    async def late(self, path):
+        async with quorate.lock(path):
+            ThreadPoolExecutor().submit(quorate.close).result()  # No cancellation arrives while the loop is blocked.
+            try:
+                asyncio.get_running_loop().run_in_executor(None, self.say, "works")
+            except GrantLostError:
+                self.say("refused")
+
+    async def drop(self, path):
+        async def fail():
+            async with quorate.lock(path):
+                asyncio.get_running_loop().run_in_executor(pool, self.say, "works")
+                raise ValueError
+
+        pool, dropped = ThreadPoolExecutor(1), threading.Event()
+        pool.submit(dropped.wait)
+        with contextlib.suppress(ValueError):
+            asyncio.run(fail())
+        pool.shutdown(wait=False, cancel_futures=True)
+        dropped.set()
 
     async def background(self, path):
         def work():

@@ -351,6 +351,16 @@ class LibrariesTest {
   }
 
   @Test
+  void blockOfAClosedClient_beginsNoCallInAnExecutor() throws Exception {
+    drivers.only("asyncio").send("a late @").await("a refused").await("a failed GrantLostError");
+  }
+
+  @Test
+  void callThatItsExecutorDrops_keepsNoGrant() throws Exception {
+    acquire(drivers.only("threads").run("drop @")).forEach(Grant::close);
+  }
+
+  @Test
   void workerThatOutlivesItsBlock_canTakeTheLockItself() throws Exception {
     drivers.only("asyncio").send("a background @").await("a granted").await("a ended");
   }
