@@ -115,12 +115,13 @@ public final class ContainerVolumes {
     ContainerVolumes volumes = new ContainerVolumes(root);
     volumes.visitAll();
     volumes.requireCompleteSearch();
-    List<Path> found =
-        volumes.seen.withSnapshots.isEmpty() ? volumes.seen.withLogs : volumes.seen.withSnapshots;
+    List<Path> found = new ArrayList<>(volumes.seen.withSnapshots);
+    found.addAll(volumes.seen.withLogs);
+    found.addAll(volumes.seen.homes);
     if (!found.isEmpty()) {
       throw new ImportRequiredException(
           """
-          %s contains data of ZooKeeper, but the zoo.cfg names %s, which has none.
+          %s contains data of a server, but the zoo.cfg names %s, which has none.
           Correct dataDir and dataLogDir. To begin without that data, set ZOO_DATA_DIR=%2$s\
           """
               .formatted(found.get(0), named));
@@ -182,7 +183,8 @@ public final class ContainerVolumes {
           seen.homes.contains(usual)
               ? usual
               : seen.homes.isEmpty() ? newHome(usual) : only(seen.homes);
-      return new Found(home.resolve(OURS), home, usualLog, null);
+      Path data = seen.withoutFiles.contains(home.resolve("data")) ? home.resolve("data") : home;
+      return new Found(home.resolve(OURS), data, usualLog, null);
     }
     ignoreCopies();
     Path log = logIsGiven ? usualLog : seen.withLogs.isEmpty() ? null : only(seen.withLogs);

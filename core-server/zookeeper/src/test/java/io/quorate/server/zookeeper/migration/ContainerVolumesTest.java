@@ -170,6 +170,24 @@ class ContainerVolumesTest {
         .hasMessageContaining("apache-zookeeper");
   }
 
+  @Test
+  void zooCfgThatMissesOurOwnData_isRefused() throws IOException {
+    writeHistory(root.resolve("data/quorate"));
+    Path named = root.resolve("other");
+
+    assertThatThrownBy(() -> ContainerVolumes.requireNoData(root, named, named.resolve("quorate")))
+        .hasMessageContaining(root.resolve("data") + " contains data");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"data", "data/data"})
+  void dataDirWithoutASnapshot_isFound(String name) throws IOException {
+    write(name);
+
+    assertThat(search().data()).isEqualTo(root.resolve(name));
+    assertThat(search().dataDir()).isEqualTo(root.resolve("data/quorate"));
+  }
+
   /** Permissions do not stop root, so a loop stands for them. ImageTest uses real ones. */
   @ParameterizedTest
   @CsvSource({"data/version-2", "data/data", "bitnami/zookeeper/data", "datalog/version-2"})
