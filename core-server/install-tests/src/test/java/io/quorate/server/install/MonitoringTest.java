@@ -115,7 +115,10 @@ class MonitoringTest {
         """
             .formatted(ports.subList(6, 9).toArray()));
     shell.run(
-        "prometheus --web.listen-address 127.0.0.1:%d >prometheus.log 2>&1 & echo $! >>processes"
+        """
+        prometheus --config.file prometheus.yml --storage.tsdb.path series --web.listen-address 127.0.0.1:%d >prometheus.log 2>&1 &
+        echo $! >>processes
+        """
             .formatted(ports.get(9)));
     shell.await(
         "curl -fsS 127.0.0.1:%d/-/ready && curl -fsS 127.0.0.1:%d/ready"
