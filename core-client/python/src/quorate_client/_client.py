@@ -187,6 +187,7 @@ class Quorate:
         """Stops all jobs. A lock whose block still runs is lost, and passes on after its safe time.
 
         While a grant is kept for a call in an executor, this method waits for that call without a limit.
+        An `async with` block that still runs gets `GrantLostError` for each new call in an executor.
         """
         self._runtime.refuse_event_loop("await aclose()")
         closed = self._runtime.close()

@@ -1,5 +1,7 @@
 package io.quorate.server.zookeeper.migration;
 
+import static io.quorate.server.zookeeper.migration.ZooKeeperFiles.VERSION_DIRECTORY;
+
 import io.quorate.server.storage.file.RealDisk;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -13,7 +15,6 @@ import java.util.List;
 
 /** Sorts directories by their data. It never takes an unreadable directory for an empty one. */
 final class DataSearch {
-  private static final String VERSION = ZooKeeperFiles.VERSION_DIRECTORY;
   static final String OURS = "quorate";
 
   final List<Path> withSnapshots = new ArrayList<>();
@@ -56,7 +57,7 @@ final class DataSearch {
     for (Path child : directoriesIn(directory)) {
       String name = String.valueOf(child.getFileName());
       try {
-        if (name.equals(VERSION)) {
+        if (name.equals(VERSION_DIRECTORY)) {
           classify(directory);
         } else if (name.equals(OURS) && RealDisk.hasHistory(child)) {
           add(homes, directory);
@@ -96,7 +97,7 @@ final class DataSearch {
       return Files.readAttributes(path, BasicFileAttributes.class).isDirectory();
     } catch (FileSystemException e) {
       if (!(e instanceof NoSuchFileException)
-          || ((path.endsWith(VERSION) || path.endsWith(OURS)) && isDanglingLink(path))) {
+          || ((path.endsWith(VERSION_DIRECTORY) || path.endsWith(OURS)) && isDanglingLink(path))) {
         unreadable.add(path);
       }
       return false;

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Keeps a new server on a host of ZooKeeper from missing or losing data. A server that has a
- * history can always restart. Each refusal is a {@link ConfigException}.
+ * Checks the directories of a server before its first start, on a host or in a container. These
+ * checks never refuse a server with a history. Each refusal is a {@link ConfigException}.
  *
  * @param root the root of the file system
  * @param dataDir the server's {@code data.dir}, which need not exist yet
@@ -57,8 +57,8 @@ public record HostDirectories(Path root, Path dataDir) {
   }
 
   /**
-   * Checks the directories of a {@code zoo.cfg}, if they have no data. ZooKeeper creates missing
-   * ones, so they may be missing while this server uses the same place and nothing hides it.
+   * Warns that a server with a {@code zoo.cfg} begins empty. Refuses a missing directory if {@code
+   * data.dir} is outside ZooKeeper's {@code dataDir}, or if a private {@code /tmp} may hide it.
    */
   public void checkEmptyStart(ZooKeeperVolume volume, Consumer<String> warnings)
       throws IOException {
