@@ -120,6 +120,9 @@ public final class ServerCommand implements Callable<Integer> {
       stopWhenInputEnds();
     }
     context.stop().arm();
+    if (found.zooKeeper() != null) {
+      found.directories().noteDataDir(found.zooKeeper(), output::warning);
+    }
     StandbyHost host = new StandbyHost(context, from);
     ServerConfig ready = standBy(settings, found, host);
     while (ready == null && !context.stop().isRequested()) {

@@ -71,7 +71,11 @@ final class ServerSource {
       ZooKeeperMembers members,
       boolean needsAdminPort,
       @Nullable DynamicConfigFile dynamicFile,
-      List<ConfigProblem> lostOptions) {}
+      List<ConfigProblem> lostOptions) {
+    HostDirectories directories() {
+      return new HostDirectories(ROOT, config.dataDir());
+    }
+  }
 
   /**
    * @param defaults further settings by their names, which need Quorate's own format
@@ -82,7 +86,7 @@ final class ServerSource {
     if (!found.lostOptions().isEmpty()) {
       throw new ConfigException(found.lostOptions());
     }
-    HostDirectories host = new HostDirectories(ROOT, found.config().dataDir());
+    HostDirectories host = found.directories();
     if (found.zooKeeper() != null) {
       host.requireNoHiddenData(found.zooKeeper());
       if (!container) {

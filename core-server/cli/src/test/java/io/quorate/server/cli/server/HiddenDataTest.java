@@ -6,6 +6,7 @@ import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.Environment;
 import io.quorate.server.zookeeper.ZooCfgFiles;
+import io.quorate.server.zookeeper.migration.SourceServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,6 +90,28 @@ class HiddenDataTest {
     Files.move(former, directory.resolve("new"));
     Files.delete(directory.resolve("old"));
     assertThat(check().exitCode()).isZero();
+  }
+
+  @Test
+  void dataThatWasElsewhere_isMissed_alsoIfItsDiskIsNotMounted() throws IOException {
+    Path pointer =
+        Files.writeString(directory.resolve("old/quorate-data-dir"), directory + "/disk/data\n");
+    assertRefused("QUORATE_DATA_DIR=" + directory.resolve("disk/data"), "delete " + pointer);
+
+    dataDir = "disk/data";
+    assertThat(check().exitCode()).as("a server with a new disk").isZero();
+  }
+
+  @Test
+  void standbyThatHasNotTakenOver_canGetAnotherDirectory() throws IOException {
+    SourceServer.copy(
+        Path.of("../zookeeper/src/test/resources/zookeeper"), directory.resolve("old"));
+    Files.writeString(directory.resolve("old/quorate-data-dir"), directory + "/first\n");
+    assertThat(check().exitCode()).isZero();
+
+    Files.createFile(
+        Files.createDirectory(directory.resolve("log/version-2")).resolve("log.7fffffffffffffff"));
+    assertRefused("QUORATE_DATA_DIR=" + directory.resolve("first"));
   }
 
   private void assertRefused(String... reason) throws IOException {

@@ -445,6 +445,31 @@ class SuccessionTest {
   }
 
   @Test
+  void serverThatLosesItsDataDirSetting_beginsNoSecondHistory() throws Exception {
+    stoppedWith(3, 3, 3);
+    Path apart = directory.resolve("apart");
+    String setting = "quorate.data.dir=" + apart;
+    rewrite(3, text -> text + setting);
+    start(1, 2, 3);
+    assertThat(znodes()).contains("3");
+    stop(3);
+    Directories.delete(dataDir(3).resolve("version-2"));
+
+    rewrite(3, text -> text.replace(setting, ""));
+    CommandRun refused = run("server", "--zoo-cfg", zooCfg(3), "--check-config");
+    assertThat(refused.exitCode()).isEqualTo(ExitCodes.CONFIG);
+    assertThat(refused.err()).contains("QUORATE_DATA_DIR=" + apart);
+
+    Files.move(apart, dataDir(3).resolve("quorate"));
+    start(3);
+    awaitOutput(3, "server 3 of 3");
+    stop(3);
+    Directories.delete(dataDir(3).resolve("quorate"));
+    start(3);
+    assertThat(znodes()).as("after the loss of its new directory").contains("3");
+  }
+
+  @Test
   void hostThatCannotBeFenced_refusesToStart() throws Exception {
     Path log = Files.createDirectory(directory.resolve("log"));
     Files.createFile(log.resolve("version-2"));

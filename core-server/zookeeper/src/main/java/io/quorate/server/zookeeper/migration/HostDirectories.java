@@ -38,12 +38,19 @@ public record HostDirectories(Path root, Path dataDir) {
               + " of the unit.");
     }
     if (!seen.homes.isEmpty()) {
-      Path former = seen.homes.get(0).resolve(DataSearch.OURS);
-      throw refusal(
-          dataDir,
-          "the data of this server",
-          "it in %s. If it is outdated, as after a hand-back, move it away. Otherwise run: mv -T %1$s %s"
-              .formatted(former, dataDir));
+      throw dataElsewhere(
+          seen.homes.get(0).resolve(DataSearch.OURS),
+          "If it is outdated, as after a hand-back, move it away.");
+    }
+    ZooKeeperDirectories files = volume.directories();
+    Path noted = files.pointer();
+    // A standby that has never taken over can get another directory.
+    boolean isBeforeTakeover = seen.hasData() && !files.isFenced();
+    if (noted != null
+        && !isSame(noted, dataDir)
+        && (!isBeforeTakeover || RealDisk.hasHistory(noted))) {
+      throw dataElsewhere(
+          noted, "If that data is gone for good, delete " + files.pointerFile() + ".");
     }
     // ZooKeeper creates version-2 in both directories, and 3.4 begins without a snapshot.
     if (!seen.hasData()
@@ -53,6 +60,38 @@ public record HostDirectories(Path root, Path dataDir) {
           volume.logDirectory(),
           "the log of ZooKeeper",
           "none. Mount its disk. To begin without data, delete " + volume.snapshots());
+    }
+  }
+
+  private ConfigException dataElsewhere(Path former, String otherwise) {
+    return refusal(
+        dataDir,
+        "the data of this server",
+        "that it was in %s. Set QUORATE_DATA_DIR=%1$s, or run: mv -T %1$s %s. %s"
+            .formatted(former, dataDir, otherwise));
+  }
+
+  /**
+   * Notes the place of {@code data.dir} in ZooKeeper's {@code dataDir}. A server that loses this
+   * setting then refuses to start empty. A server with data only warns if it cannot write there.
+   */
+  public void noteDataDir(ZooKeeperVolume volume, Consumer<String> warnings) {
+    ZooKeeperDirectories files = volume.directories();
+    try {
+      if (Files.isDirectory(volume.data())) {
+        boolean isDefault = isSame(dataDir, volume.data().resolve(DataSearch.OURS));
+        files.point(isDefault ? null : dataDir.toAbsolutePath());
+      }
+    } catch (IOException e) {
+      if (!RealDisk.hasHistory(dataDir)) {
+        throw refusal(
+            files.pointerFile(),
+            "to note the place of data.dir there",
+            "that this process cannot write it. Make that directory writable: " + e);
+      }
+      warnings.accept(
+          "Cannot write %s, so this server would begin empty without its setting data.dir: %s"
+              .formatted(files.pointerFile(), e));
     }
   }
 
@@ -106,6 +145,10 @@ public record HostDirectories(Path root, Path dataDir) {
       }
     }
     return false;
+  }
+
+  private static boolean isSame(Path one, Path other) throws IOException {
+    return isIn(one, other) && isIn(other, one);
   }
 
   private static boolean isIn(Path path, Path directory) throws IOException {

@@ -40,6 +40,7 @@ public final class ZooKeeperDirectories {
   private static final String IMPORTED = "The import is complete.\n";
   private static final String ASIDE = "before-hand-back-";
   private static final String TEMPORARY = "quorate.tmp";
+  private static final String POINTER = "quorate-data-dir";
 
   private final Path snapshots;
   private final Path logs;
@@ -149,6 +150,32 @@ public final class ZooKeeperDirectories {
     }
   }
 
+  /**
+   * Returns the file that names the {@code data.dir} of this host, unless that is the default. It
+   * is outside {@code version-2}, which operators delete.
+   */
+  Path pointerFile() {
+    return snapshots.resolveSibling(POINTER);
+  }
+
+  /** Returns the directory in {@link #pointerFile}; null if there is no such file. */
+  @Nullable Path pointer() throws IOException {
+    return Files.exists(pointerFile()) ? Path.of(Files.readString(pointerFile()).strip()) : null;
+  }
+
+  /** Durably sets {@link #pointer}. */
+  void point(@Nullable Path dataDir) throws IOException {
+    if (Objects.equals(pointer(), dataDir)) {
+      return;
+    }
+    if (dataDir == null) {
+      Files.delete(pointerFile());
+      RealDisk.syncNames(parentOf(pointerFile()));
+    } else {
+      write(pointerFile(), dataDir + "\n");
+    }
+  }
+
   public boolean hasData() throws IOException {
     return ZooKeeperData.isIn(snapshots) || ZooKeeperData.isIn(logs);
   }
@@ -194,6 +221,7 @@ public final class ZooKeeperDirectories {
     ByteBuffer.wrap(header).putInt(LogFileReader.MAGIC).putInt(LogFileReader.VERSION);
     write(logs.resolve(logName(zxid)), out -> out.write(header));
     writeFence(IMPORTED); // for an operator who raises it again
+    point(null);
     Files.move(fenceFile(), loweredFence(zxid), ATOMIC_MOVE);
     RealDisk.syncNames(logs);
   }

@@ -73,6 +73,22 @@ class HostDirectoriesTest {
         .hasMessageContaining("PrivateTmp");
   }
 
+  /** Permissions do not stop root, so a directory in place of the file stands for them. */
+  @Test
+  void noteThatCannotBeWritten_stopsOnlyANewServer() throws IOException {
+    Files.createDirectories(root.resolve("old/quorate-data-dir"));
+    ZooKeeperVolume volume = new ZooKeeperVolume(root.resolve("old"), null);
+    HostDirectories host = new HostDirectories(root, root.resolve("new"));
+    assertThatThrownBy(() -> host.noteDataDir(volume, warnings::add))
+        .hasMessageContaining("Make that directory writable");
+
+    new ZooKeeperVolume(Path.of("src/test/resources/zookeeper"), null)
+        .importInto(host.dataDir(), false, remark -> {}, Progress.NONE);
+    host.noteDataDir(volume, warnings::add);
+
+    assertThat(warnings).singleElement().asString().contains("would begin empty");
+  }
+
   private void installZooKeeper() throws IOException {
     Path scripts = Files.createDirectories(root.resolve("var/lib/dpkg/info"));
     Files.createFile(scripts.resolve("zookeeper.postrm"));
