@@ -299,6 +299,7 @@ class DifferentialTest {
   private Rollout firstStage(Map<String, String> documents) throws Exception {
     return draft(documents)
         .rollout()
+        .allowUnknownKeys()
         .deadline(Duration.ofSeconds(30))
         .stages(Stages.parse("1"))
         .start();

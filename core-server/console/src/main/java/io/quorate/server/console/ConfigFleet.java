@@ -214,6 +214,7 @@ record ConfigFleet(ReadableTree tree) {
         it.processes(),
         it.restartKeys(),
         it.unvalidatedKeys(),
+        it.unknownKeys(),
         Stream.concat(it.lines().stream(), Stream.of(reason)).toList());
   }
 }

@@ -67,6 +67,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
       long newest,
       @JsonSetter(nulls = Nulls.AS_EMPTY) String message,
       @Nullable Staging staging,
+      boolean allowUnknownKeys,
       boolean force,
       boolean dryRun) {}
 
@@ -170,6 +171,9 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
     }
     Rollout rollout = draft.rollout();
     stages.ifPresent(rollout::stages);
+    if (proposal.allowUnknownKeys()) {
+      rollout.allowUnknownKeys();
+    }
     if (proposal.force()) {
       rollout.force();
     }

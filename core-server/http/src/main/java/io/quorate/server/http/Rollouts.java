@@ -206,6 +206,9 @@ final class Rollouts {
           Stages.parse(in.text("stages")).observe(Duration.ofMillis(in.number("observeMillis")));
       rollout.stages(in.flag("approval") ? stages.withApproval() : stages);
     }
+    if (in.flag("allowUnknownKeys")) {
+      rollout.allowUnknownKeys();
+    }
     if (in.flag("force")) {
       rollout.force();
     }

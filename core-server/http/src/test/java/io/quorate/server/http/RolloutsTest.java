@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Json;
 import io.quorate.recipes.config.Stages;
 import io.quorate.server.http.Caller.Reply;
 import io.quorate.server.transport.Await;
@@ -195,6 +196,27 @@ class RolloutsTest extends HttpFixture {
     assertThat(forced.join().code()).isEqualTo("release-failed");
     assertThat(http.get("config/releases?path=/c").ok().at("/releases/0/forced").asBoolean())
         .isTrue();
+  }
+
+  record Pool(int size) {}
+
+  @Test
+  void unknownKey_isStoredOnlyIfTheRequestAllowsIt() {
+    Caller http = start(1);
+    set(http, "{\"size\": 1}").join().ok();
+    java("shop").config(PATH, Json.of(Pool.class)).start();
+    awaitState("applied");
+    String next = "{\"size\": 1, \"idle\": 2}";
+
+    assertThat(set(http, next, "ask", true).join().detail()).contains("the new key idle");
+    assertThat(
+            set(http, next, "ask", true, "allowUnknownKeys", true)
+                .join()
+                .ok()
+                .at("/rollout/unknownKeys/0")
+                .asText())
+        .isEqualTo("idle in " + PATH);
+    assertThat(stored()).isEqualTo(next);
   }
 
   /**

@@ -15,10 +15,13 @@ import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.recipes.internal.Waits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -40,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It decrypts {@link Secrets}. After that, a write fails with {@link IllegalStateException}
  * unless the new value is one encrypted string. See {@link #withoutDecryption}.
  *
- * <p>Set the options before {@link #start}.
+ * <p>Set the options before {@link #start}. Later, all but {@link #health} throw {@link
+ * IllegalStateException}.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  *
@@ -83,6 +87,7 @@ public final class Config<T> extends FollowedConfig<T> {
    * @return this
    */
   public Config<T> initially(T initialValue) {
+    requireUnstarted("initially");
     initial = Objects.requireNonNull(initialValue, "initialValue");
     value = initialValue;
     return this;
@@ -97,6 +102,7 @@ public final class Config<T> extends FollowedConfig<T> {
    * @return this
    */
   public Config<T> validate(Consumer<? super T> checking) {
+    requireUnstarted("validate");
     check = Objects.requireNonNull(checking, "checking");
     validates = true;
     return this;
@@ -121,17 +127,19 @@ public final class Config<T> extends FollowedConfig<T> {
    * @return this
    */
   public Config<T> passive() {
+    requireUnstarted("passive");
     reader.passive();
     return this;
   }
 
   /**
    * Leaves encrypted values as they are, for a program that shows, copies or edits them. This
-   * implies {@link #passive}. Call it before {@link #start}.
+   * implies {@link #passive}.
    *
    * @return this
    */
   public Config<T> withoutDecryption() {
+    requireUnstarted("withoutDecryption");
     decrypts = false;
     return passive();
   }
@@ -229,12 +237,37 @@ public final class Config<T> extends FollowedConfig<T> {
     if (initial == null && !candidate.znodes().containsKey(path())) {
       return Verdict.rejected(path() + ": the application cannot start without this value");
     }
-    var unused = open(candidate, false);
+    T proposed = open(candidate, false);
     Object used = codec;
     Verdict verdict = value == null ? Verdict.UNTESTABLE : Verdict.ACCEPTED;
-    return validates || (used != Codec.TEXT && used != Codec.BYTES)
-        ? verdict.validated(List.of(path()))
-        : verdict.unvalidated(List.of(path()));
+    if (!validates && (used == Codec.TEXT || used == Codec.BYTES)) {
+      return verdict.unvalidated(List.of(path()));
+    }
+    Set<String> added = new TreeSet<>(fieldsIn(candidate.znodes()));
+    added.removeAll(fieldsIn(candidate.stored()));
+    Set<String> unknown = added.isEmpty() ? Set.of() : droppedFields(proposed, added);
+    List<String> known = new ArrayList<>(List.of(path()));
+    added.stream().filter(it -> !unknown.contains(it)).map(this::keyOf).forEach(known::add);
+    return verdict.validated(known).unknown(unknown.stream().map(this::keyOf).toList());
+  }
+
+  private Set<String> fieldsIn(Map<String, Znode> znodes) {
+    return Documents.fieldsOf(Releases.dataOf(znodes.get(path())));
+  }
+
+  /** A codec ignores unknown fields, so they are missing when it writes the value again. */
+  private Set<String> droppedFields(T decoded, Set<String> fields) {
+    try {
+      Set<String> dropped = new TreeSet<>(fields);
+      dropped.removeAll(Documents.fieldsOf(codec.encode(decoded)));
+      return dropped;
+    } catch (RuntimeException e) {
+      return Set.of(); // The codec can only read.
+    }
+  }
+
+  private String keyOf(String field) {
+    return field + " in " + path();
   }
 
   @Override

@@ -56,6 +56,7 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
 
   private boolean isValid = true;
   private boolean decrypts = true;
+  private boolean hasType;
   private Consumer<ConfigSnapshot> check = texts -> {};
   private Predicate<String> isValidated = key -> false;
 
@@ -78,20 +79,24 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
    * @return this
    */
   public ConfigTree validate(Consumer<? super ConfigSnapshot> checking) {
+    requireUnstarted("validate");
     check = check.andThen(checking);
     isValidated = key -> true;
     return this;
   }
 
   /**
-   * As {@link #validate(Consumer)}, with the check that {@link #bind} succeeds.
+   * As {@link #validate(Consumer)}, with the check that {@link #bind} succeeds. A rollout also
+   * refuses a new key that no such record has.
    *
    * @param type the class of the record, whose constructor can check further rules
    * @return this
    */
   public ConfigTree validate(Class<? extends Record> type) {
+    requireUnstarted("validate");
     check = check.andThen(texts -> texts.bind(type));
     isValidated = isValidated.or(key -> RecordBinding.binds(type, key));
+    hasType = true;
     return this;
   }
 
@@ -114,6 +119,7 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
    * @return this
    */
   public ConfigTree passive() {
+    requireUnstarted("passive");
     reader.passive();
     return this;
   }
@@ -125,6 +131,7 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
    * @return this
    */
   public ConfigTree withoutDecryption() {
+    requireUnstarted("withoutDecryption");
     decrypts = false;
     return passive();
   }
@@ -225,9 +232,12 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
     }
     var unused = open(candidate, false);
     Predicate<String> validated = at -> isValidated.test(ConfigZnodes.keyOf(path(), at));
+    Predicate<String> isUnknown = at -> hasType && !candidate.stored().containsKey(at);
+    List<String> others = paths.stream().filter(validated.negate()).toList();
     return (snapshot == null ? Verdict.UNTESTABLE : Verdict.ACCEPTED)
         .validated(paths.stream().filter(validated).toList())
-        .unvalidated(paths.stream().filter(validated.negate()).toList());
+        .unvalidated(others.stream().filter(isUnknown.negate()).toList())
+        .unknown(others.stream().filter(isUnknown).toList());
   }
 
   @Override

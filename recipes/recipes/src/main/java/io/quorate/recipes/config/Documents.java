@@ -9,6 +9,8 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.quorate.recipes.internal.PropertyLine;
 import java.io.IOException;
@@ -16,9 +18,13 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -114,6 +120,35 @@ public final class Documents {
     }
   }
 
+  /**
+   * Returns the fields of a JSON value that are not null, such as {@code pool.size}. The elements
+   * of a list share their names. The result is empty for other data.
+   */
+  static Set<String> fieldsOf(byte @Nullable [] data) {
+    Set<String> fields = new TreeSet<>();
+    try (JsonParser in = jsonFactory().createParser(data == null ? new byte[0] : data)) {
+      while (in.nextToken() != null) {
+        if (in.currentToken().isScalarValue() && in.currentToken() != JsonToken.VALUE_NULL) {
+          fields.add(nameOf(in.getParsingContext()));
+        }
+      }
+    } catch (IOException e) {
+      return Set.of();
+    }
+    fields.remove("");
+    return fields;
+  }
+
+  private static String nameOf(JsonStreamContext place) {
+    Deque<String> names = new ArrayDeque<>();
+    for (JsonStreamContext at = place; at != null; at = at.getParent()) {
+      if (at.inObject()) {
+        names.addFirst(at.getCurrentName());
+      }
+    }
+    return String.join(".", names);
+  }
+
   private static String stripped(byte[] data) {
     return withoutMark(new String(data, UTF_8)).strip();
   }
@@ -137,13 +172,15 @@ public final class Documents {
     return text;
   }
 
+  private static JsonFactory jsonFactory() {
+    return JsonFactory.builder()
+        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+        .build();
+  }
+
   private static void checkJson(String key, String text) {
-    JsonFactory factory =
-        JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build();
-    try (JsonParser in = factory.createParser(text)) {
+    try (JsonParser in = jsonFactory().createParser(text)) {
       try {
         if (in.nextToken() == null || in.skipChildren().nextToken() != null) {
           throw new JsonParseException(in, "", in.currentTokenLocation());

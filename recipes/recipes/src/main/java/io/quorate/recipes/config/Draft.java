@@ -83,6 +83,10 @@ public final class Draft {
       List<String> paths,
       Map<String, Znode> found,
       long restores) {
+    boolean isRollback() {
+      return restores >= 0;
+    }
+
     List<String> keys() {
       return changes.stream().map(ValueChange::key).toList();
     }

@@ -196,6 +196,7 @@ public final class Fleet {
             .toList(),
         texts.apply(RolloutTexts.names(it.restartKeys())),
         texts.apply(RolloutTexts.names(it.unvalidatedKeys())),
+        texts.apply(RolloutTexts.names(it.unknownKeys())),
         texts.apply(it.lines()));
   }
 }

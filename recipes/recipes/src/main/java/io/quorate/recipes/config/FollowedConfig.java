@@ -30,6 +30,8 @@ abstract class FollowedConfig<C> extends LocalCopy<C> {
   /** The candidate that is in use instead of the stored one. */
   volatile @Nullable C overlay;
 
+  private volatile boolean isStarted;
+
   // ---- confined to the executor
 
   /** Why the last change of the stored values was rejected. */
@@ -67,7 +69,17 @@ abstract class FollowedConfig<C> extends LocalCopy<C> {
     return path + ": " + problem().map(Throwable::getCause).map(RolloutTexts::of).orElse("invalid");
   }
 
+  /** An option that comes late would not apply to the values that are in use already. */
+  final void requireUnstarted(String option) {
+    if (isStarted) {
+      throw new IllegalStateException(
+          "Call %s() before start(). The reader of %s has already started."
+              .formatted(option, path()));
+    }
+  }
+
   final void follow() {
+    isStarted = true;
     begin(reader.follow(path())::age, reader::close);
   }
 

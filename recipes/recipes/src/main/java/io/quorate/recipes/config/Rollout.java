@@ -50,6 +50,7 @@ public final class Rollout {
   private @Nullable Function<RolloutStatus, CompletableFuture<?>> check;
   private boolean forced;
   private boolean dryRun;
+  private boolean allowsUnknownKeys;
   private Consumer<RolloutStatus> listener = status -> {};
   private volatile RolloutStatus status;
   private volatile @Nullable RolloutDriver driver;
@@ -70,6 +71,7 @@ public final class Rollout {
             RolloutStatus.Outcome.RUNNING,
             "",
             0,
+            List.of(),
             List.of(),
             List.of(),
             List.of(),
@@ -112,6 +114,18 @@ public final class Rollout {
    */
   public Rollout check(Function<RolloutStatus, CompletableFuture<?>> monitoring) {
     check = Objects.requireNonNull(monitoring, "monitoring");
+    return this;
+  }
+
+  /**
+   * Accepts new keys that no running process knows, for example for the next version of an
+   * application. By default the rollout refuses them, because they may be misspelled. A rollback
+   * always accepts them.
+   *
+   * @return this
+   */
+  public Rollout allowUnknownKeys() {
+    allowsUnknownKeys = true;
     return this;
   }
 
@@ -168,7 +182,7 @@ public final class Rollout {
     if (forced || dryRun) {
       return completedFuture(Optional.empty());
     }
-    List<String> paths = plan.restores() >= 0 ? List.of() : plan.paths();
+    List<String> paths = plan.isRollback() ? List.of() : plan.paths();
     return RemoteTree.read(
             client,
             tree -> paths.stream().flatMap(path -> new Fleet(tree).policy(path).stream()).toList())
@@ -185,7 +199,12 @@ public final class Rollout {
     RolloutDriver next =
         new RolloutDriver(
             client,
-            new RolloutMachine(mode, all.orElse(AT_ONCE), deadline, check != null),
+            new RolloutMachine(
+                mode,
+                all.orElse(AT_ONCE),
+                deadline,
+                check != null,
+                allowsUnknownKeys || plan.isRollback()),
             new Proposal(client, id, draft, plan, mode),
             Objects.requireNonNullElse(check, any -> completedFuture(true)),
             now -> {

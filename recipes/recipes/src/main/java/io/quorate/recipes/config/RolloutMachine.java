@@ -48,6 +48,7 @@ final class RolloutMachine {
   private final Stages stages;
   private final Duration deadline;
   private final boolean hasCheck;
+  private final boolean allowsUnknownKeys;
 
   private final SortedMap<Long, Participant> processes = new TreeMap<>();
 
@@ -74,11 +75,13 @@ final class RolloutMachine {
   private boolean isStored;
   private int storedRound;
 
-  RolloutMachine(Mode mode, Stages stages, Duration deadline, boolean hasCheck) {
+  RolloutMachine(
+      Mode mode, Stages stages, Duration deadline, boolean hasCheck, boolean allowsUnknownKeys) {
     this.mode = mode;
     this.stages = stages;
     this.deadline = deadline;
     this.hasCheck = hasCheck;
+    this.allowsUnknownKeys = allowsUnknownKeys;
   }
 
   // ---- events
@@ -208,6 +211,8 @@ final class RolloutMachine {
       fail("Refused by " + RolloutTexts.rejections(affected().toList()));
     } else if (!silent().isEmpty()) {
       failForSilence();
+    } else if (!allowsUnknownKeys && chosen.isEmpty() && !unknownKeys().isEmpty()) {
+      fail(RolloutTexts.refusalOfUnknown(affected().toList(), round));
     } else if (hasSkippedStages && !eligible().isEmpty()) {
       hasSkippedStages = false;
       lines.add("Further processes have answered, so the stages begin.");
@@ -222,6 +227,10 @@ final class RolloutMachine {
         default -> order(Step.STORED, Phase.STORING);
       }
     }
+  }
+
+  private List<String> unknownKeys() {
+    return RolloutTexts.unknown(affected().toList());
   }
 
   private void firstStage() {
@@ -461,6 +470,7 @@ final class RolloutMachine {
             .toList(),
         RolloutTexts.keys(affected, Verdict::restartKeys),
         Stream.concat(RolloutTexts.unvalidated(affected).stream(), unread.stream()).toList(),
+        unknownKeys(),
         List.copyOf(lines));
   }
 

@@ -17,6 +17,8 @@ import java.util.List;
  * @param processes one mark for each process that reads a changed value
  * @param restartKeys the keys that take effect only after a restart
  * @param unvalidatedKeys the keys that no process has validated
+ * @param unknownKeys the new keys for which no process has a use, see {@link
+ *     Rollout#allowUnknownKeys}
  * @param lines the text for people. A later status only appends lines
  */
 public record RolloutStatus(
@@ -32,6 +34,7 @@ public record RolloutStatus(
     List<Mark> processes,
     List<String> restartKeys,
     List<String> unvalidatedKeys,
+    List<String> unknownKeys,
     List<String> lines) {
 
   /** The activities of a rollout. */
@@ -132,6 +135,7 @@ public record RolloutStatus(
         List.of(),
         restartKeys,
         unvalidatedKeys,
+        unknownKeys,
         lines);
   }
 }

@@ -3,12 +3,12 @@ package io.quorate.recipes.config;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -104,12 +104,9 @@ final class RolloutTexts {
 
   static List<String> accepted(List<Participant> affected, int round) {
     List<String> lines = new ArrayList<>();
-    List<Participant> silent = affected.stream().filter(it -> !it.hasDecided(round)).toList();
     if (!affected.isEmpty()) {
-      lines.add(
-          "Accepted by "
-              + share(affected.size() - silent.size(), affected.size())
-              + (silent.isEmpty() ? "" : " Unchecked: " + namesOf(silent) + " did not answer."));
+      int decided = affected.size() - undecided(affected, round).size();
+      lines.add("Accepted by " + share(decided, affected.size()) + unchecked(affected, round));
     }
     List<String> restart = keys(affected, Verdict::restartKeys);
     if (!restart.isEmpty()) {
@@ -120,6 +117,15 @@ final class RolloutTexts {
       lines.add("Not proven: nobody validates " + String.join(", ", names(unvalidated)) + ".");
     }
     return lines;
+  }
+
+  private static List<Participant> undecided(List<Participant> affected, int round) {
+    return affected.stream().filter(it -> !it.hasDecided(round)).toList();
+  }
+
+  private static String unchecked(List<Participant> affected, int round) {
+    List<Participant> silent = undecided(affected, round);
+    return silent.isEmpty() ? "" : " Unchecked: " + namesOf(silent) + " did not answer.";
   }
 
   static String applied(List<Participant> affected, int round) {
@@ -168,9 +174,23 @@ final class RolloutTexts {
   }
 
   static List<String> unvalidated(List<Participant> processes) {
-    Set<String> validated = new HashSet<>(keys(processes, Verdict::validatedKeys));
-    return keys(processes, Verdict::unvalidatedKeys).stream()
-        .filter(key -> !validated.contains(key))
-        .toList();
+    Set<String> found = new TreeSet<>(keys(processes, Verdict::unvalidatedKeys));
+    found.addAll(keys(processes, Verdict::unknownKeys));
+    keys(processes, Verdict::validatedKeys).forEach(found::remove);
+    return List.copyOf(found);
+  }
+
+  /** Returns the new keys for which no process has a use. */
+  static List<String> unknown(List<Participant> processes) {
+    Set<String> found = new TreeSet<>(unvalidated(processes));
+    keys(processes, Verdict::unvalidatedKeys).forEach(found::remove);
+    return List.copyOf(found);
+  }
+
+  static String refusalOfUnknown(List<Participant> affected, int round) {
+    List<String> keys = names(unknown(affected));
+    return "No running process knows the new %s %s.%s"
+        .formatted(
+            keys.size() == 1 ? "key" : "keys", String.join(", ", keys), unchecked(affected, round));
   }
 }

@@ -11,15 +11,18 @@ import java.util.Objects;
  * @param kind the decision
  * @param reason why the values are rejected; otherwise empty
  * @param restartKeys the changed keys that take effect only after a restart
- * @param unvalidatedKeys the changed keys that this reader did not validate
+ * @param unvalidatedKeys the changed keys that this reader may use, but did not validate
  * @param validatedKeys the changed keys that it did validate. Other readers then need not
+ * @param unknownKeys the new keys for which it has no use. A {@link Rollout} refuses such a key
+ *     unless another reader lists it as validated or unvalidated
  */
 public record Verdict(
     Kind kind,
     String reason,
     List<String> restartKeys,
     List<String> unvalidatedKeys,
-    List<String> validatedKeys) {
+    List<String> validatedKeys,
+    List<String> unknownKeys) {
   /** The values are valid. */
   public static final Verdict ACCEPTED = of(Kind.ACCEPTED, "");
 
@@ -49,6 +52,7 @@ public record Verdict(
    * @param restartKeys the keys that need a restart
    * @param unvalidatedKeys the keys that were not validated
    * @param validatedKeys the keys that were validated
+   * @param unknownKeys the new keys without a use
    */
   public Verdict {
     Objects.requireNonNull(kind, "kind");
@@ -56,10 +60,11 @@ public record Verdict(
     restartKeys = RolloutTexts.names(restartKeys);
     unvalidatedKeys = RolloutTexts.names(unvalidatedKeys);
     validatedKeys = RolloutTexts.names(validatedKeys);
+    unknownKeys = RolloutTexts.names(unknownKeys);
   }
 
   private static Verdict of(Kind kind, String reason) {
-    return new Verdict(kind, reason, List.of(), List.of(), List.of());
+    return new Verdict(kind, reason, List.of(), List.of(), List.of(), List.of());
   }
 
   /**
@@ -77,7 +82,8 @@ public record Verdict(
    * @param keys the names that users know
    */
   public Verdict needsRestart(Collection<String> keys) {
-    return new Verdict(kind, reason, List.copyOf(keys), unvalidatedKeys, validatedKeys);
+    return new Verdict(
+        kind, reason, List.copyOf(keys), unvalidatedKeys, validatedKeys, unknownKeys);
   }
 
   /**
@@ -86,7 +92,7 @@ public record Verdict(
    * @param keys the names that users know
    */
   public Verdict unvalidated(Collection<String> keys) {
-    return new Verdict(kind, reason, restartKeys, List.copyOf(keys), validatedKeys);
+    return new Verdict(kind, reason, restartKeys, List.copyOf(keys), validatedKeys, unknownKeys);
   }
 
   /**
@@ -95,7 +101,17 @@ public record Verdict(
    * @param keys the names that users know
    */
   public Verdict validated(Collection<String> keys) {
-    return new Verdict(kind, reason, restartKeys, unvalidatedKeys, List.copyOf(keys));
+    return new Verdict(kind, reason, restartKeys, unvalidatedKeys, List.copyOf(keys), unknownKeys);
+  }
+
+  /**
+   * {@return this verdict with other new keys for which the reader has no use}
+   *
+   * @param keys the names that users know
+   */
+  public Verdict unknown(Collection<String> keys) {
+    return new Verdict(
+        kind, reason, restartKeys, unvalidatedKeys, validatedKeys, List.copyOf(keys));
   }
 
   boolean rejects() {

@@ -17,7 +17,20 @@ class ProgressSizeTest {
     List<String> none = List.of();
     RolloutStatus status =
         new RolloutStatus(
-            "id", "", none, none, 0, Phase.ENDED, Outcome.RELEASED, "", 1, marks, none, none, none);
+            "id",
+            "",
+            none,
+            none,
+            0,
+            Phase.ENDED,
+            Outcome.RELEASED,
+            "",
+            1,
+            marks,
+            none,
+            none,
+            none,
+            none);
 
     assertThat(Fleet.progressOf(status, new RolloutZnodes("/"), true)).hasSizeLessThan(32 << 10);
   }

@@ -20,7 +20,7 @@ class RolloutMachineTest {
   private RolloutMachine machine;
 
   private void start(Mode mode, Stages stages, int size) {
-    machine = new RolloutMachine(mode, stages, Duration.ofSeconds(5), false);
+    machine = new RolloutMachine(mode, stages, Duration.ofSeconds(5), false, false);
     LongStream.rangeClosed(1, size).forEach(session -> put(session, true));
     see();
   }
@@ -272,6 +272,32 @@ class RolloutMachineTest {
     staged(Stages.parse("1,zone=c"), 3);
 
     assertThat(status().outcome()).isEqualTo(Outcome.REFUSED);
+  }
+
+  @Test
+  void unknownKey_isRefused_alsoBesideASilentProcess() {
+    start(Mode.ASKED, Stages.parse("1"), 2);
+    answer(1, Verdict.ACCEPTED.unknown(List.of("tll", "szie")), "", false);
+    see();
+    machine.timedOut();
+
+    assertThat(status().outcome()).isEqualTo(Outcome.REFUSED);
+    assertThat(status().unknownKeys()).containsExactly("szie", "tll");
+    assertThat(status().lines())
+        .containsExactly(
+            "No running process knows the new keys szie, tll. Unchecked: vets-2 did not answer."
+                + " Nothing was changed.");
+  }
+
+  @Test
+  void keyThatOneProcessMayUse_isNotUnknown() {
+    start(Mode.DRY_RUN, Stages.parse("1"), 2);
+    answer(1, Verdict.ACCEPTED.unknown(List.of("a", "b")), "", false);
+    answer(2, Verdict.ACCEPTED.validated(List.of("a")).unvalidated(List.of("b")), "", false);
+    see();
+
+    assertThat(status().outcome()).isEqualTo(Outcome.CHECKED);
+    assertThat(status().unvalidatedKeys()).containsExactly("b");
   }
 
   @Test

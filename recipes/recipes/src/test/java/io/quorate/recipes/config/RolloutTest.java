@@ -368,6 +368,86 @@ class RolloutTest extends EnsembleFixture {
         .containsExactly(path + "/pool");
   }
 
+  record Pool(int size, Optional<Integer> idle) {}
+
+  record NewerPool(int size, List<Range> ranges) {}
+
+  private void follow(String name, Class<?> type) {
+    Quorate.on(client(name)).config(path + "/pool", Json.of(type)).start();
+    awaitReport(name, 1);
+  }
+
+  @Test
+  void misspelledField_isRefusedByEachKindOfRollout() throws InterruptedException {
+    String before = "{\"size\": 1, \"note\": 1}";
+    put("pool", before).publish();
+    follow("a", Pool.class);
+    String typo = "{\"size\": 1, \"note\": 2, \"idel\": 2}";
+
+    for (Rollout each : List.of(pool(typo), pool(typo).dryRun(), pool(typo).stages(QUICK))) {
+      assertThat(end(each, Outcome.REFUSED).lines())
+          .containsExactly(
+              "No running process knows the new key idel in %s/pool. Nothing was changed."
+                  .formatted(path));
+    }
+    assertThat(stored()).isEqualTo(before);
+    end(pool(typo.replace("idel", "idle")), Outcome.RELEASED);
+  }
+
+  @Test
+  void newField_needsOneProcessThatKnowsIt() throws InterruptedException {
+    put("pool", "{\"size\": 1, \"ranges\": []}").publish();
+    follow("old", Pool.class);
+    String next = "{\"size\": 1, \"ranges\": [{\"min\": 1, \"max\": 2}]}";
+    end(pool(next), Outcome.REFUSED);
+
+    follow("new", NewerPool.class);
+
+    end(pool(next.replace("}]", ", \"step\": 1}]")), Outcome.REFUSED);
+    end(pool(next), Outcome.RELEASED);
+  }
+
+  @Test
+  void misspelledKeyOfATree_isRefused() throws InterruptedException {
+    range(client("a"));
+
+    assertThat(end(put("mxa", "5").rollout().deadline(LONG), Outcome.REFUSED).reason())
+        .contains(path + "/mxa");
+  }
+
+  @Test
+  void unknownKey_canBeAllowed_changed_deleted_andRestored() throws InterruptedException {
+    range(client("a"));
+
+    RolloutStatus allowed =
+        end(put("step", "1").rollout().deadline(LONG).allowUnknownKeys(), Outcome.RELEASED);
+    assertThat(allowed.lines()).contains("Not proven: nobody validates " + path + "/step.");
+    long changed = end(put("step", "2").rollout().deadline(LONG), Outcome.RELEASED).release();
+    end(releases.draft().delete("step").rollout().deadline(LONG), Outcome.RELEASED);
+    end(releases.rollbackTo(changed).rollout().deadline(LONG), Outcome.RELEASED);
+    long undone = end(releases.draft().delete("step").rollout(), Outcome.RELEASED).release();
+    end(releases.undo(undone).rollout().deadline(LONG), Outcome.RELEASED);
+  }
+
+  @Test
+  void optionAfterTheStart_isRefused() {
+    Config<String> config = Quorate.on(writer).config(path + "/pool", Codec.TEXT).start();
+    ConfigTree tree = Quorate.on(writer).configTree(path).start();
+
+    assertThat(
+            List.<Runnable>of(
+                () -> config.initially(""),
+                () -> config.validate(text -> {}),
+                config::passive,
+                config::withoutDecryption,
+                () -> tree.validate(Range.class),
+                () -> tree.validate(texts -> {}),
+                tree::passive,
+                tree::withoutDecryption))
+        .allSatisfy(
+            option -> assertThatThrownBy(option::run).hasMessageContaining("before start()"));
+  }
+
   @Test
   void candidate_followsOtherKeys_untilTheyConflict() throws InterruptedException {
     ConfigTree tree = range(client("a"));

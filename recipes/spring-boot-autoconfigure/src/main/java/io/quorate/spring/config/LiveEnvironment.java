@@ -107,11 +107,14 @@ final class LiveEnvironment {
     boolean hasEffect =
         !restart.containsAll(keys) || !keysOf(trial, use -> use.stale().isEmpty()).isEmpty();
     restart.removeIf(key -> trial.newValue(key).equals(staleValues.get(key)));
-    keys.removeIf(key -> validated.contains(key) || key.startsWith("spring.config."));
+    keys.removeAll(validated);
+    Set<String> unknown = trial.unknownAmong(keys);
+    keys.removeIf(key -> unknown.contains(key) || key.startsWith("spring.config."));
     return (hasEffect ? Verdict.ACCEPTED : Verdict.UNTESTABLE)
         .needsRestart(restart)
         .validated(validated)
-        .unvalidated(keys);
+        .unvalidated(keys)
+        .unknown(unknown);
   }
 
   /** Leaves out the keys that another source overrides. */
@@ -143,6 +146,7 @@ final class LiveEnvironment {
             .flatMap(it -> CONDITION.matcher(it.getOutcome().toString()).results())
             .map(match -> Trial.nameOf(match.group(1)))
             .collect(Collectors.toSet());
+    conditions.forEach(trial.known::add);
     for (String key : trial.keys()) {
       if (READ_ONCE.matcher(key).matches() || conditions.contains(Trial.nameOf(key))) {
         trial.uses.add(new Trial.Use(trial.withSources(Set.of(key)), false, key));

@@ -29,6 +29,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
@@ -276,8 +277,13 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
         if (isReplaceable(name, type)) {
           created.put(name, bean);
         }
-      } else if (!annotation.ignoreInvalidFields()) {
-        trial.checkTypes(annotation.prefix(), type);
+      } else {
+        Set<ConfigurationPropertyName> properties =
+            annotation.ignoreInvalidFields()
+                ? Set.of()
+                : trial.checkTypes(annotation.prefix(), type);
+        (properties.isEmpty() ? Set.of(Trial.nameOf(annotation.prefix())) : properties)
+            .forEach(trial.known::addSubtree);
       }
       keys = trial.withSources(keys);
       trial.uses.add(new Trial.Use(keys, isTested, staleness(name, type)));

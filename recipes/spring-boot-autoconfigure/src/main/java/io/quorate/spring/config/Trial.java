@@ -52,6 +52,12 @@ final class Trial {
   /** The places that use changed keys, as far as the tests have found them. */
   final List<Use> uses = new ArrayList<>();
 
+  /** The properties that the tests have seen the application ask for. */
+  final KnownKeys known = new KnownKeys();
+
+  /** The texts with placeholders that {@link #changes} has seen. */
+  private final Set<String> templates = new HashSet<>();
+
   /**
    * @param stale describes the place if it keeps its old values until a restart; otherwise empty
    */
@@ -111,6 +117,7 @@ final class Trial {
     if (!text.contains("${")) {
       return false;
     }
+    templates.add(text);
     String old = resolve(before, text);
     // A generated value differs each time, which is no change.
     return !old.equals(resolve(afterWithoutRandom, text)) && old.equals(resolve(before, text));
@@ -134,6 +141,21 @@ final class Trial {
   /** Returns the names of the properties whose values change. */
   Set<String> keys() {
     return changed;
+  }
+
+  /** Returns those of the keys that are new, and for which the tests have found no use. */
+  Set<String> unknownAmong(Set<String> keys) {
+    Set<String> unknown = new HashSet<>(keys);
+    unknown.removeIf(key -> !oldValue(key).isEmpty() || known.contains(key));
+    // The further sources cost more time.
+    if (!unknown.isEmpty()) {
+      templates.forEach(text -> unknown.removeAll(keysIn(text)));
+    }
+    if (!unknown.isEmpty()) {
+      known.addDocumented(beans.getBeanClassLoader());
+      unknown.removeIf(known::contains);
+    }
+    return unknown;
   }
 
   /** Returns the changed keys at or below a prefix. */
@@ -235,6 +257,13 @@ final class Trial {
     }
 
     @Override
+    public <T> Bindable<T> onStart(
+        ConfigurationPropertyName name, Bindable<T> target, BindContext binding) {
+      known.add(name);
+      return super.onStart(name, target, binding);
+    }
+
+    @Override
     public Object onSuccess(
         ConfigurationPropertyName name, Bindable<?> target, BindContext binding, Object result) {
       bound.add(name);
@@ -242,13 +271,21 @@ final class Trial {
     }
   }
 
-  /** Converts the numbers and booleans of a bean, without creating it or calling a setter. */
-  void checkTypes(String prefix, Class<?> type) {
+  /**
+   * Converts the numbers and booleans of a bean, without creating it or calling a setter.
+   *
+   * @return the names of its properties; empty if Spring Boot cannot list them without an object
+   */
+  Set<ConfigurationPropertyName> checkTypes(String prefix, Class<?> type) {
+    Set<ConfigurationPropertyName> properties = new HashSet<>();
     BindHandler withoutObjects =
         new BindHandler() {
           @Override
           public <T> @Nullable Bindable<T> onStart(
               ConfigurationPropertyName name, Bindable<T> target, BindContext binding) {
+            if (binding.getDepth() > 0) {
+              properties.add(name);
+            }
             // The application can have converters for the other types.
             boolean isPlain = ClassUtils.isPrimitiveOrWrapper(target.getType().toClass());
             return isPlain || binding.getDepth() == 0
@@ -268,6 +305,7 @@ final class Trial {
           }
         };
     Binder.get(after).bind(prefix, Bindable.of(type), withoutObjects);
+    return properties;
   }
 
   /** It has no parent context, because its events must not reach the application. */

@@ -251,6 +251,66 @@ class ImportRolloutTest {
     assertThat(readers().get(0).state()).isEqualTo(ReaderStatus.State.APPLIED);
   }
 
+  @ConfigurationProperties("nested")
+  public static class Nested {
+    public record Item(String name) {}
+
+    public void setItems(List<Item> items) {}
+
+    public void setSize(Integer size) {}
+  }
+
+  @ConfigurationProperties("injected")
+  public static class Injected {
+    @Autowired
+    Injected(Listener other) {}
+
+    public void setRate(int rate) {}
+  }
+
+  @Test
+  void newKey_isRefused_unlessTheApplicationKnowsIt() throws Exception {
+    start(
+        Listener.class,
+        Database.class,
+        Global.class,
+        Nested.class,
+        Injected.class,
+        "limits.min=${low:1}");
+
+    for (String key :
+        List.of(
+            "limits.mxa",
+            "limtis.max",
+            "greeting.cuont",
+            "db.minimum-idel",
+            "global.raet",
+            "nested.items[0].nmae",
+            "feature.no",
+            "logging.levle.shop",
+            "spring.main.baner-mode",
+            "spring.profiles.inculde",
+            "spring.config.improt",
+            "spring.redis.host")) {
+      assertThat(ask("{limits.max: 5, 'nested.items[0].name': a, '" + key + "': 1}").reason())
+          .isEqualTo("No running process knows the new key " + key + ".");
+    }
+    for (String line :
+        List.of(
+            "limits: {max: 5, hosts: [a], labels: {Big: b, a/b: c}}",
+            "{limits.max: 5, low: 1}",
+            "{limits.max: 5, greeting.count: 1, job.cron: '-'}",
+            "{limits.max: 5, db: {minimumIdle: 1, jdbc-url: x, data-source-properties.a: b}}",
+            "{limits.max: 5, global.rate: 1, injected.rate: 1, feature.on: false}",
+            "{limits.max: 5, nested: {size: '', items: [{name: a}]}}",
+            "{limits.max: '${high}', high: 5}",
+            "{limits.max: 5, logging: {level.shop: info, group.web: a, pattern.console: x}}",
+            "{limits.max: 5, spring: {main.banner-mode: log, threads.virtual.enabled: false}}",
+            "{limits.max: 5, spring.profiles.include: [sale]}")) {
+      assertThat(ask(line).reason()).as(line).isEmpty();
+    }
+  }
+
   @ConfigurationProperties(value = "strict", ignoreUnknownFields = false)
   public static class Strict {
     public void setRate(int rate) {}

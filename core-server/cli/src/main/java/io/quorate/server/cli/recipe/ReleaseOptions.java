@@ -44,6 +44,11 @@ final class ReleaseOptions {
   private boolean dryRun;
 
   @Option(
+      names = "--allow-unknown-keys",
+      description = "Accept new keys that no running process knows, such as those of new code.")
+  private boolean allowUnknownKeys;
+
+  @Option(
       names = "--force",
       description =
           "Store without asking and without stages, also under a policy. The history shows this.")
@@ -131,6 +136,9 @@ final class ReleaseOptions {
     Rollout rollout = (message == null ? draft : draft.message(message)).rollout();
     stages.parse().ifPresent(rollout::stages);
     Optional.ofNullable(deadline).ifPresent(rollout::deadline);
+    if (allowUnknownKeys) {
+      rollout.allowUnknownKeys();
+    }
     if (dryRun) {
       rollout.dryRun();
     } else if (force) {
@@ -216,6 +224,10 @@ final class ReleaseOptions {
       List<String> news =
           status.lines().stream().skip(printed.getAndSet(status.lines().size())).toList();
       news.forEach(line -> say(quorate, line));
+      if (status.outcome() == RolloutStatus.Outcome.REFUSED
+          && status.unknownKeys().stream().anyMatch(status.reason()::contains)) {
+        say(quorate, "If the spelling is right, repeat the command with --allow-unknown-keys.");
+      }
       if (status.phase() == RolloutStatus.Phase.WAITING && !news.isEmpty()) {
         say(
             quorate,

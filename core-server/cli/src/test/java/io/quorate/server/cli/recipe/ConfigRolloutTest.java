@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.Json;
+import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.RolloutStatus;
@@ -75,6 +77,22 @@ class ConfigRolloutTest extends ProgramFixture {
     assertThat(quorate.releases(path).newest()).isEqualTo(3);
     assertThat(lines("a.log")).containsExactly("old");
     assertThat(directory.toFile().list()).containsExactlyInAnyOrder("a", "a.log", "config");
+  }
+
+  record Pool(int size) {}
+
+  @Test
+  void unknownKey_isStoredOnlyWithItsOption() {
+    run(0, "set @/pool {\"size\":1}");
+    try (Config<Pool> pool = quorate.config(path + "/pool", Json.of(Pool.class)).start()) {
+      awaitReport(quorate.client().clientName());
+      String write = "set @/pool {\"size\":2,\"idle\":1}";
+
+      assertThat(run(1, write)).contains("the new key idle", "--allow-unknown-keys");
+      run(1, write + " --dry-run");
+      assertThat(pool.value()).isEqualTo(new Pool(1));
+      assertThat(run(0, write + " --allow-unknown-keys")).contains("Applied by 1 of 1");
+    }
   }
 
   /**

@@ -131,6 +131,7 @@ export function ReleaseDialog({ title, request, next, onClose }) {
   const [{ data, problem }, setReview] = useState({});
   const [busy, setBusy] = useState(false);
   const [force, setForce] = useState(false);
+  const [allowUnknownKeys, setAllowUnknownKeys] = useState(false);
   const [chosen, setChosen] = useState();
   const [answer, setAnswer] = useState();
   const staging = chosen ?? data?.policies[0] ?? NO_STAGES;
@@ -150,7 +151,7 @@ export function ReleaseDialog({ title, request, next, onClose }) {
     setBusy(true);
     setAnswer(null);
     const sent = request.fromDrafts ? edits.map(({ path }) => [path, drafts()[path]]) : [];
-    const options = { force, dryRun, staging: staging.steps && !force ? staging : null };
+    const options = { force, dryRun, allowUnknownKeys, staging: staging.steps && !force ? staging : null };
     const { data: status, problem } = await ask({ ...request, ...options, message, newest: data.newest });
     if (problem || dryRun || status.outcome === 'REFUSED') {
       if (!dialog.current) return announce(problem ?? status.lines.join(' '));
@@ -197,6 +198,11 @@ export function ReleaseDialog({ title, request, next, onClose }) {
         ${busy && html`<${Notice}>Waiting for the running processes…<//>`}
         ${answer && html`<${Notice} tone=${answer.reason ? 'bad' : ''}>${answer.lines.join(' ')}<//>`}
       </div>
+      ${
+        (allowUnknownKeys || answer?.unknownKeys.length > 0) &&
+        html`<label class="choice"><input type="checkbox" checked=${allowUnknownKeys}
+          onChange=${() => setAllowUnknownKeys(!allowUnknownKeys)} />Allow unknown keys: their spelling is right.</label>`
+      }
     </form>
     <p class="buttons">
       <button onClick=${() => dialog.current.close()}>${busy ? 'Close' : 'Cancel'}</button>

@@ -18,6 +18,7 @@ public record RolloutView(
     List<Mark> processes,
     List<String> restartKeys,
     List<String> unvalidatedKeys,
+    List<String> unknownKeys,
     List<String> lines) {
   public record Mark(
       String sessionId, String name, String application, String state, String reason) {}
@@ -44,6 +45,7 @@ public record RolloutView(
             .toList(),
         status.restartKeys(),
         status.unvalidatedKeys(),
+        status.unknownKeys(),
         status.lines());
   }
 
