@@ -169,7 +169,7 @@ class MachinesTest {
     on(
         "n5",
         "mv /etc/default/quorate .; rm -r /var/lib/zookeeper/version-2; systemctl restart quorate");
-    awaitRefusal("it was in /var/lib/quorate-zk/data");
+    awaitRefusal("it was /var/lib/quorate-zk/data");
     on("n5", "mv quorate /etc/default; systemctl start quorate");
     assertThat(shell.await("quorate get /a --connect n5")).isEqualTo("kept");
 

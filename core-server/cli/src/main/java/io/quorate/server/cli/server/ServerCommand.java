@@ -120,9 +120,7 @@ public final class ServerCommand implements Callable<Integer> {
       stopWhenInputEnds();
     }
     context.stop().arm();
-    if (found.zooKeeper() != null) {
-      found.directories().noteDataDir(found.zooKeeper(), output::warning);
-    }
+    found.noteDataDir(output::warning);
     StandbyHost host = new StandbyHost(context, from);
     ServerConfig ready = standBy(settings, found, host);
     while (ready == null && !context.stop().isRequested()) {
@@ -131,6 +129,7 @@ public final class ServerCommand implements Callable<Integer> {
       ready = standBy(found.config(), found, host);
     }
     if (ready != null) {
+      found.noteDataDir(output::warning); // Another command may have run during the standby.
       run(ready, found, host, reconciler);
     }
     return ExitCodes.OK;

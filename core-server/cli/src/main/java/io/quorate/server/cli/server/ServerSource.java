@@ -58,6 +58,7 @@ final class ServerSource {
   /**
    * A configuration with what belongs to it.
    *
+   * @param isOfZooKeeper whether it has ZooKeeper's format
    * @param notes settings that have no effect
    * @param zooKeeper null unless the server may replace a ZooKeeper server
    * @param needsAdminPort false if a zoo.cfg does not mention the port, which another server may
@@ -66,14 +67,18 @@ final class ServerSource {
    */
   record Found(
       ServerConfig config,
+      boolean isOfZooKeeper,
       List<String> notes,
       @Nullable ZooKeeperVolume zooKeeper,
       ZooKeeperMembers members,
       boolean needsAdminPort,
       @Nullable DynamicConfigFile dynamicFile,
       List<ConfigProblem> lostOptions) {
-    HostDirectories directories() {
-      return new HostDirectories(ROOT, config.dataDir());
+    void noteDataDir(Consumer<String> warnings) {
+      // Containers with Quorate's own configuration can share one volume.
+      if (zooKeeper != null && isOfZooKeeper) {
+        new HostDirectories(ROOT, config.dataDir()).noteDataDir(zooKeeper, warnings);
+      }
     }
   }
 
@@ -86,9 +91,10 @@ final class ServerSource {
     if (!found.lostOptions().isEmpty()) {
       throw new ConfigException(found.lostOptions());
     }
-    HostDirectories host = found.directories();
+    HostDirectories host = new HostDirectories(ROOT, found.config().dataDir());
     if (found.zooKeeper() != null) {
       host.requireNoHiddenData(found.zooKeeper());
+      host.requireNotedDataDir(found.zooKeeper());
       if (!container) {
         host.checkEmptyStart(found.zooKeeper(), warnings);
       }
@@ -119,6 +125,7 @@ final class ServerSource {
     }
     return new Found(
         ConfigParser.read(config, environment, defaults),
+        false,
         List.of(),
         null,
         ZooKeeperMembers.UNKNOWN,
@@ -130,6 +137,7 @@ final class ServerSource {
   private static Found of(ZooCfg.Translated translated) {
     return new Found(
         translated.config(),
+        true,
         translated.notes(),
         new ZooKeeperVolume(translated.zooKeeperData(), translated.zooKeeperLog()),
         translated.members(),
@@ -161,7 +169,8 @@ final class ServerSource {
     volumes.requireOneHistory(config.dataDir());
     ContainerVolumes.requireAccess(volumes.data(), volumes.log());
     ZooKeeperVolume volume = new ZooKeeperVolume(volumes.data(), volumes.log());
-    return new Found(config, List.of(), volume, ZooKeeperMembers.UNKNOWN, true, null, List.of());
+    return new Found(
+        config, false, List.of(), volume, ZooKeeperMembers.UNKNOWN, true, null, List.of());
   }
 
   /** Returns ZooKeeper's configuration of a container, with the directories in its volumes. */

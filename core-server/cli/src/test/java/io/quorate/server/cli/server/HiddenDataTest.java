@@ -10,6 +10,7 @@ import io.quorate.server.zookeeper.migration.SourceServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,10 +82,7 @@ class HiddenDataTest {
   @Test
   void dataAtTheDefaultPlace_mustBeMoved() throws IOException {
     Path former = directory.resolve("old/quorate");
-    String files = "../zookeeper/src/test/resources/zookeeper";
-    CommandRun imported =
-        CommandRun.of("", "import", "--zookeeper-data", files, "--data-dir", former.toString());
-    assertThat(imported.exitCode()).as(imported.err()).isZero();
+    importInto(former);
     assertRefused("mv -T " + former + " " + directory.resolve("new"));
 
     Files.move(former, directory.resolve("new"));
@@ -96,10 +94,31 @@ class HiddenDataTest {
   void dataThatWasElsewhere_isMissed_alsoIfItsDiskIsNotMounted() throws IOException {
     Path pointer =
         Files.writeString(directory.resolve("old/quorate-data-dir"), directory + "/disk/data\n");
-    assertRefused("QUORATE_DATA_DIR=" + directory.resolve("disk/data"), "delete " + pointer);
+    assertRefused(
+        "mount that disk",
+        "QUORATE_DATA_DIR=" + directory.resolve("disk/data"),
+        "delete " + pointer);
 
     dataDir = "disk/data";
     assertThat(check().exitCode()).as("a server with a new disk").isZero();
+  }
+
+  @Test
+  void copyThatWasLeftBehind_isNotUsed() throws IOException {
+    dataDir = "old/quorate";
+    for (String each : List.of(dataDir, "disk")) {
+      importInto(directory.resolve(each));
+    }
+    Files.writeString(directory.resolve("old/quorate-data-dir"), directory + "/disk\n");
+
+    assertRefused("QUORATE_DATA_DIR=" + directory.resolve("disk"));
+  }
+
+  private static void importInto(Path target) {
+    String files = "../zookeeper/src/test/resources/zookeeper";
+    CommandRun imported =
+        CommandRun.of("", "import", "--zookeeper-data", files, "--data-dir", target.toString());
+    assertThat(imported.exitCode()).as(imported.err()).isZero();
   }
 
   @Test

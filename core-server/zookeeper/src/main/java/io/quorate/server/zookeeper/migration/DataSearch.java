@@ -16,6 +16,7 @@ import java.util.List;
 /** Sorts directories by their data. It never takes an unreadable directory for an empty one. */
 final class DataSearch {
   static final String OURS = "quorate";
+  static final String POINTER = "quorate-data-dir";
 
   final List<Path> withSnapshots = new ArrayList<>();
   final List<Path> withLogs = new ArrayList<>();
@@ -25,6 +26,9 @@ final class DataSearch {
 
   /** Their directory {@code quorate} has a history. */
   final List<Path> homes = new ArrayList<>();
+
+  /** They have a file that names a data directory of Quorate. */
+  final List<Path> withPointers = new ArrayList<>();
 
   final List<Path> unreadable = new ArrayList<>();
 
@@ -54,6 +58,9 @@ final class DataSearch {
 
   /** Examines a directory, and {@code depth} levels below it. */
   void visit(Path directory, int depth) throws IOException {
+    if (Files.exists(directory.resolve(POINTER))) {
+      add(withPointers, directory);
+    }
     for (Path child : directoriesIn(directory)) {
       String name = String.valueOf(child.getFileName());
       try {

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Checks the directories of a server before its first start, on a host or in a container. These
- * checks never refuse a server with a history. Each refusal is a {@link ConfigException}.
+ * Checks the directories of a server before it starts, on a host or in a container. Only {@link
+ * #requireNotedDataDir} can refuse a server with a history. Each refusal is a {@link
+ * ConfigException}.
  *
  * @param root the root of the file system
  * @param dataDir the server's {@code data.dir}, which need not exist yet
@@ -38,19 +39,12 @@ public record HostDirectories(Path root, Path dataDir) {
               + " of the unit.");
     }
     if (!seen.homes.isEmpty()) {
-      throw dataElsewhere(
-          seen.homes.get(0).resolve(DataSearch.OURS),
-          "If it is outdated, as after a hand-back, move it away.");
-    }
-    ZooKeeperDirectories files = volume.directories();
-    Path noted = files.pointer();
-    // A standby that has never taken over can get another directory.
-    boolean isBeforeTakeover = seen.hasData() && !files.isFenced();
-    if (noted != null
-        && !isSame(noted, dataDir)
-        && (!isBeforeTakeover || RealDisk.hasHistory(noted))) {
-      throw dataElsewhere(
-          noted, "If that data is gone for good, delete " + files.pointerFile() + ".");
+      Path former = seen.homes.get(0).resolve(DataSearch.OURS);
+      throw refusal(
+          dataDir,
+          "the data of this server",
+          "it in %s. If it is outdated, as after a hand-back, move it away. Otherwise run: mv -T %1$s %s"
+              .formatted(former, dataDir));
     }
     // ZooKeeper creates version-2 in both directories, and 3.4 begins without a snapshot.
     if (!seen.hasData()
@@ -63,12 +57,28 @@ public record HostDirectories(Path root, Path dataDir) {
     }
   }
 
-  private ConfigException dataElsewhere(Path former, String otherwise) {
-    return refusal(
-        dataDir,
-        "the data of this server",
-        "that it was in %s. Set QUORATE_DATA_DIR=%1$s, or run: mv -T %1$s %s. %s"
-            .formatted(former, dataDir, otherwise));
+  /**
+   * Refuses another directory than that of {@link #noteDataDir}, unless the data has moved. This
+   * also applies to a server with a history, which may be an outdated copy.
+   */
+  public void requireNotedDataDir(ZooKeeperVolume volume) throws IOException {
+    ZooKeeperDirectories files = volume.directories();
+    Path noted = files.pointer();
+    if (noted == null || isSame(noted, dataDir)) {
+      return;
+    }
+    boolean isThere = RealDisk.hasHistory(noted);
+    // A standby that has never taken over can get another directory.
+    if (isThere || !(RealDisk.hasHistory(dataDir) || (files.hasData() && !files.isFenced()))) {
+      throw refusal(
+          dataDir,
+          "the directory that this server used last",
+          "that it was %s%s. Set QUORATE_DATA_DIR=%1$s. If that data is outdated or gone for good, delete %s."
+              .formatted(
+                  noted,
+                  isThere ? "" : ", where it sees no data now. First mount that disk",
+                  files.pointerFile()));
+    }
   }
 
   /**

@@ -40,7 +40,6 @@ public final class ZooKeeperDirectories {
   private static final String IMPORTED = "The import is complete.\n";
   private static final String ASIDE = "before-hand-back-";
   private static final String TEMPORARY = "quorate.tmp";
-  private static final String POINTER = "quorate-data-dir";
 
   private final Path snapshots;
   private final Path logs;
@@ -155,7 +154,7 @@ public final class ZooKeeperDirectories {
    * is outside {@code version-2}, which operators delete.
    */
   Path pointerFile() {
-    return snapshots.resolveSibling(POINTER);
+    return snapshots.resolveSibling(DataSearch.POINTER);
   }
 
   /** Returns the directory in {@link #pointerFile}; null if there is no such file. */

@@ -188,6 +188,21 @@ class ContainerVolumesTest {
     assertThat(search().dataDir()).isEqualTo(root.resolve("data/quorate"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"data, data/data", "disk, disk/a/b"})
+  void pointer_isFound_afterTheDeletionOfZooKeepersFiles(String mount, String data)
+      throws IOException {
+    mount(mount);
+    Path named = Files.createDirectories(root.resolve(data));
+    Files.writeString(named.resolve("quorate-data-dir"), "/elsewhere");
+
+    assertThat(search().data()).isEqualTo(named);
+    ContainerVolumes.requireNoData(root, named, root.resolve("new"));
+    assertThatThrownBy(
+            () -> ContainerVolumes.requireNoData(root, root.resolve("other"), root.resolve("new")))
+        .hasMessageContaining(named + " contains data");
+  }
+
   /** Permissions do not stop root, so a loop stands for them. ImageTest uses real ones. */
   @ParameterizedTest
   @CsvSource({"data/version-2", "data/data", "bitnami/zookeeper/data", "datalog/version-2"})
