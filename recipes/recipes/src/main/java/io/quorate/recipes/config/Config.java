@@ -15,7 +15,6 @@ import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.recipes.internal.Waits;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -240,34 +239,31 @@ public final class Config<T> extends FollowedConfig<T> {
     T proposed = open(candidate, false);
     Object used = codec;
     Verdict verdict = value == null ? Verdict.UNTESTABLE : Verdict.ACCEPTED;
-    if (!validates && (used == Codec.TEXT || used == Codec.BYTES)) {
-      return verdict.unvalidated(List.of(path()));
-    }
-    Set<String> added = new TreeSet<>(fieldsIn(candidate.znodes()));
-    added.removeAll(fieldsIn(candidate.stored()));
-    Set<String> unknown = added.isEmpty() ? Set.of() : droppedFields(proposed, added);
-    List<String> known = new ArrayList<>(List.of(path()));
-    added.stream().filter(it -> !unknown.contains(it)).map(this::keyOf).forEach(known::add);
-    return verdict.validated(known).unknown(unknown.stream().map(this::keyOf).toList());
-  }
-
-  private Set<String> fieldsIn(Map<String, Znode> znodes) {
-    return Documents.fieldsOf(Releases.dataOf(znodes.get(path())));
+    return validates || (used != Codec.TEXT && used != Codec.BYTES)
+        ? verdict.validated(List.of(path())).unknown(unknownFields(candidate, proposed))
+        : verdict.unvalidated(List.of(path()));
   }
 
   /** A codec ignores unknown fields, so they are missing when it writes the value again. */
-  private Set<String> droppedFields(T decoded, Set<String> fields) {
+  private List<String> unknownFields(ConfigReader.Values candidate, T decoded) {
+    Set<String> fields = new TreeSet<>(fieldsIn(candidate.znodes()));
+    fields.removeAll(fieldsIn(candidate.stored()));
     try {
-      Set<String> dropped = new TreeSet<>(fields);
-      dropped.removeAll(Documents.fieldsOf(codec.encode(decoded)));
-      return dropped;
+      Optional<Set<String>> kept =
+          fields.isEmpty() ? Optional.empty() : Documents.fieldsOf(codec.encode(decoded));
+      return fields.stream()
+          .filter(field -> kept.isPresent() && !kept.get().contains(field))
+          .map(field -> RolloutTexts.field(field, path()))
+          .toList();
     } catch (RuntimeException e) {
-      return Set.of(); // The codec can only read.
+      return List.of(); // The codec can only read.
     }
   }
 
-  private String keyOf(String field) {
-    return field + " in " + path();
+  private Set<String> fieldsIn(Map<String, Znode> znodes) {
+    return Optional.ofNullable(Releases.dataOf(znodes.get(path())))
+        .flatMap(Documents::fieldsOf)
+        .orElse(Set.of());
   }
 
   @Override

@@ -23,6 +23,7 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -41,6 +42,9 @@ public final class Documents {
 
   /** Text such as {@code {0} items} or {@code {cipher}...}. */
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\w++}");
+
+  /** Each name repeats those above it, so the names can be far longer than their document. */
+  private static final int FIELD_CHARS_MAX = 4 << 20;
 
   /** The syntax of a value. */
   public enum Format {
@@ -121,22 +125,28 @@ public final class Documents {
   }
 
   /**
-   * Returns the fields of a JSON value that are not null, such as {@code pool.size}. The elements
-   * of a list share their names. The result is empty for other data.
+   * Returns the fields of a JSON value, such as {@code pool.size}, except objects and nulls. The
+   * elements of a list share their names. Returns empty for other data, and for too many names.
    */
-  static Set<String> fieldsOf(byte @Nullable [] data) {
+  static Optional<Set<String>> fieldsOf(byte[] data) {
     Set<String> fields = new TreeSet<>();
-    try (JsonParser in = jsonFactory().createParser(data == null ? new byte[0] : data)) {
-      while (in.nextToken() != null) {
-        if (in.currentToken().isScalarValue() && in.currentToken() != JsonToken.VALUE_NULL) {
-          fields.add(nameOf(in.getParsingContext()));
+    long work = 0;
+    try (JsonParser in = jsonFactory().createParser(data)) {
+      while (work <= FIELD_CHARS_MAX && in.nextToken() != null) {
+        if (in.currentToken() == JsonToken.FIELD_NAME) {
+          JsonStreamContext place = in.getParsingContext();
+          JsonToken value = in.nextToken();
+          if (value != JsonToken.START_OBJECT && value != JsonToken.VALUE_NULL) {
+            String name = nameOf(place);
+            fields.add(name);
+            work += name.length() + place.getNestingDepth();
+          }
         }
       }
     } catch (IOException e) {
-      return Set.of();
+      return Optional.empty();
     }
-    fields.remove("");
-    return fields;
+    return work <= FIELD_CHARS_MAX ? Optional.of(fields) : Optional.empty();
   }
 
   private static String nameOf(JsonStreamContext place) {

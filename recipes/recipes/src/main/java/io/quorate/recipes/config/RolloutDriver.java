@@ -291,10 +291,15 @@ final class RolloutDriver implements SubtreeFollower.Owner {
         machine.note(
             "Unchecked: this client may not see the readers of " + RolloutTexts.list(hidden) + ".");
       }
-      if (!readers.isEmpty() && !unread.isEmpty()) {
-        machine.note(
-            "Not proven: no running process reads " + RolloutTexts.list(unreadPaths()) + ".");
+      Set<String> unused = new TreeSet<>(unreadPaths());
+      pathsTo("delete").forEach(unused::remove);
+      if (!readers.isEmpty() && !unused.isEmpty()) {
+        machine.note("Not proven: no running process reads " + RolloutTexts.list(unused) + ".");
       }
+    }
+    // A process can begin to read a value while it checks the release, because of a new import.
+    if (at.phase() == Phase.ASKING) {
+      machine.renames(unreadNewNames());
     }
     Map<Long, Participant> processes = new TreeMap<>();
     readers.values().forEach(it -> processes.merge(it.session(), it, Participant::and));
@@ -487,6 +492,21 @@ final class RolloutDriver implements SubtreeFollower.Owner {
 
   private List<String> unreadPaths() {
     return unread.stream().map(proposal.places::relative).toList();
+  }
+
+  private List<String> unreadNewNames() {
+    Set<String> unused = new TreeSet<>(unreadPaths());
+    return hidden.isEmpty() && !unused.containsAll(pathsTo("delete"))
+        ? pathsTo("create").stream().filter(unused::contains).toList()
+        : List.of();
+  }
+
+  /** Returns the paths with one {@link ValueChange#kind} of change. */
+  private List<String> pathsTo(String kind) {
+    return proposal.plan.changes().stream()
+        .filter(it -> it.kind().equals(kind))
+        .map(it -> proposal.draft.releases().pathOf(it.key()))
+        .toList();
   }
 
   private RolloutStatus status() {

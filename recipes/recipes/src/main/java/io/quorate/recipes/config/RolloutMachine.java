@@ -59,6 +59,7 @@ final class RolloutMachine {
   private final Set<Long> unheard = new HashSet<>();
 
   private final List<String> lines = new ArrayList<>();
+  private List<String> newNames = List.of();
   private Phase phase = Phase.PREPARING;
   private Outcome outcome = Outcome.RUNNING;
   private String reason = "";
@@ -85,6 +86,14 @@ final class RolloutMachine {
   }
 
   // ---- events
+
+  /**
+   * The release deletes a value that is in use, and creates these values, which no process reads.
+   * That is how a misspelled file name looks.
+   */
+  void renames(List<String> paths) {
+    newNames = paths;
+  }
 
   /** These processes read a changed value now. */
   void see(Collection<Participant> running, long nanos) {
@@ -212,7 +221,7 @@ final class RolloutMachine {
     } else if (!silent().isEmpty()) {
       failForSilence();
     } else if (!allowsUnknownKeys && chosen.isEmpty() && !unknownKeys().isEmpty()) {
-      fail(RolloutTexts.refusalOfUnknown(affected().toList(), round));
+      fail(RolloutTexts.refusalOfUnknown(unknownKeys(), affected().toList(), round));
     } else if (hasSkippedStages && !eligible().isEmpty()) {
       hasSkippedStages = false;
       lines.add("Further processes have answered, so the stages begin.");
@@ -230,7 +239,8 @@ final class RolloutMachine {
   }
 
   private List<String> unknownKeys() {
-    return RolloutTexts.unknown(affected().toList());
+    return Stream.concat(newNames.stream(), RolloutTexts.unknown(affected().toList()).stream())
+        .toList();
   }
 
   private void firstStage() {

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Writes the sentences about rollouts, and cleans the texts of other clients. */
 final class RolloutTexts {
@@ -19,6 +20,8 @@ final class RolloutTexts {
   private static final int REASON_CHARS_MAX = 400;
   private static final int KEYS_MAX = 20;
   private static final int LISTED_MAX = 3;
+  private static final int FIELD_CHARS_MIN = 20;
+  private static final String IN = " in ";
   private static final String UNUSED =
       "Unchecked: no running process reports that it uses this change.";
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]++");
@@ -175,22 +178,46 @@ final class RolloutTexts {
 
   static List<String> unvalidated(List<Participant> processes) {
     Set<String> found = new TreeSet<>(keys(processes, Verdict::unvalidatedKeys));
-    found.addAll(keys(processes, Verdict::unknownKeys));
     keys(processes, Verdict::validatedKeys).forEach(found::remove);
+    found.addAll(unknown(processes));
     return List.copyOf(found);
+  }
+
+  /** Returns the key for a field of a value. */
+  static String field(String name, String path) {
+    String suffix = IN + path;
+    return clean(name, Math.max(FIELD_CHARS_MIN, NAME_CHARS_MAX - suffix.length())) + suffix;
   }
 
   /** Returns the new keys for which no process has a use. */
   static List<String> unknown(List<Participant> processes) {
-    Set<String> found = new TreeSet<>(unvalidated(processes));
-    keys(processes, Verdict::unvalidatedKeys).forEach(found::remove);
-    return List.copyOf(found);
+    List<Verdict> verdicts = processes.stream().flatMap(Participant::verdicts).distinct().toList();
+    return keys(processes, Verdict::unknownKeys).stream()
+        .filter(key -> verdicts.stream().noneMatch(it -> mayUse(it, key)))
+        .toList();
   }
 
-  static String refusalOfUnknown(List<Participant> affected, int round) {
-    List<String> keys = names(unknown(affected));
-    return "No running process knows the new %s %s.%s"
+  /** A reader of a value may use each field that it does not call unknown. */
+  private static boolean mayUse(Verdict verdict, String key) {
+    return !verdict.unknownKeys().contains(key)
+        && Stream.concat(verdict.validatedKeys().stream(), verdict.unvalidatedKeys().stream())
+            .anyMatch(used -> key.equals(used) || key.endsWith(IN + used));
+  }
+
+  static String refusalOfUnknown(List<String> unknown, List<Participant> affected, int round) {
+    List<String> keys = names(unknown);
+    boolean isCut =
+        affected.stream()
+            .flatMap(Participant::verdicts)
+            .filter(it -> !it.unknownKeys().containsAll(keys))
+            .anyMatch(
+                it -> Math.max(it.validatedKeys().size(), it.unvalidatedKeys().size()) == KEYS_MAX);
+    return "No running process %s the new %s %s.%s%s"
         .formatted(
-            keys.size() == 1 ? "key" : "keys", String.join(", ", keys), unchecked(affected, round));
+            isCut ? "has confirmed" : "knows",
+            keys.size() == 1 ? "key" : "keys",
+            String.join(", ", keys),
+            isCut ? " A process can confirm only " + KEYS_MAX + " keys of one release." : "",
+            unchecked(affected, round));
   }
 }

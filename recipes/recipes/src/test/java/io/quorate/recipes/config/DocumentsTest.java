@@ -1,9 +1,11 @@
 package io.quorate.recipes.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -78,5 +80,16 @@ class DocumentsTest {
         .hasMessageContainingAll(key, expected)
         .hasMessageNotContaining("hunter2")
         .hasNoCause();
+  }
+
+  @Test
+  void fieldsOfJson_areListed_unlessTheirNamesFillTheHeap() {
+    String plain = "{'a': {'b': 1, 'c': null}, 'd': [], 'e': [[{'f': [1]}, {'g': 2}]]}";
+    String wide = "{'%s': [%s1]}".formatted("x".repeat(40_000), "{'a': 1},".repeat(15_000));
+
+    assertThat(Documents.fieldsOf(plain.replace('\'', '"').getBytes(UTF_8)))
+        .contains(Set.of("a.b", "d", "e", "e.f", "e.g"));
+    assertThat(Documents.fieldsOf(wide.replace('\'', '"').getBytes(UTF_8))).isEmpty();
+    assertThat(Documents.fieldsOf("a: 1".getBytes(UTF_8))).isEmpty();
   }
 }

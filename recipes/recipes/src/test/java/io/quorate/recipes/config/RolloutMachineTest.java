@@ -290,6 +290,17 @@ class RolloutMachineTest {
   }
 
   @Test
+  void keyBeyondTheLimitOfAnAnswer_isRefusedWithThatReason() {
+    start(Mode.DRY_RUN, Stages.parse("1"), 2);
+    List<String> all = LongStream.range(10, 40).mapToObj(i -> "key" + i).toList();
+    answer(1, Verdict.ACCEPTED.unknown(List.of("key39")), "", false);
+    answer(2, Verdict.ACCEPTED.validated(all), "", false);
+    see();
+
+    assertThat(status().reason()).contains("has confirmed the new key key39", "only 20 keys");
+  }
+
+  @Test
   void keyThatOneProcessMayUse_isNotUnknown() {
     start(Mode.DRY_RUN, Stages.parse("1"), 2);
     answer(1, Verdict.ACCEPTED.unknown(List.of("a", "b")), "", false);

@@ -408,6 +408,19 @@ class RolloutTest extends EnsembleFixture {
   }
 
   @Test
+  void readerOfTheText_mayUseEachField() throws InterruptedException {
+    put("pool", "{\"size\": 1}").publish();
+    follow("typed", Pool.class);
+    String next = "{\"size\": 1, \"hosts\": []}";
+    end(pool(next), Outcome.REFUSED);
+
+    Quorate.on(client("text")).config(path + "/pool", Codec.TEXT).start();
+    awaitReport("text", 1);
+
+    end(pool(next), Outcome.RELEASED);
+  }
+
+  @Test
   void misspelledKeyOfATree_isRefused() throws InterruptedException {
     range(client("a"));
 

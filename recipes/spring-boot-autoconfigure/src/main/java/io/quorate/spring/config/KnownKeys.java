@@ -24,7 +24,11 @@ final class KnownKeys {
 
   record Metadata(@Nullable List<Property> properties) {}
 
-  record Property(String name, @Nullable Deprecation deprecation) {
+  record Property(String name, @Nullable String type, @Nullable Deprecation deprecation) {
+    boolean hasElements() {
+      return type == null || type.matches("java\\.util\\..*|.*[>\\]]");
+    }
+
     boolean hasEffect() {
       return deprecation == null || !"error".equals(deprecation.level());
     }
@@ -42,19 +46,26 @@ final class KnownKeys {
   }
 
   /** Adds the properties that the libraries document, because not all of them have a bean. */
-  void addDocumented(@Nullable ClassLoader loader) {
+  void addLibraries(@Nullable ClassLoader loader) {
     Codec<Metadata> json = Json.of(Metadata.class);
     try {
       for (Resource file : new PathMatchingResourcePatternResolver(loader).getResources(METADATA)) {
         propertiesIn(json, file.getContentAsByteArray()).stream()
             .filter(Property::hasEffect)
-            .map(it -> Trial.nameOf(it.name()))
-            // A bean that binds a list or a map knows the keys of its elements better.
-            .filter(name -> !names.contains(name))
-            .forEach(this::addSubtree);
+            .forEach(this::addDocumented);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  private void addDocumented(Property property) {
+    ConfigurationPropertyName name = Trial.nameOf(property.name());
+    // A bean that binds a list or a map knows the keys of its elements better.
+    if (property.hasElements() && !names.contains(name)) {
+      addSubtree(name);
+    } else {
+      add(name);
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,8 +50,9 @@ final class LiveEnvironment {
   private static final Pattern INDIRECT =
       Pattern.compile("\\$\\{[^$\\\\}:]*+[$\\\\]|\\$\\\\|\\\\[xuU]0*+24");
 
+  /** Spring Boot describes a condition with several names as {@code prefix.[a,b]}. */
   private static final Pattern CONDITION =
-      Pattern.compile("@ConditionalOn\\w*Property \\(([^=)]+)");
+      Pattern.compile("@ConditionalOn\\w*Property \\(([^=)]*?)(?:\\[([^\\],]+,[^\\]]+)])?[=)]");
 
   private final ConfigImport imported;
   private final ConfigurableEnvironment environment;
@@ -139,12 +141,18 @@ final class LiveEnvironment {
 
   /** Returns the new properties beans by name. */
   private Map<String, Object> test(Trial trial, boolean isQuestion) {
-    Set<ConfigurationPropertyName> conditions =
+    List<String> outcomes =
         Stream.ofNullable(ConditionEvaluationReport.find(beans))
             .flatMap(report -> report.getConditionAndOutcomesBySource().values().stream())
-            .flatMap(outcomes -> outcomes.stream())
-            .flatMap(it -> CONDITION.matcher(it.getOutcome().toString()).results())
-            .map(match -> Trial.nameOf(match.group(1)))
+            .flatMap(all -> all.stream())
+            .map(it -> it.getOutcome().toString())
+            .toList();
+    outcomes.stream().filter(it -> it.contains("${")).forEach(trial.templates::add);
+    Set<ConfigurationPropertyName> conditions =
+        outcomes.stream()
+            .flatMap(it -> CONDITION.matcher(it).results())
+            .flatMap(LiveEnvironment::keysOfCondition)
+            .map(Trial::nameOf)
             .collect(Collectors.toSet());
     conditions.forEach(trial.known::add);
     for (String key : trial.keys()) {
@@ -155,6 +163,12 @@ final class LiveEnvironment {
     Map<String, Object> created = propertiesBeans.createAffected(trial, isQuestion);
     ValueInjections.check(beans, trial);
     return created;
+  }
+
+  private static Stream<String> keysOfCondition(MatchResult match) {
+    return match.group(2) == null
+        ? Stream.of(match.group(1))
+        : Stream.of(match.group(2).split(",", -1)).map(name -> match.group(1) + name);
   }
 
   private synchronized ConfigurableEnvironment environmentWith(Loading.Result next) {

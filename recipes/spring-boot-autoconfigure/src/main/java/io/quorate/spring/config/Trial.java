@@ -55,8 +55,8 @@ final class Trial {
   /** The properties that the tests have seen the application ask for. */
   final KnownKeys known = new KnownKeys();
 
-  /** The texts with placeholders that {@link #changes} has seen. */
-  private final Set<String> templates = new HashSet<>();
+  /** The texts whose placeholders name known keys. {@link #changes} adds each text that it sees. */
+  final Set<String> templates = new HashSet<>();
 
   /**
    * @param stale describes the place if it keeps its old values until a restart; otherwise empty
@@ -149,10 +149,16 @@ final class Trial {
     unknown.removeIf(key -> !oldValue(key).isEmpty() || known.contains(key));
     // The further sources cost more time.
     if (!unknown.isEmpty()) {
-      templates.forEach(text -> unknown.removeAll(keysIn(text)));
+      Set<String> placeholders = placeholdersIn(templates);
+      unknown.removeAll(placeholders);
+      // Only a placeholder in the canonical form also finds other spellings of its key.
+      placeholders.stream()
+          .filter(ConfigurationPropertyName::isValid)
+          .forEach(it -> known.add(nameOf(it)));
+      unknown.removeIf(known::contains);
     }
     if (!unknown.isEmpty()) {
-      known.addDocumented(beans.getBeanClassLoader());
+      known.addLibraries(beans.getBeanClassLoader());
       unknown.removeIf(known::contains);
     }
     return unknown;
@@ -168,7 +174,13 @@ final class Trial {
 
   /** Returns the changed keys to which the placeholders of a text refer, directly or not. */
   Set<String> keysIn(String text) {
-    Set<ConfigurationPropertyName> read = new HashSet<>();
+    Set<ConfigurationPropertyName> read =
+        placeholdersIn(Set.of(text)).stream().map(Trial::nameOf).collect(Collectors.toSet());
+    return changed.stream().filter(key -> read.contains(nameOf(key))).collect(Collectors.toSet());
+  }
+
+  private Set<String> placeholdersIn(Set<String> texts) {
+    Set<String> read = new HashSet<>();
     ConfigurableEnvironment recording = withoutRandom(after);
     recording
         .getPropertySources()
@@ -176,12 +188,14 @@ final class Trial {
             new PropertySource<Object>("recorder") {
               @Override
               public @Nullable Object getProperty(String key) {
-                read.add(nameOf(key));
+                read.add(key);
                 return null;
               }
             });
-    var unused = resolve(recording, text);
-    return changed.stream().filter(key -> read.contains(nameOf(key))).collect(Collectors.toSet());
+    for (String text : texts) {
+      var unused = resolve(recording, text);
+    }
+    return read;
   }
 
   /** Adds the changed keys from which these keys get their values. */

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.actuate.autoconfigure.health.HealthEndpointAutoConfiguration;
 import org.springframework.boot.actuate.health.CompositeHealthContributor;
@@ -45,6 +46,7 @@ import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.ReactiveHealthIndicator;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.logging.LogLevel;
@@ -268,6 +270,26 @@ class ImportRolloutTest {
     public void setRate(int rate) {}
   }
 
+  @Configuration(proxyBeanMethods = false)
+  static class Switches {
+    @Value("${camel.maxSize:1}")
+    int size;
+
+    @Bean
+    @ConditionalOnProperty(
+        prefix = "two",
+        name = {"a", "b"})
+    String both() {
+      return "";
+    }
+
+    @Bean
+    @ConditionalOnExpression("${expression.on:false}")
+    String computed() {
+      return "";
+    }
+  }
+
   @Test
   void newKey_isRefused_unlessTheApplicationKnowsIt() throws Exception {
     start(
@@ -276,6 +298,7 @@ class ImportRolloutTest {
         Global.class,
         Nested.class,
         Injected.class,
+        Switches.class,
         "limits.min=${low:1}");
 
     for (String key :
@@ -287,6 +310,8 @@ class ImportRolloutTest {
             "global.raet",
             "nested.items[0].nmae",
             "feature.no",
+            "camel.max-size",
+            "spring.main.banner-mode.x",
             "logging.levle.shop",
             "spring.main.baner-mode",
             "spring.profiles.inculde",
@@ -299,6 +324,7 @@ class ImportRolloutTest {
         List.of(
             "limits: {max: 5, hosts: [a], labels: {Big: b, a/b: c}}",
             "{limits.max: 5, low: 1}",
+            "{limits.max: 5, two: {a: true, b: true}, expression.on: true, camel.maxSize: 1}",
             "{limits.max: 5, greeting.count: 1, job.cron: '-'}",
             "{limits.max: 5, db: {minimumIdle: 1, jdbc-url: x, data-source-properties.a: b}}",
             "{limits.max: 5, global.rate: 1, injected.rate: 1, feature.on: false}",
@@ -309,6 +335,22 @@ class ImportRolloutTest {
             "{limits.max: 5, spring.profiles.include: [sale]}")) {
       assertThat(ask(line).reason()).as(line).isEmpty();
     }
+  }
+
+  @Test
+  void fileThatGetsAMisspelledName_isRefused() throws Exception {
+    byte[] text = "limits.max: 6".getBytes(UTF_8);
+    releases.draft().put("shop-prod.yml", text).publish();
+    start("spring.profiles.active=prod");
+
+    Draft typo = releases.draft().delete("shop-prod.yml").put("shop-prd.yml", text);
+    assertThat(rollout(typo).start().await().reason()).contains("knows", "/config/shop-prd.yml");
+
+    Draft renamed = releases.draft().delete("shop-prod.yml").put("shop-prod.yaml", text);
+    assertThat(rollout(renamed).start().await().outcome()).isEqualTo(Outcome.RELEASED);
+    Draft ofANewService = document("limits.max: 7").put("pay.yml", text);
+    assertThat(rollout(ofANewService).start().await().outcome()).isEqualTo(Outcome.RELEASED);
+    assertThat(limits().max()).isEqualTo(6);
   }
 
   @ConfigurationProperties(value = "strict", ignoreUnknownFields = false)

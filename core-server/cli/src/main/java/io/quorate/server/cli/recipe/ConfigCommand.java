@@ -244,6 +244,12 @@ public record ConfigCommand(QuorateCommand quorate) {
       @Mixin ReleaseOptions options)
       throws InterruptedException {
     Releases releases = releases(path);
+    if (!undo && number == releases.newest()) {
+      quorate
+          .context()
+          .err()
+          .printf("Release %d is the newest one. To revert it, add --undo.%n", number);
+    }
     return options.run(
         quorate, releases, undo ? releases.undo(number) : releases.rollbackTo(number));
   }

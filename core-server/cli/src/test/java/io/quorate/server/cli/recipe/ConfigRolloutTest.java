@@ -79,6 +79,14 @@ class ConfigRolloutTest extends ProgramFixture {
     assertThat(directory.toFile().list()).containsExactlyInAnyOrder("a", "a.log", "config");
   }
 
+  @Test
+  void rollbackToTheNewestRelease_suggestsTheUndo() {
+    CommandRun run = start("rollback @ 1");
+
+    assertThat(exitCode(run)).isZero();
+    assertThat(run.err()).contains("To revert it, add --undo.");
+  }
+
   record Pool(int size) {}
 
   @Test
