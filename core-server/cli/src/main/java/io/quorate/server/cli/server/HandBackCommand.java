@@ -9,6 +9,8 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.config.ZooImage;
 import io.quorate.server.zookeeper.migration.HandBack;
+import io.quorate.server.zookeeper.migration.HostDirectories;
+import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -83,6 +85,8 @@ public final class HandBackCommand implements Callable<Integer> {
             cfg.members().needsMajority(),
             cfg.allowsTimesToLive());
     Path source = Objects.requireNonNullElse(dataDir, config.dataDir());
+    new HostDirectories(ServerSource.ROOT, source)
+        .requireNotedDataDir(new ZooKeeperVolume(target.data(), target.log()));
     List<String> remarks = new ArrayList<>();
     try (ProgressLine progress = new ProgressLine(context)) {
       HandBack handBack = new HandBack(source, target, remarks::add, progress);

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
  * The options of {@code quorate server} that say where its configuration is. At most one is set.
  */
 final class ServerSource {
-  private static final Path ROOT = Path.of("/");
+  static final Path ROOT = Path.of("/");
 
   @Option(
       names = "--config",
@@ -74,9 +74,9 @@ final class ServerSource {
       boolean needsAdminPort,
       @Nullable DynamicConfigFile dynamicFile,
       List<ConfigProblem> lostOptions) {
-    void noteDataDir(Consumer<String> warnings) {
-      // Containers with Quorate's own configuration can share one volume.
-      if (zooKeeper != null && isOfZooKeeper) {
+    void noteDataDir(Consumer<String> warnings) throws IOException {
+      // Containers that have never had anything of ZooKeeper can share one volume.
+      if (zooKeeper != null && (isOfZooKeeper || zooKeeper.directories().hasData())) {
         new HostDirectories(ROOT, config.dataDir()).noteDataDir(zooKeeper, warnings);
       }
     }

@@ -112,6 +112,12 @@ class HiddenDataTest {
     Files.writeString(directory.resolve("old/quorate-data-dir"), directory + "/disk\n");
 
     assertRefused("QUORATE_DATA_DIR=" + directory.resolve("disk"));
+    CommandRun handBack = CommandRun.of("", "hand-back", "--zoo-cfg", directory + "/zoo.cfg");
+    assertThat(handBack.exitCode()).isEqualTo(ExitCodes.CONFIG);
+    assertThat(handBack.err()).contains("QUORATE_DATA_DIR=" + directory.resolve("disk"));
+
+    Files.move(directory.resolve("disk"), directory.resolve("unmounted"));
+    assertRefused("mount that disk");
   }
 
   private static void importInto(Path target) {

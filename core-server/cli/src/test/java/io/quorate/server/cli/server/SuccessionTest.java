@@ -461,12 +461,9 @@ class SuccessionTest {
     assertThat(refused.err()).contains("QUORATE_DATA_DIR=" + apart);
 
     Files.move(apart, dataDir(3).resolve("quorate"));
+    Files.delete(dataDir(3).resolve("quorate-data-dir"));
     start(3);
-    awaitOutput(3, "server 3 of 3");
-    stop(3);
-    Directories.delete(dataDir(3).resolve("quorate"));
-    start(3);
-    assertThat(znodes()).as("after the loss of its new directory").contains("3");
+    assertThat(znodes()).contains("3");
   }
 
   @Test

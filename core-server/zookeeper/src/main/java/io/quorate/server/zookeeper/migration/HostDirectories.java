@@ -58,8 +58,8 @@ public record HostDirectories(Path root, Path dataDir) {
   }
 
   /**
-   * Refuses another directory than that of {@link #noteDataDir}, unless the data has moved. This
-   * also applies to a server with a history, which may be an outdated copy.
+   * Refuses another directory than that of {@link #noteDataDir}. If it has a history, that may be
+   * an outdated copy.
    */
   public void requireNotedDataDir(ZooKeeperVolume volume) throws IOException {
     ZooKeeperDirectories files = volume.directories();
@@ -69,11 +69,11 @@ public record HostDirectories(Path root, Path dataDir) {
     }
     boolean isThere = RealDisk.hasHistory(noted);
     // A standby that has never taken over can get another directory.
-    if (isThere || !(RealDisk.hasHistory(dataDir) || (files.hasData() && !files.isFenced()))) {
+    if (isThere || !files.hasData() || files.isFenced()) {
       throw refusal(
           dataDir,
           "the directory that this server used last",
-          "that it was %s%s. Set QUORATE_DATA_DIR=%1$s. If that data is outdated or gone for good, delete %s."
+          "that it was %s%s. Set QUORATE_DATA_DIR=%1$s. If you have moved the data, or it is gone for good, delete %s."
               .formatted(
                   noted,
                   isThere ? "" : ", where it sees no data now. First mount that disk",
