@@ -3,6 +3,7 @@ package io.quorate.recipes.config;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,8 +21,7 @@ final class RolloutTexts {
   private static final int REASON_CHARS_MAX = 400;
   private static final int KEYS_MAX = 20;
   private static final int LISTED_MAX = 3;
-  private static final int FIELD_CHARS_MIN = 20;
-  private static final String IN = " in ";
+  private static final int PATH_CHARS_MAX = 70;
   private static final String UNUSED =
       "Unchecked: no running process reports that it uses this change.";
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]++");
@@ -185,23 +185,39 @@ final class RolloutTexts {
 
   /** Returns the key for a field of a value. */
   static String field(String name, String path) {
-    String suffix = IN + path;
-    return clean(name, Math.max(FIELD_CHARS_MIN, NAME_CHARS_MAX - suffix.length())) + suffix;
+    return clean(name, NAME_CHARS_MAX - in(path).length()) + in(path);
   }
 
-  /** Returns the new keys for which no process has a use. */
+  private static String in(String path) {
+    return " in " + clean(path, PATH_CHARS_MAX);
+  }
+
+  /**
+   * Returns the new keys for which no process has a use. A reader of a value may use each of its
+   * fields that it does not call unknown.
+   */
   static List<String> unknown(List<Participant> processes) {
-    List<Verdict> verdicts = processes.stream().flatMap(Participant::verdicts).distinct().toList();
-    return keys(processes, Verdict::unknownKeys).stream()
-        .filter(key -> verdicts.stream().noneMatch(it -> mayUse(it, key)))
-        .toList();
+    Map<String, Integer> objections = new TreeMap<>();
+    Map<String, Integer> users = new HashMap<>();
+    for (Verdict verdict : processes.stream().flatMap(Participant::verdicts).toList()) {
+      Set<String> used =
+          Stream.concat(verdict.validatedKeys().stream(), verdict.unvalidatedKeys().stream())
+              .flatMap(key -> Stream.of(key, in(key)))
+              .collect(Collectors.toSet());
+      used.forEach(it -> users.merge(it, 1, Integer::sum));
+      verdict
+          .unknownKeys()
+          .forEach(key -> objections.merge(key, used.contains(placeOf(key)) ? 1 : 0, Integer::sum));
+    }
+    objections
+        .entrySet()
+        .removeIf(it -> users.getOrDefault(placeOf(it.getKey()), 0) > it.getValue());
+    return List.copyOf(objections.keySet());
   }
 
-  /** A reader of a value may use each field that it does not call unknown. */
-  private static boolean mayUse(Verdict verdict, String key) {
-    return !verdict.unknownKeys().contains(key)
-        && Stream.concat(verdict.validatedKeys().stream(), verdict.unvalidatedKeys().stream())
-            .anyMatch(used -> key.equals(used) || key.endsWith(IN + used));
+  /** Returns the end of a {@link #field}, or else the whole key. */
+  private static String placeOf(String key) {
+    return key.substring(Math.max(0, key.lastIndexOf(" in /")));
   }
 
   static String refusalOfUnknown(List<String> unknown, List<Participant> affected, int round) {

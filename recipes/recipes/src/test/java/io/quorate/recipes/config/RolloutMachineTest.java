@@ -301,6 +301,19 @@ class RolloutMachineTest {
   }
 
   @Test
+  void fieldAtALongPath_needsOneReaderThatKnowsIt() {
+    start(Mode.DRY_RUN, Stages.parse("1"), 2);
+    String path = "/config".repeat(20);
+    Verdict reader = Verdict.ACCEPTED.validated(List.of(path));
+    String typo = RolloutTexts.field("szie", path);
+    answer(1, reader.unknown(List.of(typo, RolloutTexts.field("idle", path))), "", false);
+    answer(2, reader.unknown(List.of(typo)), "", false);
+    see();
+
+    assertThat(status().unknownKeys()).containsExactly(typo);
+  }
+
+  @Test
   void keyThatOneProcessMayUse_isNotUnknown() {
     start(Mode.DRY_RUN, Stages.parse("1"), 2);
     answer(1, Verdict.ACCEPTED.unknown(List.of("a", "b")), "", false);
