@@ -11,6 +11,7 @@ import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.standby.Standby;
+import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.PeerAddress;
@@ -129,7 +130,6 @@ public final class ServerCommand implements Callable<Integer> {
       ready = standBy(found.config(), found, host);
     }
     if (ready != null) {
-      found.noteDataDir(output::warning); // Another command may have run during the standby.
       run(ready, found, host, reconciler);
     }
     return ExitCodes.OK;
@@ -184,6 +184,7 @@ public final class ServerCommand implements Callable<Integer> {
                 found.zooKeeper(), settings.dataDir(), cause -> stopped("the takeover", cause)));
       }
       members.every(ZOOKEEPER_CHECK_INTERVAL, fence);
+      members.every(ZOOKEEPER_CHECK_INTERVAL, () -> restoreNote(found));
       if (reconciler != null) {
         Identity admin = StatefulSetReconciler.adminOf(settings);
         members.every(
@@ -206,6 +207,15 @@ public final class ServerCommand implements Callable<Integer> {
       }
       output.info("server " + server.id() + " closes");
       server.closeGracefully();
+    }
+  }
+
+  /** An operator may delete the note together with the files of ZooKeeper. */
+  private static void restoreNote(ServerSource.Found found) {
+    try {
+      found.noteDataDir(warning -> {});
+    } catch (IOException | ConfigException e) {
+      // The next call tries again, and each start reports a lasting failure.
     }
   }
 

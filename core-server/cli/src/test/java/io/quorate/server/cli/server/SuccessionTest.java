@@ -452,6 +452,9 @@ class SuccessionTest {
     rewrite(3, text -> text + setting);
     start(1, 2, 3);
     assertThat(znodes()).contains("3");
+    Path note = dataDir(3).resolve("quorate-data-dir");
+    Files.delete(note);
+    Await.until("the server to restore its note", note.toFile()::exists);
     stop(3);
     Directories.delete(dataDir(3).resolve("version-2"));
 
@@ -461,7 +464,7 @@ class SuccessionTest {
     assertThat(refused.err()).contains("QUORATE_DATA_DIR=" + apart);
 
     Files.move(apart, dataDir(3).resolve("quorate"));
-    Files.delete(dataDir(3).resolve("quorate-data-dir"));
+    Files.delete(note);
     start(3);
     assertThat(znodes()).contains("3");
   }
