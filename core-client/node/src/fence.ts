@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import * as check from './check.js';
 import { GrantLostError } from './errors.js';
-import type { Grant } from './lock.js';
+import { fenced, type Grant } from './lock.js';
 
 const KEY_LENGTH = 255;
 /** Does not fit into a double, and sorts before LOW as text. */
@@ -40,7 +40,8 @@ export class Fence {
    *
    * @throws GrantLostError if a later holder has committed
    */
-  async check(connection: SqlConnection, { path, fencingToken }: Grant): Promise<void> {
+  async check(connection: SqlConnection, grant: Grant): Promise<void> {
+    const { path, fencingToken } = grant;
     const run = runnerOf(connection);
     await this.#requireTransaction(run);
     // A frozen holder would block the next one.
@@ -51,6 +52,7 @@ export class Fence {
       const text = `${path} (token ${fencingToken}) is lost. A holder with the token ${newest} has written since.`;
       throw new GrantLostError(text);
     }
+    fenced.add(grant);
   }
 
   /** Locks a row, raises its token, and returns it. It uses literals, because drivers can round large numbers. */

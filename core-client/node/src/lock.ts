@@ -24,6 +24,9 @@ export interface Grant {
   remainingMs(): number;
 }
 
+/** The grants that a database has accepted. An error after their commit would make the caller repeat it. */
+export const fenced = new WeakSet<Grant>();
+
 /** Runs while its grant is held. */
 export type Work<T> = (grant: Grant) => T | PromiseLike<T>;
 
@@ -153,7 +156,7 @@ export class Request {
     try {
       grant.signal.throwIfAborted();
       const result = await enclosing.run([...Request.enclosing(), this], work, grant);
-      grant.remainingMs();
+      if (!fenced.has(grant)) grant.remainingMs();
       return result;
     } catch (error) {
       // Node's own functions wrap the reason of a signal.

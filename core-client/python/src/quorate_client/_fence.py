@@ -81,6 +81,7 @@ class Fence:
             yield from self._verify()
         if newest > grant.fencing_token:
             raise GrantLostError(f"{grant} is lost. A holder with the token {newest} has written since.")
+        grant._is_fenced = True
         yield ""
 
     def _raise(self, key: str, token: int) -> _Steps[int]:

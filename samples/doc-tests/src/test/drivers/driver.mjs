@@ -81,6 +81,18 @@ class Command {
     });
   }
 
+  commit(path, file) {
+    const [fence, db] = [new Fence('sqlite'), new (require('node:sqlite').DatabaseSync)(':memory:')];
+    db.exec(fence.createTable);
+    return quorate.lock(path, async (grant) => {
+      db.exec('BEGIN');
+      await fence.check(db, grant);
+      this.say('granted');
+      await until(() => existsSync(file));
+      db.exec('COMMIT');
+    });
+  }
+
   async crowd(path, count) {
     let newest = 0n;
     const work = async ({ fencingToken }) => {

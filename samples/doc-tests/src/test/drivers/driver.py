@@ -4,6 +4,7 @@ import collections
 import contextlib
 import json
 import os
+import sqlite3
 import sys
 import threading
 import time
@@ -103,6 +104,17 @@ class Command:
             self.say("granted")
             while not os.path.exists(file):
                 time.sleep(0.01)
+
+    async def commit(self, path, file):
+        """Stays in a fenced transaction until the file exists."""
+        fence, db = Fence("sqlite"), sqlite3.connect(":memory:")
+        db.execute(fence.create_table)
+        async with use(quorate.lock(path)) as grant:
+            with db:
+                fence.check(db.cursor(), grant)
+                self.say("granted")
+                while not os.path.exists(file):
+                    time.sleep(0.01)
 
     async def delegate(self, path):
         async with quorate.lock(path) as grant:

@@ -266,6 +266,19 @@ class LibrariesTest {
     drivers.await("a failed GrantLostError").run("crowd @ 1");
   }
 
+  /** An error after the commit would make the caller repeat the transaction. */
+  @Test
+  void frozenHolder_thatCommitsAFencedTransaction_succeeds() throws Exception {
+    examples.use(ClientLibraries.FULL);
+    drivers = Drivers.start(examples, parent).run("connect 4");
+    drivers.send("a commit @ go").await("a granted");
+    Examples.send(Signal.STOP, drivers.programs());
+    acquire(drivers).forEach(Grant::close);
+    Files.createFile(directory.resolve("go"));
+    Examples.send(Signal.CONT, drivers.programs());
+    drivers.await("a ended").run("crowd @ 1");
+  }
+
   /** mike-marcacci/node-redlock 309: the loss was reported late, and as another error. */
   @Test
   void blockedEventLoop_keepsTheLockInPython_andFailsTheWorkInNode() throws Exception {
