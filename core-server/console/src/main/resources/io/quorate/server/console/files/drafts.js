@@ -201,7 +201,8 @@ export function ReleaseDialog({ title, request, next, onClose }) {
       ${
         (allowUnknownKeys || answer?.unknownKeys.length > 0) &&
         html`<label class="choice"><input type="checkbox" checked=${allowUnknownKeys}
-          onChange=${() => setAllowUnknownKeys(!allowUnknownKeys)} />Allow unknown keys: their spelling is right.</label>`
+          onChange=${() => setAllowUnknownKeys(!allowUnknownKeys)} />
+          Allow unknown keys: their spelling is right.</label>`
       }
     </form>
     <p class="buttons">
