@@ -44,7 +44,7 @@ class Grant:
         self.guard = {name: answer.body[name] for name in ("znode", "fencingToken")}
         self._runtime = runtime
         self._pid = os.getpid()
-        self._is_released = self._is_fenced = False
+        self._is_released = False
         self._calls = ExecutorCalls(runtime)
         # The end of any other thread is unknown, but it may rely on the answer of remaining().
         self._has_thread = self._was_cancelled = False
@@ -268,7 +268,6 @@ class Lock:
     """Holds a lock during a `with` or `async with` block. Threads and tasks can share this object.
 
     If the lock is lost, an `async with` block is cancelled. Both kinds of blocks then end with `GrantLostError`.
-    A block that has passed a `Fence` and runs to its end succeeds, because the database has accepted its work.
     """
 
     def __init__(self, request: Request) -> None:
@@ -315,7 +314,7 @@ class Lock:
         self._is_open_in = None
         loss = grant._problem()
         block.end().result()
-        if loss and kind is None and not grant._is_fenced:
+        if loss and kind is None:
             raise loss
 
     async def __aexit__(
@@ -327,13 +326,12 @@ class Lock:
         grant._calls.is_in_block = False
         grant._calls.awaits_all = kind is not None
         grant._was_cancelled = kind is not None and (loss is not None or issubclass(kind, CANCELLATIONS))
-        reports_loss = kind is None and not grant._is_fenced
         try:
             await self._scope.__aexit__(kind, error, trace)
         except TimeoutError:
-            reports_loss = True
+            kind = None
         await asyncio.wrap_future(block.end())
-        if loss and reports_loss:
+        if loss and kind is None:
             raise loss
 
 

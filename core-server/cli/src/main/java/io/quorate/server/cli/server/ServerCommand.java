@@ -214,7 +214,7 @@ public final class ServerCommand implements Callable<Integer> {
   private static void restoreNote(ServerSource.Found found) {
     try {
       found.noteDataDir(warning -> {});
-    } catch (IOException | ConfigException e) {
+    } catch (ConfigException e) {
       // The next call tries again, and each start reports a lasting failure.
     }
   }

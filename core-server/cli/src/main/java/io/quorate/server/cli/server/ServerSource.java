@@ -58,7 +58,7 @@ final class ServerSource {
   /**
    * A configuration with what belongs to it.
    *
-   * @param isOfZooKeeper whether it has ZooKeeper's format
+   * @param notesDataDir whether the server notes its data.dir in ZooKeeper's dataDir
    * @param notes settings that have no effect
    * @param zooKeeper null unless the server may replace a ZooKeeper server
    * @param needsAdminPort false if a zoo.cfg does not mention the port, which another server may
@@ -67,16 +67,15 @@ final class ServerSource {
    */
   record Found(
       ServerConfig config,
-      boolean isOfZooKeeper,
+      boolean notesDataDir,
       List<String> notes,
       @Nullable ZooKeeperVolume zooKeeper,
       ZooKeeperMembers members,
       boolean needsAdminPort,
       @Nullable DynamicConfigFile dynamicFile,
       List<ConfigProblem> lostOptions) {
-    void noteDataDir(Consumer<String> warnings) throws IOException {
-      // Containers that have never had anything of ZooKeeper can share one volume.
-      if (zooKeeper != null && (isOfZooKeeper || zooKeeper.directories().hasData())) {
+    void noteDataDir(Consumer<String> warnings) {
+      if (zooKeeper != null && notesDataDir) {
         new HostDirectories(ROOT, config.dataDir()).noteDataDir(zooKeeper, warnings);
       }
     }
@@ -169,8 +168,11 @@ final class ServerSource {
     volumes.requireOneHistory(config.dataDir());
     ContainerVolumes.requireAccess(volumes.data(), volumes.log());
     ZooKeeperVolume volume = new ZooKeeperVolume(volumes.data(), volumes.log());
+    // Containers without anything of ZooKeeper can share one volume.
+    boolean isMigrated =
+        volume.directories().hasData() || Files.exists(volume.directories().pointerFile());
     return new Found(
-        config, false, List.of(), volume, ZooKeeperMembers.UNKNOWN, true, null, List.of());
+        config, isMigrated, List.of(), volume, ZooKeeperMembers.UNKNOWN, true, null, List.of());
   }
 
   /** Returns ZooKeeper's configuration of a container, with the directories in its volumes. */

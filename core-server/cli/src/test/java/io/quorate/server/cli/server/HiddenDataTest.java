@@ -95,7 +95,7 @@ class HiddenDataTest {
     Path pointer =
         Files.writeString(directory.resolve("old/quorate-data-dir"), directory + "/disk/data\n");
     assertRefused(
-        "mount that disk",
+        "may lack its disk",
         "QUORATE_DATA_DIR=" + directory.resolve("disk/data"),
         "delete " + pointer);
 
@@ -117,7 +117,7 @@ class HiddenDataTest {
     assertThat(handBack.err()).contains("QUORATE_DATA_DIR=" + directory.resolve("disk"));
 
     Files.move(directory.resolve("disk"), directory.resolve("unmounted"));
-    assertRefused("mount that disk");
+    assertRefused("may lack its disk");
   }
 
   private static void importInto(Path target) {

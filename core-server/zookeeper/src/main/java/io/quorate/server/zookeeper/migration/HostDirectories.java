@@ -73,10 +73,12 @@ public record HostDirectories(Path root, Path dataDir) {
       throw refusal(
           dataDir,
           "the directory that this server used last",
-          "that it was %s%s. Set QUORATE_DATA_DIR=%1$s. If you have moved the data, or it is gone for good, delete %s."
+          ("that it was %s%s. If the current data is there, use it: QUORATE_DATA_DIR=%1$s. If it is"
+                  + " in %s, or gone for good, delete %s.")
               .formatted(
                   noted,
-                  isThere ? "" : ", where it sees no data now. First mount that disk",
+                  isThere ? "" : ", which has no data now and may lack its disk",
+                  dataDir,
                   files.pointerFile()));
     }
   }
@@ -90,7 +92,7 @@ public record HostDirectories(Path root, Path dataDir) {
     try {
       if (Files.isDirectory(volume.data())) {
         boolean isDefault = isSame(dataDir, volume.data().resolve(DataSearch.OURS));
-        files.point(isDefault ? null : dataDir.toAbsolutePath());
+        files.point(isDefault ? null : withoutDots(dataDir));
       }
     } catch (IOException e) {
       if (!RealDisk.hasHistory(dataDir)) {
@@ -155,6 +157,12 @@ public record HostDirectories(Path root, Path dataDir) {
       }
     }
     return false;
+  }
+
+  /** Keeps the links, unless ".." follows one. */
+  private static Path withoutDots(Path path) throws IOException {
+    Path plain = path.toAbsolutePath().normalize();
+    return isSame(plain, path) ? plain : withoutLinks(path.toAbsolutePath());
   }
 
   private static boolean isSame(Path one, Path other) throws IOException {

@@ -153,13 +153,15 @@ public final class ZooKeeperDirectories {
    * Returns the file that names the {@code data.dir} of this host, unless that is the default. It
    * is outside {@code version-2}, which operators delete.
    */
-  Path pointerFile() {
+  public Path pointerFile() {
     return snapshots.resolveSibling(DataSearch.POINTER);
   }
 
   /** Returns the directory in {@link #pointerFile}; null if there is no such file. */
   @Nullable Path pointer() throws IOException {
-    return Files.exists(pointerFile()) ? Path.of(Files.readString(pointerFile()).strip()) : null;
+    return Files.exists(pointerFile())
+        ? pointerFile().resolveSibling(Files.readString(pointerFile()).strip()).normalize()
+        : null;
   }
 
   /** Durably sets {@link #pointer}. */
@@ -171,7 +173,10 @@ public final class ZooKeeperDirectories {
       Files.delete(pointerFile());
       RealDisk.syncNames(parentOf(pointerFile()));
     } else {
-      write(pointerFile(), dataDir + "\n");
+      // The chart uses this place on a volume of Bitnami, which can get another mount point.
+      String beside = "../" + DataSearch.OURS;
+      boolean isBeside = pointerFile().resolveSibling(beside).normalize().equals(dataDir);
+      write(pointerFile(), (isBeside ? beside : dataDir) + "\n");
     }
   }
 
@@ -220,7 +225,6 @@ public final class ZooKeeperDirectories {
     ByteBuffer.wrap(header).putInt(LogFileReader.MAGIC).putInt(LogFileReader.VERSION);
     write(logs.resolve(logName(zxid)), out -> out.write(header));
     writeFence(IMPORTED); // for an operator who raises it again
-    point(null);
     Files.move(fenceFile(), loweredFence(zxid), ATOMIC_MOVE);
     RealDisk.syncNames(logs);
   }

@@ -89,6 +89,20 @@ class HostDirectoriesTest {
     assertThat(warnings).singleElement().asString().contains("would begin empty");
   }
 
+  @Test
+  void noteOnTheSameVolume_survivesAnotherMountPoint() throws IOException {
+    Path data = Files.createDirectories(root.resolve("a/data"));
+    new HostDirectories(root, root.resolve("a/quorate"))
+        .noteDataDir(new ZooKeeperVolume(data, null), warnings::add);
+    Files.move(root.resolve("a"), root.resolve("b"));
+    ZooKeeperVolume moved = new ZooKeeperVolume(root.resolve("b/data"), null);
+
+    new HostDirectories(root, root.resolve("b/quorate")).requireNotedDataDir(moved);
+    assertThatThrownBy(
+            () -> new HostDirectories(root, root.resolve("c")).requireNotedDataDir(moved))
+        .hasMessageContaining("it was " + root.resolve("b/quorate"));
+  }
+
   private void installZooKeeper() throws IOException {
     Path scripts = Files.createDirectories(root.resolve("var/lib/dpkg/info"));
     Files.createFile(scripts.resolve("zookeeper.postrm"));
