@@ -83,7 +83,8 @@ export class Quorate implements AsyncDisposable {
    * Runs work with an exclusive lock, and returns its result. The lock is not reentrant: a nested call fails.
    *
    * @throws LockTimeoutError if the lock is still taken after the timeout
-   * @throws GrantLostError if the lock was lost before the work ended, unless the work has passed a `Fence`
+   * @throws GrantLostError if the lock was lost before the work ended
+   * @throws OutcomeUnknownError instead of that, if a `Fence` had accepted the grant
    */
   async lock<T>(path: string, ...rest: WithWork<LockOptions, T>): Promise<T> {
     const [options, work] = split(path, rest);

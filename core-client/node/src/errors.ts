@@ -25,6 +25,9 @@ export class LockTimeoutError extends QuorateError {}
 /** A lock or a leadership has ended before its work. Another process may have it now. */
 export class GrantLostError extends QuorateError {}
 
+/** A lock was lost after a `Fence` had accepted it. The transaction may have committed, so check before a retry. */
+export class OutcomeUnknownError extends QuorateError {}
+
 /** A configuration value is missing, cannot be decrypted, or was rejected by the application. */
 export class InvalidValueError extends QuorateError {}
 

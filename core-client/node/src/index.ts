@@ -8,6 +8,7 @@ export {
   InvalidValueError,
   LockTimeoutError,
   NoInstanceError,
+  OutcomeUnknownError,
   QuorateError,
   RefusedError,
   UnavailableError,

@@ -2,7 +2,14 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { childOf, now, pause } from './async.js';
 import { WEEK_MS } from './check.js';
 import type { Context, Lease } from './context.js';
-import { GrantLostError, hasCode, LockTimeoutError, messageOf, UnavailableError } from './errors.js';
+import {
+  GrantLostError,
+  hasCode,
+  LockTimeoutError,
+  messageOf,
+  OutcomeUnknownError,
+  UnavailableError,
+} from './errors.js';
 import type { Answer, Limits } from './http.js';
 
 /** The time after a timeout in which the servers can still answer. */
@@ -24,7 +31,7 @@ export interface Grant {
   remainingMs(): number;
 }
 
-/** The grants that a database has accepted. An error after their commit would make the caller repeat it. */
+/** The grants that a database has accepted. Their work may have committed a transaction. */
 export const fenced = new WeakSet<Grant>();
 
 /** Runs while its grant is held. */
@@ -156,11 +163,15 @@ export class Request {
     try {
       grant.signal.throwIfAborted();
       const result = await enclosing.run([...Request.enclosing(), this], work, grant);
-      if (!fenced.has(grant)) grant.remainingMs();
+      grant.remainingMs();
       return result;
     } catch (error) {
       // Node's own functions wrap the reason of a signal.
-      throw this.#loss && error instanceof Error && error.name === 'AbortError' ? this.#loss : error;
+      const cause = this.#loss && error instanceof Error && error.name === 'AbortError' ? this.#loss : error;
+      if (!(cause instanceof GrantLostError && fenced.has(grant) && this.#kind === 'locks')) throw cause;
+      throw new OutcomeUnknownError(`${cause.message} A fenced transaction of this work may have committed.`, {
+        cause,
+      });
     } finally {
       const wasHeld = this.#left(granted) > 0;
       this.#isWorking = false;

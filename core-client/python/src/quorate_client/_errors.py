@@ -31,6 +31,10 @@ class GrantLostError(QuorateError):
     """A lock or a leadership has ended before its work. Another process may have it now."""
 
 
+class OutcomeUnknownError(QuorateError):
+    """A lock was lost after a `Fence` had accepted it. The transaction may have committed, so check before a retry."""
+
+
 class InvalidValueError(QuorateError):
     """A configuration value is missing, cannot be decrypted, or was rejected by the application."""
 

@@ -11,7 +11,16 @@ from time import monotonic
 from types import TracebackType
 from typing import Any, cast
 
-from ._errors import GrantLostError, LockTimeoutError, QuorateError, RefusedError, UnavailableError, has_code, log
+from ._errors import (
+    GrantLostError,
+    LockTimeoutError,
+    OutcomeUnknownError,
+    QuorateError,
+    RefusedError,
+    UnavailableError,
+    has_code,
+    log,
+)
 from ._executors import ExecutorCalls
 from ._http import Answer
 from ._lease import Lease
@@ -44,7 +53,7 @@ class Grant:
         self.guard = {name: answer.body[name] for name in ("znode", "fencingToken")}
         self._runtime = runtime
         self._pid = os.getpid()
-        self._is_released = False
+        self._is_released = self._is_fenced = False
         self._calls = ExecutorCalls(runtime)
         # The end of any other thread is unknown, but it may rely on the answer of remaining().
         self._has_thread = self._was_cancelled = False
@@ -88,6 +97,14 @@ class Grant:
         except GrantLostError as error:
             return error
         return None
+
+    def _report(self, loss: GrantLostError | None, error: BaseException | None) -> None:
+        """Ends a block. `error` has left the block, and `loss` is one that the block has not noticed."""
+        cause = loss or error
+        if self._is_fenced and isinstance(cause, GrantLostError):
+            raise OutcomeUnknownError(f"{cause} A fenced transaction of this block may have committed.") from cause
+        if loss:
+            raise loss
 
     def _can_pass_on(self) -> bool:
         """While its work may still run, a grant keeps its safe time."""
@@ -268,6 +285,7 @@ class Lock:
     """Holds a lock during a `with` or `async with` block. Threads and tasks can share this object.
 
     If the lock is lost, an `async with` block is cancelled. Both kinds of blocks then end with `GrantLostError`.
+    After a `Fence` has accepted the grant, they end with `OutcomeUnknownError` instead.
     """
 
     def __init__(self, request: Request) -> None:
@@ -309,13 +327,12 @@ class Lock:
         self._holder = block, grant  # The lock itself protects the fields.
         return grant
 
-    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
+    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, *_: object) -> None:
         block, grant = self._holder
         self._is_open_in = None
         loss = grant._problem()
         block.end().result()
-        if loss and kind is None:
-            raise loss
+        grant._report(loss if kind is None else None, error)
 
     async def __aexit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
@@ -331,8 +348,7 @@ class Lock:
         except TimeoutError:
             kind = None
         await asyncio.wrap_future(block.end())
-        if loss and kind is None:
-            raise loss
+        grant._report(loss if kind is None else None, error)
 
 
 class TryLock:

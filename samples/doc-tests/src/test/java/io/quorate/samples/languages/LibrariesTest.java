@@ -266,9 +266,9 @@ class LibrariesTest {
     drivers.await("a failed GrantLostError").run("crowd @ 1");
   }
 
-  /** An error after the commit would make the caller repeat the transaction. */
+  /** A caller repeats its transaction after a GrantLostError. */
   @Test
-  void frozenHolder_thatCommitsAFencedTransaction_succeeds() throws Exception {
+  void frozenHolder_thatCommitsAFencedTransaction_getsAnotherError() throws Exception {
     examples.use(ClientLibraries.FULL);
     drivers = Drivers.start(examples, parent).run("connect 4");
     drivers.send("a commit @ go").await("a granted");
@@ -276,7 +276,7 @@ class LibrariesTest {
     acquire(drivers).forEach(Grant::close);
     Files.createFile(directory.resolve("go"));
     Examples.send(Signal.CONT, drivers.programs());
-    drivers.await("a ended").run("crowd @ 1");
+    drivers.await("a failed OutcomeUnknownError .*may have committed").run("crowd @ 1");
   }
 
   /** mike-marcacci/node-redlock 309: the loss was reported late, and as another error. */
