@@ -180,7 +180,8 @@ final class VirtualThreadsTest {
   public static void main(String[] args) throws Exception {
     ExecutorService threads =
         (ExecutorService) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
-    try (QuorateClient client = QuorateClient.builder(args[0]).executor(threads).build()) {
+    try (QuorateClient client =
+        QuorateClient.builder(args[0]).executor(threads).requestTimeout(TIMEOUT).build()) {
       Quorate quorate = Quorate.on(client);
       DistributedLong count = quorate.atomicLong("/count");
       WorkQueue<String> queue = quorate.queue("/queue", Codec.TEXT);
