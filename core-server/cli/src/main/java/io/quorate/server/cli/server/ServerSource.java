@@ -170,7 +170,7 @@ final class ServerSource {
     ZooKeeperVolume volume = new ZooKeeperVolume(volumes.data(), volumes.log());
     // Containers without anything of ZooKeeper can share one volume.
     boolean isMigrated =
-        volume.directories().hasData() || Files.exists(volume.directories().pointerFile());
+        volume.directories().hasData() || Files.exists(volume.directories().noteFile());
     return new Found(
         config, isMigrated, List.of(), volume, ZooKeeperMembers.UNKNOWN, true, null, List.of());
   }

@@ -92,12 +92,12 @@ class HiddenDataTest {
 
   @Test
   void dataThatWasElsewhere_isMissed_alsoIfItsDiskIsNotMounted() throws IOException {
-    Path pointer =
+    Path note =
         Files.writeString(directory.resolve("old/quorate-data-dir"), directory + "/disk/data\n");
     assertRefused(
         "may lack its disk",
         "QUORATE_DATA_DIR=" + directory.resolve("disk/data"),
-        "delete " + pointer);
+        "delete " + note);
 
     dataDir = "disk/data";
     assertThat(check().exitCode()).as("a server with a new disk").isZero();

@@ -118,8 +118,8 @@ public final class ContainerVolumes {
     List<Path> found = new ArrayList<>(volumes.seen.withSnapshots);
     found.addAll(volumes.seen.withLogs);
     found.addAll(volumes.seen.homes);
-    if (!Files.exists(named.resolve(DataSearch.POINTER))) {
-      found.addAll(volumes.seen.withPointers);
+    if (!Files.exists(named.resolve(DataSearch.NOTE))) {
+      found.addAll(volumes.seen.withNotes);
     }
     if (!found.isEmpty()) {
       throw new ImportRequiredException(
@@ -187,9 +187,9 @@ public final class ContainerVolumes {
               ? usual
               : seen.homes.isEmpty() ? newHome(usual) : only(seen.homes);
       Path data = seen.withoutFiles.contains(home.resolve("data")) ? home.resolve("data") : home;
-      // After the deletion of version-2, only the pointer shows the place of ZooKeeper's dataDir.
-      if (!seen.withPointers.isEmpty() && !seen.withPointers.contains(data)) {
-        data = only(seen.withPointers);
+      // After the deletion of version-2, only the note shows the place of ZooKeeper's dataDir.
+      if (!seen.withNotes.isEmpty() && !seen.withNotes.contains(data)) {
+        data = only(seen.withNotes);
       }
       return new Found(home.resolve(OURS), data, usualLog, null);
     }

@@ -16,7 +16,7 @@ import java.util.List;
 /** Sorts directories by their data. It never takes an unreadable directory for an empty one. */
 final class DataSearch {
   static final String OURS = "quorate";
-  static final String POINTER = "quorate-data-dir";
+  static final String NOTE = "quorate-data-dir";
 
   final List<Path> withSnapshots = new ArrayList<>();
   final List<Path> withLogs = new ArrayList<>();
@@ -28,7 +28,7 @@ final class DataSearch {
   final List<Path> homes = new ArrayList<>();
 
   /** They have a file that names a data directory of Quorate. */
-  final List<Path> withPointers = new ArrayList<>();
+  final List<Path> withNotes = new ArrayList<>();
 
   final List<Path> unreadable = new ArrayList<>();
 
@@ -58,8 +58,8 @@ final class DataSearch {
 
   /** Examines a directory, and {@code depth} levels below it. */
   void visit(Path directory, int depth) throws IOException {
-    if (Files.exists(directory.resolve(POINTER))) {
-      add(withPointers, directory);
+    if (Files.exists(directory.resolve(NOTE))) {
+      add(withNotes, directory);
     }
     for (Path child : directoriesIn(directory)) {
       String name = String.valueOf(child.getFileName());

@@ -63,7 +63,7 @@ public record HostDirectories(Path root, Path dataDir) {
    */
   public void requireNotedDataDir(ZooKeeperVolume volume) throws IOException {
     ZooKeeperDirectories files = volume.directories();
-    Path noted = files.pointer();
+    Path noted = files.notedDataDir();
     if (noted == null || isSame(noted, dataDir)) {
       return;
     }
@@ -79,7 +79,7 @@ public record HostDirectories(Path root, Path dataDir) {
                   noted,
                   isThere ? "" : ", which has no data now and may lack its disk",
                   dataDir,
-                  files.pointerFile()));
+                  files.noteFile()));
     }
   }
 
@@ -92,18 +92,18 @@ public record HostDirectories(Path root, Path dataDir) {
     try {
       if (Files.isDirectory(volume.data())) {
         boolean isDefault = isSame(dataDir, volume.data().resolve(DataSearch.OURS));
-        files.point(isDefault ? null : withoutDots(dataDir));
+        files.note(isDefault ? null : withoutDots(dataDir));
       }
     } catch (IOException e) {
       if (!RealDisk.hasHistory(dataDir)) {
         throw refusal(
-            files.pointerFile(),
+            files.noteFile(),
             "to note the place of data.dir there",
             "that this process cannot write it. Make that directory writable: " + e);
       }
       warnings.accept(
           "Cannot write %s, so this server would begin empty without its setting data.dir: %s"
-              .formatted(files.pointerFile(), e));
+              .formatted(files.noteFile(), e));
     }
   }
 

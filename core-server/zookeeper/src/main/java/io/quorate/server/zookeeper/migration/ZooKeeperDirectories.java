@@ -153,30 +153,30 @@ public final class ZooKeeperDirectories {
    * Returns the file that names the {@code data.dir} of this host, unless that is the default. It
    * is outside {@code version-2}, which operators delete.
    */
-  public Path pointerFile() {
-    return snapshots.resolveSibling(DataSearch.POINTER);
+  public Path noteFile() {
+    return snapshots.resolveSibling(DataSearch.NOTE);
   }
 
-  /** Returns the directory in {@link #pointerFile}; null if there is no such file. */
-  @Nullable Path pointer() throws IOException {
-    return Files.exists(pointerFile())
-        ? pointerFile().resolveSibling(Files.readString(pointerFile()).strip()).normalize()
+  /** Returns the directory in {@link #noteFile}; null if there is no such file. */
+  @Nullable Path notedDataDir() throws IOException {
+    return Files.exists(noteFile())
+        ? noteFile().resolveSibling(Files.readString(noteFile()).strip()).normalize()
         : null;
   }
 
-  /** Durably sets {@link #pointer}. */
-  void point(@Nullable Path dataDir) throws IOException {
-    if (Objects.equals(pointer(), dataDir)) {
+  /** Durably sets {@link #notedDataDir}. */
+  void note(@Nullable Path dataDir) throws IOException {
+    if (Objects.equals(notedDataDir(), dataDir)) {
       return;
     }
     if (dataDir == null) {
-      Files.delete(pointerFile());
-      RealDisk.syncNames(parentOf(pointerFile()));
+      Files.delete(noteFile());
+      RealDisk.syncNames(parentOf(noteFile()));
     } else {
       // The chart uses this place on a volume of Bitnami, which can get another mount point.
       String beside = "../" + DataSearch.OURS;
-      boolean isBeside = pointerFile().resolveSibling(beside).normalize().equals(dataDir);
-      write(pointerFile(), (isBeside ? beside : dataDir) + "\n");
+      boolean isBeside = noteFile().resolveSibling(beside).normalize().equals(dataDir);
+      write(noteFile(), (isBeside ? beside : dataDir) + "\n");
     }
   }
 

@@ -190,7 +190,7 @@ class ContainerVolumesTest {
 
   @ParameterizedTest
   @CsvSource({"data, data/data", "disk, disk/a/b"})
-  void pointer_isFound_afterTheDeletionOfZooKeepersFiles(String mount, String data)
+  void note_isFound_afterTheDeletionOfZooKeepersFiles(String mount, String data)
       throws IOException {
     mount(mount);
     Path named = Files.createDirectories(root.resolve(data));
