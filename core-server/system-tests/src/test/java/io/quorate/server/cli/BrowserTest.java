@@ -10,7 +10,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Mirror;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.Json;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.discovery.Health;
@@ -72,7 +71,6 @@ class BrowserTest {
       visitServicesAndClients(browser);
       search(browser);
       edit(browser);
-      allowAnUnknownKey(browser, leader);
       String rollout = tryRollouts(browser);
       takeAway(browser, leader);
       controlTraffic(browser, leader);
@@ -233,33 +231,6 @@ class BrowserTest {
     check(browser, "- say <b>hello</b>", "\\+ say grüß dich");
     browser.click("Apply");
     browser.awaitText("Data: text, 15 B");
-  }
-
-  record Basket(int size) {}
-
-  private static void allowAnUnknownKey(Browser browser, DemoProcess.Server server)
-      throws Exception {
-    try (Quorate shop = Quorate.connect(server.clients())) {
-      String path = "/config/basket.json";
-      Config<Basket> basket = shop.config(path, Json.of(Basket.class)).start();
-      basket.set(new Basket(1));
-      browser.click("Configuration");
-      browser.click("basket.json");
-      browser.awaitText("Applied 1");
-      browser.type("Text", "{\"size\": 2, \"colour\": 1}");
-      browser.click("Review and publish");
-      browser.awaitText("\\+ .*colour");
-      browser.type("Message", "Add a colour");
-      browser.click("Publish");
-      browser.awaitText("No running process knows the new key colour");
-
-      browser.click("Allow unknown keys");
-      browser.click("Publish");
-
-      browser.awaitText("Applied: 1");
-      assertThat(basket.value()).isEqualTo(new Basket(2));
-      shop.client().delete(path);
-    }
   }
 
   /**

@@ -8,6 +8,8 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Credential;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.Json;
+import io.quorate.recipes.config.Config;
 import io.quorate.server.process.Browser;
 import io.quorate.server.process.ServerProcesses;
 import io.quorate.server.security.Users;
@@ -54,11 +56,7 @@ class ConfigBrowserTest {
       assertThat(browser.storage()).matches("[0-9a-f-]{36}");
 
       create(browser);
-      try (Quorate bob =
-          Quorate.on(
-              QuorateClient.builder(servers.connectString())
-                  .credential(Credential.PASSWORD, "bob:secret".getBytes(UTF_8))
-                  .build())) {
+      try (Quorate bob = signedInAsBob(servers)) {
         editAtTheSameTime(browser, bob);
         rollBack(browser, bob);
       }
@@ -86,10 +84,20 @@ class ConfigBrowserTest {
           "Release 3\\s+Larger pool\\s+user:ada",
           "Release 2\\s+user:bob",
           "Release 1\\s+First values\\s+user:ada");
+      try (Quorate shop = signedInAsBob(servers)) {
+        allowAnUnknownKey(browser, shop);
+      }
       browser.click("Sign out");
       browser.awaitText("Sign in");
       assertThat(browser.storage()).isEmpty();
     }
+  }
+
+  private static Quorate signedInAsBob(ServerProcesses servers) {
+    return Quorate.on(
+        QuorateClient.builder(servers.connectString())
+            .credential(Credential.PASSWORD, "bob:secret".getBytes(UTF_8))
+            .build());
   }
 
   private static void signIn(Browser browser) {
@@ -149,6 +157,29 @@ class ConfigBrowserTest {
     browser.type("Application", "shop");
     browser.type("Profiles", "prod", Keys.ENTER);
     check(browser, "pool\\s+5\\s+shop-prod.yml\\s+1 application.yml");
+  }
+
+  record Basket(int size) {}
+
+  private static void allowAnUnknownKey(Browser browser, Quorate shop) throws Exception {
+    Config<Basket> basket = shop.config("/config/basket.json", Json.of(Basket.class)).start();
+    basket.set(new Basket(1));
+    browser.click("Configuration");
+    browser.click("basket.json");
+    browser.awaitText("Applied 1");
+    browser.type("Text", "{\"size\": 2, \"colour\": 1}");
+    browser.click("Review and publish");
+    browser.click("Enable editing");
+    browser.awaitText("\\+ .*colour");
+    browser.type("Message", "Add a colour");
+    browser.click("Publish");
+    browser.awaitText("No running process knows the new key colour");
+
+    browser.click("Allow unknown keys");
+    browser.click("Publish");
+
+    browser.awaitText("Applied: 1");
+    assertThat(basket.value()).isEqualTo(new Basket(2));
   }
 
   private static String stored(Quorate reader) throws InterruptedException {
