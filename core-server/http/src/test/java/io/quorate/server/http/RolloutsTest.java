@@ -213,7 +213,7 @@ class RolloutsTest extends HttpFixture {
             set(http, next, "ask", true, "allowUnknownKeys", true)
                 .join()
                 .ok()
-                .at("/rollout/unknownKeys/0")
+                .at("/rollout/unvalidatedKeys/0")
                 .asText())
         .isEqualTo("idle in " + PATH);
     assertThat(stored()).isEqualTo(next);

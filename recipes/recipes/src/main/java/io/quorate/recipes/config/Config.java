@@ -240,30 +240,45 @@ public final class Config<T> extends FollowedConfig<T> {
     Object used = codec;
     Verdict verdict = value == null ? Verdict.UNTESTABLE : Verdict.ACCEPTED;
     return validates || (used != Codec.TEXT && used != Codec.BYTES)
-        ? verdict.validated(List.of(path())).unknown(unknownFields(candidate, proposed))
+        ? withFields(verdict.validated(List.of(path())), candidate, proposed)
         : verdict.unvalidated(List.of(path()));
   }
 
   /** A codec ignores unknown fields, so they are missing when it writes the value again. */
-  private List<String> unknownFields(ConfigReader.Values candidate, T decoded) {
-    Set<String> fields = new TreeSet<>(fieldsIn(candidate.znodes()));
-    fields.removeAll(fieldsIn(candidate.stored()));
-    try {
-      Optional<Set<String>> kept =
-          fields.isEmpty() ? Optional.empty() : Documents.fieldsOf(codec.encode(decoded));
-      return fields.stream()
-          .filter(field -> kept.isPresent() && !kept.get().contains(field))
-          .map(field -> RolloutTexts.field(field, path()))
-          .toList();
-    } catch (RuntimeException e) {
-      return List.of(); // The codec can only read.
+  private Verdict withFields(Verdict verdict, ConfigReader.Values candidate, T decoded) {
+    byte[] data = Releases.dataOf(candidate.znodes().get(path()));
+    if (data == null) {
+      return verdict;
     }
+    Verdict notProven = verdict.unvalidated(List.of(ReportedKeys.field("the field names", path())));
+    Optional<Set<String>> written = Documents.fieldsOf(data);
+    if (written.isEmpty()) {
+      boolean hasFields =
+          !fieldsOf(decoded).orElse(Set.of()).isEmpty()
+              || Documents.formatOf(path(), data) == Documents.Format.JSON;
+      return hasFields ? notProven : verdict;
+    }
+    Set<String> added = new TreeSet<>(written.get());
+    Optional.ofNullable(Releases.dataOf(candidate.stored().get(path())))
+        .flatMap(Documents::fieldsOf)
+        .ifPresent(added::removeAll);
+    if (added.isEmpty()) {
+      return verdict;
+    }
+    Optional<Set<String>> kept = fieldsOf(decoded);
+    if (kept.isEmpty()) {
+      return notProven;
+    }
+    added.removeAll(kept.get());
+    return verdict.unknown(added.stream().map(it -> ReportedKeys.field(it, path())).toList());
   }
 
-  private Set<String> fieldsIn(Map<String, Znode> znodes) {
-    return Optional.ofNullable(Releases.dataOf(znodes.get(path())))
-        .flatMap(Documents::fieldsOf)
-        .orElse(Set.of());
+  private Optional<Set<String>> fieldsOf(T decoded) {
+    try {
+      return Documents.fieldsOf(codec.encode(decoded));
+    } catch (RuntimeException e) {
+      return Optional.empty(); // The codec can only read.
+    }
   }
 
   @Override

@@ -60,6 +60,7 @@ final class RolloutMachine {
 
   private final List<String> lines = new ArrayList<>();
   private List<String> newNames = List.of();
+  private List<String> refusedKeys = List.of();
   private Phase phase = Phase.PREPARING;
   private Outcome outcome = Outcome.RUNNING;
   private String reason = "";
@@ -221,7 +222,7 @@ final class RolloutMachine {
     } else if (!silent().isEmpty()) {
       failForSilence();
     } else if (!allowsUnknownKeys && chosen.isEmpty() && !unknownKeys().isEmpty()) {
-      fail(RolloutTexts.refusalOfUnknown(unknownKeys(), affected().toList(), round));
+      refuseUnknownKeys();
     } else if (hasSkippedStages && !eligible().isEmpty()) {
       hasSkippedStages = false;
       lines.add("Further processes have answered, so the stages begin.");
@@ -239,8 +240,24 @@ final class RolloutMachine {
   }
 
   private List<String> unknownKeys() {
-    return Stream.concat(newNames.stream(), RolloutTexts.unknown(affected().toList()).stream())
-        .toList();
+    return Stream.concat(newNames.stream(), reportedKeys().unknown().stream()).toList();
+  }
+
+  /** Names all that the writer would allow, so that no typo hides behind an intended rename. */
+  private void refuseUnknownKeys() {
+    refusedKeys = unknownKeys();
+    List<String> reasons = new ArrayList<>();
+    if (!newNames.isEmpty()) {
+      reasons.add(RolloutTexts.refusalOfRename(newNames));
+    }
+    if (!reportedKeys().unknown().isEmpty()) {
+      reasons.add(RolloutTexts.refusalOfUnknown(reportedKeys()));
+    }
+    fail(String.join(" ", reasons) + RolloutTexts.unchecked(affected().toList(), round));
+  }
+
+  private ReportedKeys reportedKeys() {
+    return ReportedKeys.of(affected().toList());
   }
 
   private void firstStage() {
@@ -457,7 +474,7 @@ final class RolloutMachine {
    * @param unread the keys of the changed values that no process reads
    */
   RolloutStatus status(String id, String message, List<String> paths, List<String> unread) {
-    List<Participant> affected = affected().toList();
+    ReportedKeys keys = reportedKeys();
     return new RolloutStatus(
         id,
         message,
@@ -478,9 +495,9 @@ final class RolloutMachine {
                         stateOf(it),
                         it.rejection().or(it::sickness).orElse("")))
             .toList(),
-        RolloutTexts.keys(affected, Verdict::restartKeys),
-        Stream.concat(RolloutTexts.unvalidated(affected).stream(), unread.stream()).toList(),
-        unknownKeys(),
+        keys.needingRestart(),
+        Stream.concat(keys.unvalidated().stream(), unread.stream()).toList(),
+        refusedKeys,
         List.copyOf(lines));
   }
 

@@ -17,8 +17,8 @@ import java.util.List;
  * @param processes one mark for each process that reads a changed value
  * @param restartKeys the keys that take effect only after a restart
  * @param unvalidatedKeys the keys that no process has validated
- * @param unknownKeys the new keys for which no process has a use, see {@link
- *     Rollout#allowUnknownKeys}
+ * @param unknownKeys the new keys and values that caused a refusal. Empty unless {@link
+ *     Rollout#allowUnknownKeys} would accept them
  * @param lines the text for people. A later status only appends lines
  */
 public record RolloutStatus(

@@ -3,25 +3,19 @@ package io.quorate.recipes.config;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Writes the sentences about rollouts, and cleans the texts of other clients. */
 final class RolloutTexts {
-  private static final int NAME_CHARS_MAX = 100;
+  static final int NAME_CHARS_MAX = 100;
+  static final int KEYS_MAX = 20;
   private static final int REASON_CHARS_MAX = 400;
-  private static final int KEYS_MAX = 20;
   private static final int LISTED_MAX = 3;
-  private static final int PATH_CHARS_MAX = 70;
   private static final String UNUSED =
       "Unchecked: no running process reports that it uses this change.";
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]++");
@@ -111,13 +105,18 @@ final class RolloutTexts {
       int decided = affected.size() - undecided(affected, round).size();
       lines.add("Accepted by " + share(decided, affected.size()) + unchecked(affected, round));
     }
-    List<String> restart = keys(affected, Verdict::restartKeys);
+    ReportedKeys keys = ReportedKeys.of(affected);
+    List<String> restart = keys.needingRestart();
     if (!restart.isEmpty()) {
       lines.add("Not proven: a restart is needed for " + String.join(", ", names(restart)) + ".");
     }
-    List<String> unvalidated = unvalidated(affected);
+    List<String> unvalidated = keys.unvalidated();
     if (!unvalidated.isEmpty()) {
       lines.add("Not proven: nobody validates " + String.join(", ", names(unvalidated)) + ".");
+    }
+    if (keys.mayLackUnknownKeys()) {
+      lines.add(
+          "Not proven: a process can report only " + KEYS_MAX + " unknown keys of one release.");
     }
     return lines;
   }
@@ -126,7 +125,7 @@ final class RolloutTexts {
     return affected.stream().filter(it -> !it.hasDecided(round)).toList();
   }
 
-  private static String unchecked(List<Participant> affected, int round) {
+  static String unchecked(List<Participant> affected, int round) {
     List<Participant> silent = undecided(affected, round);
     return silent.isEmpty() ? "" : " Unchecked: " + namesOf(silent) + " did not answer.";
   }
@@ -145,7 +144,7 @@ final class RolloutTexts {
             : " Restart "
                 + namesOf(stale)
                 + " for "
-                + list(keys(stale, Verdict::restartKeys))
+                + list(ReportedKeys.of(stale).needingRestart())
                 + ".")
         + (silent.isEmpty() ? "" : " No answer from " + namesOf(silent) + ".");
   }
@@ -166,74 +165,19 @@ final class RolloutTexts {
     return part + " of " + all + (all == 1 ? " process." : " processes.");
   }
 
-  static List<String> keys(List<Participant> processes, Function<Verdict, List<String>> which) {
-    return processes.stream()
-        .flatMap(Participant::verdicts)
-        .map(which)
-        .flatMap(List::stream)
-        .distinct()
-        .sorted()
-        .toList();
-  }
-
-  static List<String> unvalidated(List<Participant> processes) {
-    Set<String> found = new TreeSet<>(keys(processes, Verdict::unvalidatedKeys));
-    keys(processes, Verdict::validatedKeys).forEach(found::remove);
-    found.addAll(unknown(processes));
-    return List.copyOf(found);
-  }
-
-  /** Returns the key for a field of a value. */
-  static String field(String name, String path) {
-    return clean(name, NAME_CHARS_MAX - in(path).length()) + in(path);
-  }
-
-  private static String in(String path) {
-    return " in " + clean(path, PATH_CHARS_MAX);
-  }
-
-  /**
-   * Returns the new keys for which no process has a use. A reader of a value may use each of its
-   * fields that it does not call unknown.
-   */
-  static List<String> unknown(List<Participant> processes) {
-    Map<String, Integer> objections = new TreeMap<>();
-    Map<String, Integer> users = new HashMap<>();
-    for (Verdict verdict : processes.stream().flatMap(Participant::verdicts).toList()) {
-      Set<String> used =
-          Stream.concat(verdict.validatedKeys().stream(), verdict.unvalidatedKeys().stream())
-              .flatMap(key -> Stream.of(key, in(key)))
-              .collect(Collectors.toSet());
-      used.forEach(it -> users.merge(it, 1, Integer::sum));
-      verdict
-          .unknownKeys()
-          .forEach(key -> objections.merge(key, used.contains(placeOf(key)) ? 1 : 0, Integer::sum));
-    }
-    objections
-        .entrySet()
-        .removeIf(it -> users.getOrDefault(placeOf(it.getKey()), 0) > it.getValue());
-    return List.copyOf(objections.keySet());
-  }
-
-  /** Returns the end of a {@link #field}, or else the whole key. */
-  private static String placeOf(String key) {
-    return key.substring(Math.max(0, key.lastIndexOf(" in /")));
-  }
-
-  static String refusalOfUnknown(List<String> unknown, List<Participant> affected, int round) {
-    List<String> keys = names(unknown);
-    boolean isCut =
-        affected.stream()
-            .flatMap(Participant::verdicts)
-            .filter(it -> !it.unknownKeys().containsAll(keys))
-            .anyMatch(
-                it -> Math.max(it.validatedKeys().size(), it.unvalidatedKeys().size()) == KEYS_MAX);
-    return "No running process %s the new %s %s.%s%s"
+  static String refusalOfUnknown(ReportedKeys reported) {
+    List<String> keys = names(reported.unknown());
+    boolean isCut = reported.mayLackConfirmations();
+    return "No running process %s the new %s %s.%s"
         .formatted(
             isCut ? "has confirmed" : "knows",
             keys.size() == 1 ? "key" : "keys",
             String.join(", ", keys),
-            isCut ? " A process can confirm only " + KEYS_MAX + " keys of one release." : "",
-            unchecked(affected, round));
+            isCut ? " A process can confirm only " + KEYS_MAX + " keys of one release." : "");
+  }
+
+  static String refusalOfRename(List<String> newNames) {
+    return "The release deletes a value in use and adds %s, which no running process reads."
+        .formatted(String.join(", ", names(newNames)));
   }
 }

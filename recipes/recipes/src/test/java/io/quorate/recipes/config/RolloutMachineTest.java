@@ -301,12 +301,49 @@ class RolloutMachineTest {
   }
 
   @Test
+  void typoBeyondTheLimitOfAnAnswer_isNotProven() {
+    start(Mode.DRY_RUN, Stages.parse("1"), 2);
+    List<String> all = LongStream.range(10, 31).mapToObj(i -> "key" + i).toList();
+    answer(1, Verdict.ACCEPTED.unknown(all), "", false);
+    answer(2, Verdict.ACCEPTED.validated(all.subList(0, 20)), "", false);
+    see();
+
+    assertThat(status().lines())
+        .contains("Not proven: a process can report only 20 unknown keys of one release.");
+  }
+
+  @Test
+  void unknownKeys_areListedOnlyIfAllowingThemHelps() {
+    start(Mode.DRY_RUN, Stages.parse("1"), 2);
+    answer(1, Verdict.ACCEPTED.unknown(List.of("tll")), "", false);
+    answer(2, Verdict.rejected("tll must not be set"), "", false);
+    see();
+
+    assertThat(status().outcome()).isEqualTo(Outcome.REFUSED);
+    assertThat(status().unknownKeys()).isEmpty();
+  }
+
+  @Test
+  void renameToAnUnreadName_isRefusedWithThatReason() {
+    start(Mode.DRY_RUN, Stages.parse("1"), 1);
+    machine.renames(List.of("/shop-prd.yml"));
+    answer(1, Verdict.ACCEPTED, "", false);
+    see();
+
+    assertThat(status().unknownKeys()).containsExactly("/shop-prd.yml");
+    assertThat(status().reason())
+        .isEqualTo(
+            "The release deletes a value in use and adds /shop-prd.yml, which no running process"
+                + " reads.");
+  }
+
+  @Test
   void fieldAtALongPath_needsOneReaderThatKnowsIt() {
     start(Mode.DRY_RUN, Stages.parse("1"), 2);
     String path = "/config".repeat(20);
     Verdict reader = Verdict.ACCEPTED.validated(List.of(path));
-    String typo = RolloutTexts.field("szie", path);
-    answer(1, reader.unknown(List.of(typo, RolloutTexts.field("idle", path))), "", false);
+    String typo = ReportedKeys.field("szie", path);
+    answer(1, reader.unknown(List.of(typo, ReportedKeys.field("idle", path))), "", false);
     answer(2, reader.unknown(List.of(typo)), "", false);
     see();
 

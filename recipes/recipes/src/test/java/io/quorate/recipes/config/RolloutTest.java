@@ -420,6 +420,35 @@ class RolloutTest extends EnsembleFixture {
     end(pool(next), Outcome.RELEASED);
   }
 
+  private List<String> dryRun(String text) {
+    return end(pool(text).dryRun(), Outcome.CHECKED).lines();
+  }
+
+  @Test
+  void fieldsThatCannotBeCompared_areNotProven() throws InterruptedException {
+    put("pool", "{\"size\": 1}").publish();
+    String notProven = "Not proven: nobody validates the field names in " + path + "/pool.";
+    follow("typed", Pool.class);
+    String tooManyNames =
+        "{\"size\": 2, \"%s\": [%s1]}".formatted("x".repeat(40_000), "{\"a\": 1},".repeat(200));
+
+    assertThat(dryRun("{\"size\": 2}")).doesNotContain(notProven);
+    assertThat(dryRun(tooManyNames)).contains(notProven);
+
+    Codec<Pool> onlyReads =
+        Codec.of(
+            "a pool",
+            pool -> {
+              throw new UnsupportedOperationException();
+            },
+            Json.of(Pool.class)::decode);
+    Quorate.on(client("reader")).config(path + "/pool", onlyReads).start();
+    awaitReport("reader", 1);
+
+    assertThat(dryRun("{\"size\": 2}")).doesNotContain(notProven);
+    assertThat(dryRun("{\"size\": 2, \"idel\": 1}")).contains(notProven);
+  }
+
   @Test
   void misspelledKeyOfATree_isRefused() throws InterruptedException {
     range(client("a"));

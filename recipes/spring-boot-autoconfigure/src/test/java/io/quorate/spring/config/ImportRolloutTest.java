@@ -344,7 +344,8 @@ class ImportRolloutTest {
     start("spring.profiles.active=prod");
 
     Draft typo = releases.draft().delete("shop-prod.yml").put("shop-prd.yml", text);
-    assertThat(rollout(typo).start().await().reason()).contains("knows", "/config/shop-prd.yml");
+    assertThat(rollout(typo).start().await().reason())
+        .contains("/config/shop-prd.yml, which no running process reads");
 
     Draft renamed = releases.draft().delete("shop-prod.yml").put("shop-prod.yaml", text);
     assertThat(rollout(renamed).start().await().outcome()).isEqualTo(Outcome.RELEASED);

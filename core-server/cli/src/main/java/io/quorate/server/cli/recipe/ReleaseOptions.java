@@ -224,8 +224,7 @@ final class ReleaseOptions {
       List<String> news =
           status.lines().stream().skip(printed.getAndSet(status.lines().size())).toList();
       news.forEach(line -> say(quorate, line));
-      if (status.outcome() == RolloutStatus.Outcome.REFUSED
-          && status.unknownKeys().stream().anyMatch(status.reason()::contains)) {
+      if (!status.unknownKeys().isEmpty()) {
         say(quorate, "If the spelling is right, repeat the command with --allow-unknown-keys.");
       }
       if (status.phase() == RolloutStatus.Phase.WAITING && !news.isEmpty()) {
