@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import * as check from './check.js';
 import { GrantLostError } from './errors.js';
-import { fenced, type Grant } from './lock.js';
+import { type Grant, Request } from './lock.js';
 
 const KEY_LENGTH = 255;
 /** Does not fit into a double, and sorts before LOW as text. */
@@ -38,7 +38,7 @@ export class Fence {
    * Fences the open transaction of a connection. Call it right after BEGIN, and roll back if it fails. It also fails
    * without a transaction, or if the table is unsafe.
    *
-   * @throws GrantLostError if a later holder has committed
+   * @throws GrantLostError if a later holder has committed, or if the call of the lock has already reported a loss
    */
   async check(connection: SqlConnection, grant: Grant): Promise<void> {
     const { path, fencingToken } = grant;
@@ -52,7 +52,7 @@ export class Fence {
       const text = `${path} (token ${fencingToken}) is lost. A holder with the token ${newest} has written since.`;
       throw new GrantLostError(text);
     }
-    fenced.add(grant);
+    Request.passFence(grant);
   }
 
   /** Locks a row, raises its token, and returns it. It uses literals, because drivers can round large numbers. */

@@ -31,9 +31,6 @@ export interface Grant {
   remainingMs(): number;
 }
 
-/** The grants that a database has accepted. Their work may have committed a transaction. */
-export const fenced = new WeakSet<Grant>();
-
 /** Runs while its grant is held. */
 export type Work<T> = (grant: Grant) => T | PromiseLike<T>;
 
@@ -51,6 +48,8 @@ type Granted = Answer<{ path: string; znode: string; fencingToken: string; recal
 /** The requests whose work encloses the running code. */
 const enclosing = new AsyncLocalStorage<Request[]>();
 
+const requests = new WeakMap<Grant, Request>();
+
 /** @internal The protocol of locks and elections: queue in this process, queue at the servers, renew, release. */
 export class Request {
   readonly #context: Context;
@@ -61,8 +60,11 @@ export class Request {
   readonly place: string;
   readonly #end: number;
   readonly #stop: AbortController;
+  readonly #outer: Request[];
   #isWorking = false;
+  #isFenced = false;
   #loss?: GrantLostError;
+  #reportedLoss?: GrantLostError;
 
   constructor(context: Context, kind: 'locks' | 'elections', path: string, options: LockOptions) {
     this.#context = context;
@@ -72,11 +74,20 @@ export class Request {
     this.place = this.#path + (options.key === undefined ? '' : `/${options.key.replace(/[%/]/g, encodeURIComponent)}`);
     this.#end = now() + (options.timeoutMs ?? Infinity);
     this.#stop = childOf(context.closing, options.signal);
+    this.#outer = kind === 'locks' ? Request.enclosing() : [];
   }
 
   /** Returns the requests that would wait for the running code. */
   static enclosing(): Request[] {
     return (enclosing.getStore() ?? []).filter((each) => each.#isWorking);
+  }
+
+  /** A call that fails with `GrantLostError` commits no fenced transaction, not even in work that outlives it. */
+  static passFence(grant: Grant): void {
+    const request = requests.get(grant);
+    const own = request ? [request, ...request.#outer] : [];
+    for (const each of own) if (each.#reportedLoss) throw each.#reportedLoss;
+    for (const each of [...own, ...Request.enclosing()]) each.#isFenced = true;
   }
 
   belongsTo(context: Context): boolean {
@@ -158,6 +169,7 @@ export class Request {
   async #serve<T>(work: Work<T>, lease: Lease, granted: Granted): Promise<T> {
     const renewals = childOf();
     const grant = this.#grantOf(granted);
+    requests.set(grant, this);
     this.#isWorking = true;
     void this.#keep(lease, granted, renewals.signal);
     try {
@@ -168,7 +180,9 @@ export class Request {
     } catch (error) {
       // Node's own functions wrap the reason of a signal.
       const cause = this.#loss && error instanceof Error && error.name === 'AbortError' ? this.#loss : error;
-      if (!(cause instanceof GrantLostError && fenced.has(grant) && this.#kind === 'locks')) throw cause;
+      if (!(cause instanceof GrantLostError && this.#kind === 'locks')) throw cause;
+      this.#reportedLoss = cause;
+      if (!this.#isFenced) throw cause;
       throw new OutcomeUnknownError(`${cause.message} A fenced transaction of this work may have committed.`, {
         cause,
       });

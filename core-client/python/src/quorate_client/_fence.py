@@ -40,8 +40,8 @@ class Fence:
     def check(self, cursor: Any, grant: Grant) -> None:
         """Fences the transaction of a DB-API cursor. Call it first in the transaction, and roll back if it fails.
 
-        Raises `GrantLostError` if a later holder has committed. Raises `RuntimeError` without a transaction, or if
-        the table is unsafe.
+        Raises `GrantLostError` if a later holder has committed, or if the block of the grant has already reported a
+        loss. Raises `RuntimeError` without a transaction, or if the table is unsafe.
         """
         steps = self._check(grant)
         statement = next(steps)
@@ -81,7 +81,7 @@ class Fence:
             yield from self._verify()
         if newest > grant.fencing_token:
             raise GrantLostError(f"{grant} is lost. A holder with the token {newest} has written since.")
-        grant._is_fenced = True
+        grant._pass_fence()
         yield ""
 
     def _raise(self, key: str, token: int) -> _Steps[int]:

@@ -53,7 +53,8 @@ class Grant:
         self.guard = {name: answer.body[name] for name in ("znode", "fencingToken")}
         self._runtime = runtime
         self._pid = os.getpid()
-        self._is_released = self._is_fenced = False
+        self._is_released = self._is_fenced = self._has_reported_loss = False
+        self._outer: list[Grant] = []
         self._calls = ExecutorCalls(runtime)
         # The end of any other thread is unknown, but it may rely on the answer of remaining().
         self._has_thread = self._was_cancelled = False
@@ -101,10 +102,21 @@ class Grant:
     def _report(self, loss: GrantLostError | None, error: BaseException | None) -> None:
         """Ends a block. `error` has left the block, and `loss` is one that the block has not noticed."""
         cause = loss or error
-        if self._is_fenced and isinstance(cause, GrantLostError):
-            raise OutcomeUnknownError(f"{cause} A fenced transaction of this block may have committed.") from cause
+        if found := _loss_in(cause):
+            self._has_reported_loss = True
+            if self._is_fenced:
+                raise OutcomeUnknownError(f"{found} A fenced transaction of this block may have committed.") from cause
         if loss:
             raise loss
+
+    def _pass_fence(self) -> None:
+        """A block that raises `GrantLostError` commits no fenced transaction, not even in a thread that outlives it."""
+        # This and _report each write their flag before they read the other one, so one of them sees both.
+        for grant in (self, *self._outer, *_open_blocks()):
+            grant._is_fenced = True
+        for grant in (self, *self._outer):
+            if grant._has_reported_loss:
+                raise GrantLostError(f"The block of {grant} has already ended with a lost lock.")
 
     def _can_pass_on(self) -> bool:
         """While its work may still run, a grant keeps its safe time."""
@@ -131,6 +143,17 @@ class Grant:
 
 # The grants whose blocks enclose the running code, by their places. Tasks inherit them.
 _enclosing: ContextVar[tuple[tuple[str, Grant], ...]] = ContextVar("quorate_grants", default=())
+
+
+def _open_blocks() -> list[Grant]:
+    return [grant for _, grant in _enclosing.get() if not grant._is_released]
+
+
+def _loss_in(error: BaseException | None) -> GrantLostError | None:
+    """Also looks into the group of a `TaskGroup`."""
+    if isinstance(error, ExceptionGroup):
+        return next(filter(None, map(_loss_in, error.exceptions)), None)
+    return error if isinstance(error, GrantLostError) else None
 
 
 @dataclass(frozen=True)
@@ -285,7 +308,7 @@ class Lock:
     """Holds a lock during a `with` or `async with` block. Threads and tasks can share this object.
 
     If the lock is lost, an `async with` block is cancelled. Both kinds of blocks then end with `GrantLostError`.
-    After a `Fence` has accepted the grant, they end with `OutcomeUnknownError` instead.
+    After a `Fence` has accepted a grant inside the block, they end with `OutcomeUnknownError` instead.
     """
 
     def __init__(self, request: Request) -> None:
@@ -323,6 +346,7 @@ class Lock:
             raise RuntimeError("An event loop was closed inside a block of this object. Call lock() again.")
         grant.remaining()
         self._is_open_in = os.getpid()
+        grant._outer = _open_blocks()
         self._request.enclose(grant)
         self._holder = block, grant  # The lock itself protects the fields.
         return grant

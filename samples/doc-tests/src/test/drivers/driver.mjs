@@ -81,15 +81,20 @@ class Command {
     });
   }
 
-  commit(path, file) {
+  commit(path, file, how) {
     const [fence, db] = [new Fence('sqlite'), new (require('node:sqlite').DatabaseSync)(':memory:')];
     db.exec(fence.createTable);
     return quorate.lock(path, async (grant) => {
       db.exec('BEGIN');
-      await fence.check(db, grant);
+      if (how === 'nested') {
+        await quorate.lock(`${path}-inner`, (inner) => fence.check(db, inner).then(() => db.exec('COMMIT')));
+      } else {
+        await fence.check(db, grant);
+      }
       this.say('granted');
       await until(() => existsSync(file));
-      db.exec('COMMIT');
+      if (how !== 'nested') db.exec('COMMIT');
+      if (how === 'asking') grant.remainingMs();
     });
   }
 

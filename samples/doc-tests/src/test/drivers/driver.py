@@ -105,16 +105,26 @@ class Command:
             while not os.path.exists(file):
                 time.sleep(0.01)
 
-    async def commit(self, path, file):
-        """Stays in a fenced transaction until the file exists."""
+    async def commit(self, path, file, how):
+        """Commits a fenced transaction when the file exists, or before that in a nested lock."""
         fence, db = Fence("sqlite"), sqlite3.connect(":memory:")
         db.execute(fence.create_table)
         async with use(quorate.lock(path)) as grant:
             with db:
-                fence.check(db.cursor(), grant)
+                if how == "nested":
+                    async with use(quorate.lock(path + "-inner")) as inner:
+                        fence.check(db.cursor(), inner)
+                        db.commit()
+                else:
+                    fence.check(db.cursor(), grant)
                 self.say("granted")
                 while not os.path.exists(file):
                     time.sleep(0.01)
+            try:
+                if how == "asking":
+                    grant.remaining()
+            except GrantLostError as error:
+                raise ExceptionGroup("as from a TaskGroup", [error]) from None
 
     async def delegate(self, path):
         async with quorate.lock(path) as grant:

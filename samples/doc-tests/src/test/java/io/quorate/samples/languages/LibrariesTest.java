@@ -267,16 +267,37 @@ class LibrariesTest {
   }
 
   /** A caller repeats its transaction after a GrantLostError. */
-  @Test
-  void frozenHolder_thatCommitsAFencedTransaction_getsAnotherError() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"plain", "nested", "asking"})
+  void frozenHolder_thatCommitsAFencedTransaction_getsAnotherError(String how) throws Exception {
     examples.use(ClientLibraries.FULL);
-    drivers = Drivers.start(examples, parent).run("connect 4");
-    drivers.send("a commit @ go").await("a granted");
+    drivers = Drivers.start(examples, parent + how).run("connect 4");
+    drivers.send("a commit @ go " + how).await("a granted");
     Examples.send(Signal.STOP, drivers.programs());
     acquire(drivers).forEach(Grant::close);
     Files.createFile(directory.resolve("go"));
     Examples.send(Signal.CONT, drivers.programs());
     drivers.await("a failed OutcomeUnknownError .*may have committed").run("crowd @ 1");
+  }
+
+  /** Work can outlive its block, for example in a thread that waits for the database. */
+  @Test
+  void blockThatHasReportedItsLoss_commitsNothingLater() throws Exception {
+    examples.use(ClientLibraries.FULL);
+    drivers = Drivers.start(examples, parent).run("connect 4");
+    drivers.send("a hold @").await("a granted");
+    Examples.send(Signal.STOP, drivers.programs());
+    acquire(drivers).forEach(Grant::close);
+    Examples.send(Signal.CONT, drivers.programs());
+    drivers.only("threads").run("stop a");
+    drivers.await("a failed GrantLostError");
+
+    for (Driver driver : drivers.each()) {
+      driver.send("c fence a sqlite db create");
+      driver.await("c ended");
+      driver.send("b fence a sqlite db commit");
+      driver.await("b failed GrantLostError");
+    }
   }
 
   /** mike-marcacci/node-redlock 309: the loss was reported late, and as another error. */
