@@ -93,7 +93,9 @@ final class ServerSource {
     HostDirectories host = new HostDirectories(ROOT, found.config().dataDir());
     if (found.zooKeeper() != null) {
       host.requireNoHiddenData(found.zooKeeper());
-      host.requireNotedDataDir(found.zooKeeper());
+      if (found.notesDataDir()) {
+        host.requireNotedDataDir(found.zooKeeper());
+      }
       if (!container) {
         host.checkEmptyStart(found.zooKeeper(), warnings);
       }

@@ -120,6 +120,28 @@ class HiddenDataTest {
     assertRefused("may lack its disk");
   }
 
+  @Test
+  void copyBesideTheDefaultDirectory_isNotUsed() throws IOException {
+    dataDir = "disk";
+    for (String each : List.of(dataDir, "old/quorate")) {
+      importInto(directory.resolve(each));
+    }
+
+    assertRefused("move " + directory.resolve("old/quorate") + " away");
+    CommandRun handBack =
+        CommandRun.of(
+            "",
+            "hand-back",
+            "--zoo-cfg",
+            directory + "/zoo.cfg",
+            "--data-dir",
+            directory + "/disk");
+    assertThat(handBack.exitCode()).isEqualTo(ExitCodes.CONFIG);
+
+    Files.move(directory.resolve("old/quorate"), directory.resolve("outdated"));
+    assertThat(check().exitCode()).isZero();
+  }
+
   private static void importInto(Path target) {
     String files = "../zookeeper/src/test/resources/zookeeper";
     CommandRun imported =

@@ -64,7 +64,11 @@ public record HostDirectories(Path root, Path dataDir) {
   public void requireNotedDataDir(ZooKeeperVolume volume) throws IOException {
     ZooKeeperDirectories files = volume.directories();
     Path noted = files.notedDataDir();
-    if (noted == null || isSame(noted, dataDir)) {
+    if (noted == null) {
+      requireNoDataAtTheDefault(volume);
+      return;
+    }
+    if (isSame(noted, dataDir)) {
       return;
     }
     boolean isThere = RealDisk.hasHistory(noted);
@@ -83,6 +87,23 @@ public record HostDirectories(Path root, Path dataDir) {
     }
   }
 
+  /** A server that uses the default directory leaves no note. */
+  private void requireNoDataAtTheDefault(ZooKeeperVolume volume) throws IOException {
+    Path usual = defaultDataDir(volume);
+    if (!isSame(usual, dataDir) && RealDisk.hasHistory(usual)) {
+      throw refusal(
+          dataDir,
+          "the directory that this server used last",
+          ("data in the default directory too. If the current data is there, use it:"
+                  + " QUORATE_DATA_DIR=%s. If it is in %s, move %1$s away.")
+              .formatted(usual, dataDir));
+    }
+  }
+
+  private static Path defaultDataDir(ZooKeeperVolume volume) {
+    return volume.data().resolve(DataSearch.OURS);
+  }
+
   /**
    * Notes the place of {@code data.dir} in ZooKeeper's {@code dataDir}. A server that loses this
    * setting then refuses to start empty. A server with data only warns if it cannot write there.
@@ -91,7 +112,7 @@ public record HostDirectories(Path root, Path dataDir) {
     ZooKeeperDirectories files = volume.directories();
     try {
       if (Files.isDirectory(volume.data())) {
-        boolean isDefault = isSame(dataDir, volume.data().resolve(DataSearch.OURS));
+        boolean isDefault = isSame(dataDir, defaultDataDir(volume));
         files.note(isDefault ? null : withoutDots(dataDir));
       }
     } catch (IOException e) {
