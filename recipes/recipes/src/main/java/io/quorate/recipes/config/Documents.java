@@ -126,7 +126,8 @@ public final class Documents {
 
   /**
    * Returns the fields of a JSON value, such as {@code pool.size}, except objects and nulls. The
-   * elements of a list share their names. Returns empty for other data, and for too many names.
+   * elements of a list share their names, and a name with a dot is quoted. Returns empty for other
+   * data, and for too many names.
    */
   static Optional<Set<String>> fieldsOf(byte[] data) {
     Set<String> fields = new TreeSet<>();
@@ -153,7 +154,8 @@ public final class Documents {
     Deque<String> names = new ArrayDeque<>();
     for (JsonStreamContext at = place; at != null; at = at.getParent()) {
       if (at.inObject()) {
-        names.addFirst(at.getCurrentName());
+        String name = at.getCurrentName();
+        names.addFirst(name.contains(".") ? '"' + name + '"' : name);
       }
     }
     return String.join(".", names);

@@ -82,6 +82,13 @@ class DocumentsTest {
         .hasNoCause();
   }
 
+  /** Spring's properties allow this spelling, but JSON does not. */
+  @Test
+  void dotInAName_isNoNesting() {
+    assertThat(Documents.fieldsOf("{\"pool.size\": 1, \"pool\": {\"size\": 2}}".getBytes(UTF_8)))
+        .contains(Set.of("\"pool.size\"", "pool.size"));
+  }
+
   @Test
   void fieldsOfJson_areListed_unlessTheirNamesFillTheHeap() {
     String plain = "{'a': {'b': 1, 'c': null}, 'd': [], 'e': [[{'f': [1]}, {'g': 2}]]}";
