@@ -187,7 +187,9 @@ public record HostDirectories(Path root, Path dataDir) {
   }
 
   private static boolean isSame(Path one, Path other) throws IOException {
-    return isIn(one, other) && isIn(other, one);
+    // Only the second test recognizes a bind mount.
+    return (isIn(one, other) && isIn(other, one))
+        || (Files.exists(one) && Files.exists(other) && Files.isSameFile(one, other));
   }
 
   private static boolean isIn(Path path, Path directory) throws IOException {
