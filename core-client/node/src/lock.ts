@@ -48,7 +48,11 @@ type Granted = Answer<{ path: string; znode: string; fencingToken: string; recal
 /** The requests whose work encloses the running code. */
 const enclosing = new AsyncLocalStorage<Request[]>();
 
-const requests = new WeakMap<Grant, Request>();
+/** What the caller of one lock may conclude from a loss. */
+type Outcome = { isFenced: boolean; reportedLoss?: GrantLostError };
+
+/** The outcomes of a grant's own call, and of the calls that enclosed it. */
+const outcomes = new WeakMap<Grant, Outcome[]>();
 
 /** @internal The protocol of locks and elections: queue in this process, queue at the servers, renew, release. */
 export class Request {
@@ -60,11 +64,10 @@ export class Request {
   readonly place: string;
   readonly #end: number;
   readonly #stop: AbortController;
-  readonly #outer: Request[];
+  readonly #outcome: Outcome = { isFenced: false };
+  readonly #outer: Outcome[];
   #isWorking = false;
-  #isFenced = false;
   #loss?: GrantLostError;
-  #reportedLoss?: GrantLostError;
 
   constructor(context: Context, kind: 'locks' | 'elections', path: string, options: LockOptions) {
     this.#context = context;
@@ -74,7 +77,7 @@ export class Request {
     this.place = this.#path + (options.key === undefined ? '' : `/${options.key.replace(/[%/]/g, encodeURIComponent)}`);
     this.#end = now() + (options.timeoutMs ?? Infinity);
     this.#stop = childOf(context.closing, options.signal);
-    this.#outer = kind === 'locks' ? Request.enclosing() : [];
+    this.#outer = kind === 'locks' ? Request.enclosing().map((each) => each.#outcome) : [];
   }
 
   /** Returns the requests that would wait for the running code. */
@@ -84,10 +87,9 @@ export class Request {
 
   /** A call that fails with `GrantLostError` commits no fenced transaction, not even in work that outlives it. */
   static passFence(grant: Grant): void {
-    const request = requests.get(grant);
-    const own = request ? [request, ...request.#outer] : [];
-    for (const each of own) if (each.#reportedLoss) throw each.#reportedLoss;
-    for (const each of [...own, ...Request.enclosing()]) each.#isFenced = true;
+    const all = [...(outcomes.get(grant) ?? []), ...Request.enclosing().map((each) => each.#outcome)];
+    for (const each of all) if (each.reportedLoss) throw each.reportedLoss;
+    for (const each of all) each.isFenced = true;
   }
 
   belongsTo(context: Context): boolean {
@@ -169,7 +171,7 @@ export class Request {
   async #serve<T>(work: Work<T>, lease: Lease, granted: Granted): Promise<T> {
     const renewals = childOf();
     const grant = this.#grantOf(granted);
-    requests.set(grant, this);
+    outcomes.set(grant, [this.#outcome, ...this.#outer]);
     this.#isWorking = true;
     void this.#keep(lease, granted, renewals.signal);
     try {
@@ -181,8 +183,8 @@ export class Request {
       // Node's own functions wrap the reason of a signal.
       const cause = this.#loss && error instanceof Error && error.name === 'AbortError' ? this.#loss : error;
       if (!(cause instanceof GrantLostError && this.#kind === 'locks')) throw cause;
-      this.#reportedLoss = cause;
-      if (!this.#isFenced) throw cause;
+      this.#outcome.reportedLoss = cause;
+      if (!this.#outcome.isFenced) throw cause;
       throw new OutcomeUnknownError(`${cause.message} A fenced transaction of this work may have committed.`, {
         cause,
       });

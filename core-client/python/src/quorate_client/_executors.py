@@ -11,6 +11,7 @@ from functools import partial
 from typing import Any
 
 from ._errors import GrantLostError
+from ._outcome import Outcome
 from ._runtime import Runtime
 
 _owners: ContextVar[tuple["ExecutorCalls", ...]] = ContextVar("quorate_executor_calls", default=())
@@ -20,8 +21,9 @@ _thread = threading.local()
 class ExecutorCalls:
     """The unfinished calls that the work of one grant has passed to `asyncio.to_thread` or `run_in_executor`."""
 
-    def __init__(self, runtime: Runtime) -> None:
+    def __init__(self, runtime: Runtime, outcome: Outcome) -> None:
         self._runtime = runtime
+        self._outcome = outcome
         self.awaits_all = False
         """Is False if the work may have left calls in the background on purpose. Then only cancelled ones count."""
         self.is_in_block = False
@@ -52,6 +54,10 @@ class ExecutorCalls:
 
 def waits_for_this_thread(runtime: Runtime) -> bool:
     return any(each._runtime is runtime and each._may_hold_the_grant for each in getattr(_thread, "owners", ()))
+
+
+def outcomes_of_this_thread() -> list[Outcome]:
+    return [each._outcome for each in getattr(_thread, "owners", ())]
 
 
 def _active_owners() -> list[ExecutorCalls]:

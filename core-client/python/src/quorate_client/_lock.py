@@ -14,16 +14,16 @@ from typing import Any, cast
 from ._errors import (
     GrantLostError,
     LockTimeoutError,
-    OutcomeUnknownError,
     QuorateError,
     RefusedError,
     UnavailableError,
     has_code,
     log,
 )
-from ._executors import ExecutorCalls
+from ._executors import ExecutorCalls, outcomes_of_this_thread
 from ._http import Answer
 from ._lease import Lease
+from ._outcome import Outcome, pass_fence
 from ._runtime import Activity, Runtime, promise
 
 _LONGEST_WAIT = 7 * 24 * 3600
@@ -53,9 +53,10 @@ class Grant:
         self.guard = {name: answer.body[name] for name in ("znode", "fencingToken")}
         self._runtime = runtime
         self._pid = os.getpid()
-        self._is_released = self._is_fenced = self._has_reported_loss = False
-        self._outer: list[Grant] = []
-        self._calls = ExecutorCalls(runtime)
+        self._is_released = False
+        self._outcome = Outcome()
+        self._outer: list[Outcome] = []
+        self._calls = ExecutorCalls(runtime, self._outcome)
         # The end of any other thread is unknown, but it may rely on the answer of remaining().
         self._has_thread = self._was_cancelled = False
         self._loss: Future[str] = promise()
@@ -101,22 +102,13 @@ class Grant:
 
     def _report(self, loss: GrantLostError | None, error: BaseException | None) -> None:
         """Ends a block. `error` has left the block, and `loss` is one that the block has not noticed."""
-        cause = loss or error
-        if found := _loss_in(cause):
-            self._has_reported_loss = True
-            if self._is_fenced:
-                raise OutcomeUnknownError(f"{found} A fenced transaction of this block may have committed.") from cause
+        self._outcome.report(loss or error)
         if loss:
             raise loss
 
     def _pass_fence(self) -> None:
-        """A block that raises `GrantLostError` commits no fenced transaction, not even in a thread that outlives it."""
-        # This and _report each write their flag before they read the other one, so one of them sees both.
-        for grant in (self, *self._outer, *_open_blocks()):
-            grant._is_fenced = True
-        for grant in (self, *self._outer):
-            if grant._has_reported_loss:
-                raise GrantLostError(f"The block of {grant} has already ended with a lost lock.")
+        if not pass_fence([self._outcome, *self._outer, *_enclosing_outcomes()]):
+            raise GrantLostError(f"{self} was used in a block that has already ended with a lost lock.")
 
     def _can_pass_on(self) -> bool:
         """While its work may still run, a grant keeps its safe time."""
@@ -145,15 +137,9 @@ class Grant:
 _enclosing: ContextVar[tuple[tuple[str, Grant], ...]] = ContextVar("quorate_grants", default=())
 
 
-def _open_blocks() -> list[Grant]:
-    return [grant for _, grant in _enclosing.get() if not grant._is_released]
-
-
-def _loss_in(error: BaseException | None) -> GrantLostError | None:
-    """Also looks into the group of a `TaskGroup`."""
-    if isinstance(error, ExceptionGroup):
-        return next(filter(None, map(_loss_in, error.exceptions)), None)
-    return error if isinstance(error, GrantLostError) else None
+def _enclosing_outcomes() -> list[Outcome]:
+    """`run_in_executor` does not pass the context on, so this also asks for the blocks of the thread."""
+    return [*(grant._outcome for _, grant in _enclosing.get() if not grant._is_released), *outcomes_of_this_thread()]
 
 
 @dataclass(frozen=True)
@@ -280,6 +266,7 @@ class _Block:
 
     def __init__(self, request: Request, loop: asyncio.AbstractEventLoop | None = None) -> None:
         request.refuse_nesting()
+        self.outer = _enclosing_outcomes()
         self._loop = loop
         self._has_ended = False
         self._grant: Grant | None = None
@@ -346,7 +333,7 @@ class Lock:
             raise RuntimeError("An event loop was closed inside a block of this object. Call lock() again.")
         grant.remaining()
         self._is_open_in = os.getpid()
-        grant._outer = _open_blocks()
+        grant._outer = block.outer
         self._request.enclose(grant)
         self._holder = block, grant  # The lock itself protects the fields.
         return grant

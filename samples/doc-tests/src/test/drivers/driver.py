@@ -107,14 +107,17 @@ class Command:
 
     async def commit(self, path, file, how):
         """Commits a fenced transaction when the file exists, or before that in a nested lock."""
-        fence, db = Fence("sqlite"), sqlite3.connect(":memory:")
+        fence, db = Fence("sqlite"), sqlite3.connect(":memory:", check_same_thread=False)
         db.execute(fence.create_table)
+
+        def nested():
+            with quorate.lock(path + "-inner") as inner, db:
+                fence.check(db.cursor(), inner)
+
         async with use(quorate.lock(path)) as grant:
             with db:
                 if how == "nested":
-                    async with use(quorate.lock(path + "-inner")) as inner:
-                        fence.check(db.cursor(), inner)
-                        db.commit()
+                    nested() if THREADS else await asyncio.get_running_loop().run_in_executor(None, nested)
                 else:
                     fence.check(db.cursor(), grant)
                 self.say("granted")
@@ -125,6 +128,13 @@ class Command:
                     grant.remaining()
             except GrantLostError as error:
                 raise ExceptionGroup("as from a TaskGroup", [error]) from None
+
+    async def lose(self, path, other):
+        """Reports a loss while its task "b" waits for another lock."""
+        async with quorate.lock(path):
+            tasks["b"] = spawn(Command("b").run("commit", other, ".", "plain"))
+            await asyncio.sleep(0)
+            raise GrantLostError("Planted.")
 
     async def delegate(self, path):
         async with quorate.lock(path) as grant:

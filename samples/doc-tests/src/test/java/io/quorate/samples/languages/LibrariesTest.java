@@ -300,6 +300,15 @@ class LibrariesTest {
     }
   }
 
+  @Test
+  void taskOfABlockThatHasReportedItsLoss_commitsNothingUnderAnotherLock() throws Exception {
+    Drivers python = drivers.only("asyncio");
+    python.send("h hold @-other").await("h granted");
+    python.send("a lose @ @-other").await("a failed GrantLostError");
+
+    python.run("stop h").await("b failed GrantLostError");
+  }
+
   /** mike-marcacci/node-redlock 309: the loss was reported late, and as another error. */
   @Test
   void blockedEventLoop_keepsTheLockInPython_andFailsTheWorkInNode() throws Exception {
