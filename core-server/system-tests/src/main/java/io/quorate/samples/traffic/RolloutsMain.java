@@ -67,7 +67,7 @@ public final class RolloutsMain {
     List<String> faults;
     try {
       Directories.delete(Files.createDirectories(DIRECTORY));
-      Files.createDirectories(DIRECTORY.resolve("config"));
+      Files.createDirectories(DIRECTORY.resolve("config-repo"));
       ServerProcesses servers = new ServerProcesses(DIRECTORY, Application.JVM, "");
       servers.awaitAllServing();
       try (QuorateClient client = QuorateClient.builder(servers.connectString()).build()) {
@@ -170,9 +170,9 @@ public final class RolloutsMain {
 
   private Command apply(String edition, String values, String options) throws IOException {
     Files.writeString(
-        DIRECTORY.resolve("config").resolve(DOCUMENT),
+        DIRECTORY.resolve("config-repo").resolve(DOCUMENT),
         "vets: {edition: %s, %s}\n".formatted(edition, values));
-    String arguments = "config apply config/ -m %s %s".formatted(edition, options).strip();
+    String arguments = "config apply config-repo/ -m %s %s".formatted(edition, options).strip();
     System.out.printf("%n$ quorate %s%n", arguments);
     List<String> command = new ArrayList<>(ServerProcess.program(Application.JVM));
     command.addAll(List.of(arguments.split(" ", -1)));

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
     name = "config",
     header = "Read, change, compare and roll back values",
     footer = {
-      "quorate config apply config/",
+      "quorate config apply config-repo/",
       "quorate config set /config/limit 100",
       "quorate config history"
     },
@@ -149,9 +149,9 @@ public record ConfigCommand(QuorateCommand quorate) {
       name = "apply",
       header = "Store a folder as one release",
       footer = {
-        "quorate config apply config/ -m 'Smaller pool'",
-        "quorate config apply config/ --dry-run",
-        "quorate config apply config/ --stages 1,zone=a --observe 2m"
+        "quorate config apply config-repo/ -m 'Smaller pool'",
+        "quorate config apply config-repo/ --dry-run",
+        "quorate config apply config-repo/ --stages 1,zone=a --observe 2m"
       },
       description = {
         "Shows the difference, asks the running processes, and stores all files in one release with"
