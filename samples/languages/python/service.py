@@ -9,7 +9,7 @@ from fastapi import FastAPI
 from pydantic import BaseModel, PositiveInt
 from quorate_client import Grant, Quorate
 
-class Limits(BaseModel, extra="forbid"):
+class Limits(BaseModel, extra="forbid", strict=True):
     max: PositiveInt
 
 quorate, http = Quorate(application="billing"), httpx.AsyncClient()

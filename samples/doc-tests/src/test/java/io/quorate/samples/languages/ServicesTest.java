@@ -197,6 +197,8 @@ class ServicesTest {
           .filteredOn(it -> it.state() == RolloutStatus.State.REJECTED)
           .map(it -> it.application())
           .containsExactly("billing", "pay", "bank");
+      // By default, pydantic reads this as 1.
+      assertThat(release("true", "2", "3").outcome()).isEqualTo(RolloutStatus.Outcome.REFUSED);
       assertThat(post(service.instances().list().get(0).uri()))
           .isEqualTo("{\"max\":100,\"pay\":{\"fee\":1,\"bank\":\"rate 1\"}}");
 
