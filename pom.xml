@@ -32,9 +32,9 @@
     <module>core-server/embedded</module>
     <module>core-server/zookeeper</module>
     <module>recipes/recipes</module>
-    <module>core-server/http</module>
+    <module>recipes/http</module>
     <module>core-server/console</module>
-    <module>core-server/dns</module>
+    <module>recipes/dns</module>
     <module>core-server/kubernetes</module>
     <module>core-server/cli</module>
     <module>core-server/distribution</module>

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 
-export const OPENAPI = 'core-server/http/src/main/resources/io/quorate/server/http/openapi.json';
+export const OPENAPI = 'recipes/http/src/main/resources/io/quorate/server/http/openapi.json';
 
 /** Matches a code block, a code span, or the target of a link, which is the only group. */
 const LINK = /^ *```[\s\S]*?^ *```|`[^`\n]*`|(?<=]\()([^)\s]+)(?=\))/gm;

@@ -1,4 +1,4 @@
-// Competes with the Java clients of a torture run, with the library in core-client/node.
+// Competes with the Java clients of a torture run, with the library in recipes/node.
 // It does the same as "rival.py http".
 import assert from 'node:assert';
 import { once } from 'node:events';

@@ -1,6 +1,6 @@
 """Competes with the Java clients of a torture run. See Rival.java for the environment.
 
-rival.py http      takes locks and leaderships with the library in core-client/python
+rival.py http      takes locks and leaderships with the library in recipes/python
 rival.py command   works for a moment as the command of quorate lock or quorate elect
 """
 import json

@@ -2,10 +2,10 @@ package io.quorate;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.GrantInfo;
 import io.quorate.recipes.GrantLoss;
-import io.quorate.recipes.HeldGrant;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.atomic.DistributedLong;
 import io.quorate.recipes.atomic.DistributedValue;
@@ -30,10 +30,10 @@ import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.disk.CopyDirectory;
-import io.quorate.recipes.internal.lock.HeldGrants;
-import io.quorate.recipes.internal.lock.Holders;
+import io.quorate.recipes.internal.lock.GrantRegistry;
 import io.quorate.recipes.internal.lock.LockKeys;
-import io.quorate.recipes.internal.lock.RunningWork;
+import io.quorate.recipes.internal.lock.QueueInspector;
+import io.quorate.recipes.internal.work.RunningWork;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
@@ -158,8 +158,8 @@ public final class Quorate implements AutoCloseable {
   }
 
   /** {@return the locks, leaderships, permits and other grants that this process holds} */
-  public List<HeldGrant> grants() {
-    return HeldGrants.of(internal).list();
+  public List<GrantInfo> grants() {
+    return GrantRegistry.of(internal).list();
   }
 
   /**
@@ -169,7 +169,7 @@ public final class Quorate implements AutoCloseable {
    * @return a subscription; close it to remove the listener
    */
   public Subscription onGrantLost(Consumer<GrantLoss> listener) {
-    return HeldGrants.of(internal).onLost(listener);
+    return GrantRegistry.of(internal).onLost(listener);
   }
 
   /**
@@ -233,7 +233,7 @@ public final class Quorate implements AutoCloseable {
    * @param path the path of a lock, read-write lock, semaphore or election
    */
   public CompletableFuture<List<LockRequest>> requestsAsync(String path) {
-    return RemoteTree.read(internal, tree -> Holders.describe(tree, path));
+    return RemoteTree.read(internal, tree -> QueueInspector.describe(tree, path));
   }
 
   /**

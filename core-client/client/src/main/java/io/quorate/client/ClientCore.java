@@ -9,15 +9,16 @@ import io.quorate.client.connection.SessionIo;
 import io.quorate.client.connection.SessionRunner;
 import io.quorate.client.dispatch.CallbackDispatcher;
 import io.quorate.client.dispatch.SerialExecutor;
+import io.quorate.client.internal.ClientSpi;
 import io.quorate.client.session.SessionConfig;
 import io.quorate.client.session.SessionInput;
 import io.quorate.client.session.SessionMachine;
 import io.quorate.client.session.SessionOutput;
 import io.quorate.client.session.SessionRequest;
 import io.quorate.data.CreateMode;
-import io.quorate.data.Credential;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.Credential;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.LogLimit;
 import java.time.Duration;
 import java.util.HashSet;
@@ -175,7 +176,7 @@ final class ClientCore {
    *
    * @param deadlineNanos see {@link SessionInput.Submit}
    */
-  <T> CompletableFuture<T> submit(Call<T> call, SessionRequest request, long deadlineNanos) {
+  <T> CompletableFuture<T> submit(ClientCall<T> call, SessionRequest request, long deadlineNanos) {
     meters.begun();
     if (!driver.submit(new SessionInput.Submit(call, request, deadlineNanos))) {
       // The I/O thread may have ended before it could complete the call.
@@ -185,7 +186,7 @@ final class ClientCore {
     return call.future;
   }
 
-  private void complete(Call<?> call, SessionOutput.Outcome outcome) {
+  private void complete(ClientCall<?> call, SessionOutput.Outcome outcome) {
     meters.ended(call.operation, call.outcomeName(outcome), clock.getAsLong() - call.begunNanos);
     if (call.awaited && internal.isIdle()) {
       // No event has to come first, so the waiting thread can continue at once.
@@ -210,8 +211,8 @@ final class ClientCore {
 
   private void createQuietly(String serverPath) {
     WriteOp create = new WriteOp.Create(serverPath, null, CreateMode.PERSISTENT);
-    Call<Created> call =
-        new Call<>(
+    ClientCall<Created> call =
+        new ClientCall<>(
             internal,
             false,
             "create",
@@ -279,7 +280,7 @@ final class ClientCore {
     @Override
     public void output(SessionOutput output) {
       if (output instanceof SessionOutput.Complete complete) {
-        complete((Call<?>) complete.handle(), complete.outcome());
+        complete((ClientCall<?>) complete.handle(), complete.outcome());
       } else if (output instanceof SessionOutput.WatchNotice notice) {
         WatchTarget target = (WatchTarget) notice.listener();
         meters.watchTold(notice);

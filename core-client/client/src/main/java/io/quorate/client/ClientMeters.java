@@ -9,7 +9,7 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.quorate.client.session.SessionOutput.WatchNotice;
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.WatchEvent;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Queue;

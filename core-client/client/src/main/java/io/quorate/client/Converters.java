@@ -1,8 +1,8 @@
 package io.quorate.client;
 
 import io.quorate.data.Identity;
-import io.quorate.data.OpResult;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.OpResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.ClientSpi;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 

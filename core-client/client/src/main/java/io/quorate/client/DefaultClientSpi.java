@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.quorate.client.dispatch.SerialExecutor;
+import io.quorate.client.internal.ClientSpi;
 import io.quorate.client.session.SessionMachine;
 import io.quorate.data.ZnodeStat;
 import java.time.Duration;
@@ -55,6 +56,12 @@ final class DefaultClientSpi implements ClientSpi {
   public QuorateClient withoutRequestTimeout() {
     return new DefaultQuorateClient(
         core, paths, DefaultQuorateClient.NO_TIMEOUT, futures, listeners);
+  }
+
+  @Override
+  public QuorateClient withReadLimit(long bytesMax) {
+    return new DefaultQuorateClient(
+        core, paths, requestTimeout, futures, listeners, new ReadLimit(bytesMax));
   }
 
   @Override

@@ -1,15 +1,16 @@
 package io.quorate.client;
 
 import io.quorate.client.dispatch.SerialExecutor;
+import io.quorate.client.internal.ClientSpi;
 import io.quorate.client.session.SessionRequest;
 import io.quorate.data.Acl;
-import io.quorate.data.Credential;
-import io.quorate.data.DataLimits;
 import io.quorate.data.Identity;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.Credential;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.Framing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ final class DefaultQuorateClient extends QuorateClient {
 
   private final ClientSpi spi;
 
-  /** See {@link Call#awaited}. */
+  /** See {@link ClientCall#awaited}. */
   private final boolean awaited;
 
   private final @Nullable ReadLimit readLimit;
@@ -63,7 +64,7 @@ final class DefaultQuorateClient extends QuorateClient {
     this(core, paths, requestTimeout, futures, listeners, null);
   }
 
-  private DefaultQuorateClient(
+  DefaultQuorateClient(
       ClientCore core,
       Paths paths,
       Duration requestTimeout,
@@ -94,11 +95,13 @@ final class DefaultQuorateClient extends QuorateClient {
 
   @Override
   public QuorateClient withRequestTimeout(Duration timeout) {
-    return with(QuorateClientBuilder.positive(timeout, "request timeout"), readLimit);
-  }
-
-  QuorateClient with(Duration timeout, @Nullable ReadLimit limit) {
-    return new DefaultQuorateClient(core, paths, timeout, futures, listeners, limit);
+    return new DefaultQuorateClient(
+        core,
+        paths,
+        QuorateClientBuilder.positive(timeout, "request timeout"),
+        futures,
+        listeners,
+        readLimit);
   }
 
   @Override
@@ -139,10 +142,10 @@ final class DefaultQuorateClient extends QuorateClient {
     return write(Op.clearExpiry(path), Converters::stat);
   }
 
-  private <T> CompletableFuture<T> write(Op op, Call.Converter<T> converter) {
+  private <T> CompletableFuture<T> write(Op op, ClientCall.Converter<T> converter) {
     WriteOp write = op.write();
     requireSendable(List.of(op));
-    Call<T> call = call(write.title(), write.path(), List.of(op), converter);
+    ClientCall<T> call = call(write.title(), write.path(), List.of(op), converter);
     return core.submit(call, new SessionRequest.Write(op.inside(paths)), deadline());
   }
 
@@ -155,7 +158,7 @@ final class DefaultQuorateClient extends QuorateClient {
               .formatted(DataLimits.MULTI_OPS_MAX, all.size()));
     }
     requireSendable(all);
-    Call<MultiResult> call =
+    ClientCall<MultiResult> call =
         call(
             Failures.MULTI,
             "",
@@ -351,7 +354,7 @@ final class DefaultQuorateClient extends QuorateClient {
       Function<String, ReadOp> withPath,
       Consistency consistency,
       @Nullable WatchListener listener,
-      Call.Converter<T> converter) {
+      ClientCall.Converter<T> converter) {
     ReadOp op = withPath.apply(paths.inside(Paths.valid(path)));
     return read(path, op, consistency, listener, deadline(), converter);
   }
@@ -368,7 +371,7 @@ final class DefaultQuorateClient extends QuorateClient {
       Consistency consistency,
       @Nullable WatchListener listener,
       long deadline,
-      Call.Converter<T> converter) {
+      ClientCall.Converter<T> converter) {
     boolean linearizable = consistency == Consistency.LINEARIZABLE;
     SessionRequest request =
         listener == null
@@ -386,7 +389,7 @@ final class DefaultQuorateClient extends QuorateClient {
 
   /** See {@link ClientSpi#peek}. */
   CompletableFuture<Optional<ZnodeStat>> peek(String path) {
-    Call<Optional<ZnodeStat>> call = call("peek", path, List.of(), Converters::existence);
+    ClientCall<Optional<ZnodeStat>> call = call("peek", path, List.of(), Converters::existence);
     return core.submit(call, new SessionRequest.Peek(paths.inside(Paths.valid(path))), deadline());
   }
 
@@ -397,20 +400,20 @@ final class DefaultQuorateClient extends QuorateClient {
 
   @Override
   public CompletableFuture<List<Identity>> whoAmIAsync() {
-    Call<List<Identity>> call = call("whoAmI", "", List.of(), Converters::identities);
+    ClientCall<List<Identity>> call = call("whoAmI", "", List.of(), Converters::identities);
     return core.submit(call, SessionRequest.Read.plain(new ReadOp.WhoAmI(), false), deadline());
   }
 
   @Override
   public CompletableFuture<Void> syncAsync() {
-    Call<Void> call = call("sync", "", List.of(), Converters::nothing);
+    ClientCall<Void> call = call("sync", "", List.of(), Converters::nothing);
     return core.submit(call, new SessionRequest.Sync(), deadline());
   }
 
   @Override
   public CompletableFuture<Void> addCredentialAsync(String scheme, byte[] credential) {
     Credential copied = new Credential(scheme, credential);
-    Call<Void> call = call("addCredential", scheme, List.of(), Converters::nothing);
+    ClientCall<Void> call = call("addCredential", scheme, List.of(), Converters::nothing);
     return core.submit(call, new SessionRequest.Authenticate(copied), deadline());
   }
 
@@ -419,7 +422,7 @@ final class DefaultQuorateClient extends QuorateClient {
     Objects.requireNonNull(listener, "listener");
     String serverPath = paths.inside(Paths.valid(path));
     long id = core.watchIds.incrementAndGet();
-    Call<Void> call = call("watch", path, List.of(), Converters::nothing);
+    ClientCall<Void> call = call("watch", path, List.of(), Converters::nothing);
     WatchTarget target =
         new WatchTarget(listeners, paths, path, listener, call.future, () -> unwatch(id, path));
     SessionRequest request = new SessionRequest.AddWatch(id, serverPath, scope.kind(), target);
@@ -428,7 +431,7 @@ final class DefaultQuorateClient extends QuorateClient {
   }
 
   private void unwatch(long id, String path) {
-    Call<Void> call = call("unwatch", path, List.of(), Converters::nothing);
+    ClientCall<Void> call = call("unwatch", path, List.of(), Converters::nothing);
     var unused = core.submit(call, new SessionRequest.RemoveWatch(id), Long.MAX_VALUE);
   }
 
@@ -438,9 +441,9 @@ final class DefaultQuorateClient extends QuorateClient {
         : Deadline.after(requestTimeout, core.clock).atNanos();
   }
 
-  private <T> Call<T> call(
-      String operation, String path, List<Op> ops, Call.Converter<T> converter) {
-    return new Call<>(
+  private <T> ClientCall<T> call(
+      String operation, String path, List<Op> ops, ClientCall.Converter<T> converter) {
+    return new ClientCall<>(
         futures,
         awaited,
         operation,

@@ -4,9 +4,9 @@ import io.quorate.client.session.SessionOutput;
 import io.quorate.data.Acl;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
-import io.quorate.data.OpResult;
-import io.quorate.data.WriteOp;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.Zxid;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.quorate.client;
 
-import io.quorate.data.OpResult;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.OpResult;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,10 +2,10 @@ package io.quorate.client;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.DataLimits;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.Zxid;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

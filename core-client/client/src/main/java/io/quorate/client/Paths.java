@@ -1,9 +1,9 @@
 package io.quorate.client;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.Mirror;
-import io.quorate.data.OpResult;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ZnodePath;
 
 /** Checks the paths of callers, and converts them to and from the namespace of the client. */
 final class Paths {

@@ -1,21 +1,16 @@
 package io.quorate.client;
 
-import io.quorate.client.connection.ClientPlatform;
-import io.quorate.client.connection.ConnectionSecurity;
-import io.quorate.client.connection.ServerAddress;
+import io.quorate.client.internal.ClientSpi;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
-import io.quorate.data.OpResult;
-import io.quorate.data.ServerStatus;
-import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
-import java.net.InetSocketAddress;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WriteOp;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -75,24 +70,7 @@ public abstract class QuorateClient implements AutoCloseable {
    * @param servers see {@link #connect}
    */
   public static QuorateClientBuilder builder(String servers) {
-    return new QuorateClientBuilder(servers, ClientPlatform::ofJvm);
-  }
-
-  /**
-   * Reads the status of one server. This needs no session, and works without a majority. For TLS or
-   * a login, use {@link QuorateClientBuilder#statusAsync}.
-   *
-   * @param server the server as {@code host:port}
-   * @param timeout how long to wait for the answer
-   * @return a future of the status
-   */
-  public static CompletableFuture<ServerStatus> statusAsync(String server, Duration timeout) {
-    ServerAddress address = ServerAddress.parse(server);
-    return StatusRequest.send(
-        InetSocketAddress.createUnresolved(address.host(), address.port()),
-        OptionalInt.empty(),
-        ConnectionSecurity.NONE,
-        timeout);
+    return new QuorateClientBuilder(servers);
   }
 
   // ---- writes ----------------------------------------------------------------------------------

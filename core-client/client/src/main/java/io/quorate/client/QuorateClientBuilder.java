@@ -5,10 +5,11 @@ import io.micrometer.observation.ObservationRegistry;
 import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.ConnectString;
 import io.quorate.client.connection.ConnectionSecurity;
+import io.quorate.client.internal.BuilderSpi;
 import io.quorate.client.session.SessionConfig;
-import io.quorate.data.Credential;
-import io.quorate.data.ServerStatus;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.Credential;
+import io.quorate.data.internal.ServerStatus;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.protocol.Framing;
 import io.quorate.tls.Certificates;
 import io.quorate.tls.Reloadable;
@@ -40,7 +41,7 @@ public final class QuorateClientBuilder {
   private static final Duration DURATION_MAX = Duration.ofDays(3650);
   private static final int HOST_NAME_CHARS_MAX = 200;
   private final String servers;
-  private final Function<ConnectionSecurity, ClientPlatform> platform;
+  private Function<ConnectionSecurity, ClientPlatform> platform = ClientPlatform::ofJvm;
   private String namespace = ZnodePath.ROOT;
   private Duration sessionTimeout = Duration.ofSeconds(10);
   private Duration requestTimeout = Duration.ofSeconds(15);
@@ -53,9 +54,8 @@ public final class QuorateClientBuilder {
   private ObservationRegistry observations = ObservationRegistry.NOOP;
   private @Nullable Executor executor;
 
-  QuorateClientBuilder(String servers, Function<ConnectionSecurity, ClientPlatform> platform) {
+  QuorateClientBuilder(String servers) {
     this.servers = servers;
-    this.platform = platform;
   }
 
   /**
@@ -297,30 +297,22 @@ public final class QuorateClientBuilder {
     return new DefaultQuorateClient(core, requestTimeout);
   }
 
-  /**
-   * Reads the status of one server, with the TLS settings, the login and the request timeout of
-   * this builder. This needs no session, and works without a majority.
-   *
-   * @param server an unresolved address is looked up in the background
-   * @return a future of the status
-   */
-  public CompletableFuture<ServerStatus> statusAsync(InetSocketAddress server) {
-    return StatusRequest.send(
-        server, OptionalInt.empty(), new ConnectionSecurity(tls, login), requestTimeout);
-  }
+  /** {@return the functions for libraries and tools, which can change in any release} */
+  public BuilderSpi spi() {
+    return new BuilderSpi() {
+      @Override
+      public QuorateClientBuilder platform(Function<ConnectionSecurity, ClientPlatform> factory) {
+        platform = factory;
+        return QuorateClientBuilder.this;
+      }
 
-  /**
-   * Reads the status of a member through another server, which asks the member over their own
-   * connection. The future fails with {@link UnavailableException} if the member does not answer
-   * within a second, or if one of the two runs a release without this feature.
-   *
-   * @param via the server that passes the request on
-   * @param serverId the id of the member
-   * @return a future of the status
-   */
-  public CompletableFuture<ServerStatus> statusAsync(InetSocketAddress via, int serverId) {
-    return StatusRequest.send(
-        via, OptionalInt.of(serverId), new ConnectionSecurity(tls, login), requestTimeout);
+      @Override
+      public CompletableFuture<ServerStatus> statusAsync(
+          InetSocketAddress via, OptionalInt serverId) {
+        return StatusRequest.send(
+            via, serverId, new ConnectionSecurity(tls, login), requestTimeout);
+      }
+    };
   }
 
   /** {@return the name that a client has without {@link #clientName}: host name and process id} */

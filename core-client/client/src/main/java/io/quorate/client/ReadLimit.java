@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.ClientSpi;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -23,8 +24,8 @@ final class ReadLimit {
   /** Starts a read unless the limit is reached, and drops a result that exceeds it. */
   <T> CompletableFuture<T> read(
       String path,
-      Call.Converter<T> converter,
-      Function<Call.Converter<T>, CompletableFuture<T>> start) {
+      ClientCall.Converter<T> converter,
+      Function<ClientCall.Converter<T>, CompletableFuture<T>> start) {
     if (usedBytes.addAndGet(CALL_BYTES + path.length()) > bytesMax) {
       return CompletableFuture.failedFuture(exceeded(path));
     }

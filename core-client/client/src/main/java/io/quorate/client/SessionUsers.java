@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.ClientSpi;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;

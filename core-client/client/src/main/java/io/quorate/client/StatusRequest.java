@@ -4,7 +4,7 @@ import io.quorate.client.connection.ClientIo;
 import io.quorate.client.connection.ConnectionSecurity;
 import io.quorate.client.connection.ServerAddress;
 import io.quorate.client.connection.SessionIo;
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import java.net.InetSocketAddress;

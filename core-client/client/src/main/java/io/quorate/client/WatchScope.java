@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-import io.quorate.data.WatchKind;
+import io.quorate.data.internal.WatchKind;
 
 /** What a persistent watch covers. */
 public enum WatchScope {

@@ -1,10 +1,11 @@
 package io.quorate.client;
 
 import io.quorate.client.dispatch.SerialExecutor;
+import io.quorate.client.internal.ClientSpi;
 import io.quorate.client.session.SessionOutput.WatchNotice;
-import io.quorate.data.OpResult;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.ZnodePath;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

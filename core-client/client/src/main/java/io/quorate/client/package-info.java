@@ -12,8 +12,8 @@
  *
  * <p>Starting points: {@link io.quorate.client.QuorateClient}, {@link io.quorate.client.Op}, {@link
  * io.quorate.client.QuorateException}. Libraries such as the recipes also use {@link
- * io.quorate.client.ClientSpi}. The subpackages are internal: {@code session} contains the logic of
- * a session, {@code connection} its sockets, and {@code dispatch} its callback threads.
+ * io.quorate.client.internal.ClientSpi}. The subpackages are internal: {@code session} contains the
+ * logic of a session, {@code connection} its sockets, and {@code dispatch} its callback threads.
  */
 @NullMarked
 package io.quorate.client;

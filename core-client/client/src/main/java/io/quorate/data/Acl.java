@@ -43,14 +43,6 @@ public record Acl(int permissions, Identity identity) {
   /** Gives all permissions to the identities with which the creator has authenticated. */
   public static final List<Acl> CREATOR_ALL = List.of(new Acl(ALL, new Identity("auth", "")));
 
-  /** The largest size of an entry in a message without its identity, in bytes. */
-  private static final int FIXED_BYTES = 8;
-
-  /** Returns the largest size of the entry in a message, in bytes. */
-  long bytes() {
-    return FIXED_BYTES + identity.bytes();
-  }
-
   /**
    * {@return whether the entry contains this permission}
    *

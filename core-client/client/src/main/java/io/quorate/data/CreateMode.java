@@ -1,5 +1,8 @@
 package io.quorate.data;
 
+import io.quorate.data.internal.WireNumbers;
+import io.quorate.data.internal.ZnodePath;
+
 /** The kind of a znode: persistent or ephemeral, with or without a sequence number. */
 public enum CreateMode {
   /** The znode exists until it is deleted. */

@@ -1,5 +1,7 @@
 package io.quorate.data;
 
+import io.quorate.data.internal.WireNumbers;
+
 /**
  * The reason why a request has failed.
  *

@@ -133,11 +133,6 @@ public record Identity(String scheme, String id) {
         : this;
   }
 
-  /** Returns the largest size of the identity in a message, in bytes. */
-  long bytes() {
-    return Utf8Size.of(List.of(scheme, id));
-  }
-
   /** {@return {@code scheme:id} with the hash, which should not be in a log} */
   public String text() {
     return scheme + ":" + id;

@@ -1,6 +1,6 @@
 package io.quorate.protocol;
 
-import io.quorate.data.DataLimits;
+import io.quorate.data.internal.DataLimits;
 import java.nio.ByteBuffer;
 
 /**

@@ -2,7 +2,7 @@ package io.quorate.protocol;
 
 import com.google.protobuf.ByteString;
 import io.quorate.data.ErrorCode;
-import io.quorate.data.WatchKind;
+import io.quorate.data.internal.WatchKind;
 import java.util.function.IntFunction;
 
 /** Checks and converts the fields of messages. */

@@ -20,6 +20,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +46,7 @@ import org.junit.jupiter.api.Test;
 public abstract class ArchitectureContract extends TestCodeContract {
   /** Same inputs, same outputs: they know no clock, thread, file, socket, logger or metric. */
   private static final String[] PURE = {
-    "io.quorate.data",
+    "io.quorate.data..",
     "io.quorate.protocol.message",
     "io.quorate.client.session",
     "io.quorate.server.base",
@@ -66,6 +68,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
     "io.quorate.server.kubernetes",
     "io.quorate.server.embedded..",
     "io.quorate.server.cli..",
+    "io.quorate.server.zookeeper.standby",
   };
 
   private static final String[] PORTS = {"io.quorate.server.storage", "io.quorate.server.peer"};
@@ -129,13 +132,13 @@ public abstract class ArchitectureContract extends TestCodeContract {
     Arrows arrows = Arrows.read(module.repositoryFile("docs/arrows.txt"));
     Set<String> violations = new TreeSet<>();
     for (JavaClass type : main) {
-      String from = type.getPackageName();
+      String from = Arrows.owner(type.getPackageName());
       if (!arrows.lists(from)) {
         violations.add(Arrows.shortName(from) + " has no row; found " + type.getName());
       }
       type.getDirectDependenciesFromSelf().stream()
           .filter(arrow -> Arrows.isOurs(arrow.getTargetClass().getPackageName()))
-          .filter(arrow -> !arrow.getTargetClass().getPackageName().equals(from))
+          .filter(arrow -> !Arrows.owner(arrow.getTargetClass().getPackageName()).equals(from))
           .filter(arrow -> !arrows.allows(from, arrow.getTargetClass().getPackageName()))
           .map(
               arrow ->
@@ -158,7 +161,19 @@ public abstract class ArchitectureContract extends TestCodeContract {
 
   @Test
   public void a01PackagesAreFreeOfCycles() {
-    check(slices().matching("io.quorate.(**)").should().beFreeOfCycles());
+    SliceAssignment packages =
+        new SliceAssignment() {
+          @Override
+          public SliceIdentifier getIdentifierOf(JavaClass type) {
+            return SliceIdentifier.of(Arrows.owner(type.getPackageName()));
+          }
+
+          @Override
+          public String getDescription() {
+            return "packages";
+          }
+        };
+    check(slices().assignedFrom(packages).should().beFreeOfCycles());
   }
 
   // --- pure packages ---------------------------------------------------------------------------
@@ -457,7 +472,10 @@ public abstract class ArchitectureContract extends TestCodeContract {
                     .and(
                         not(
                             resideInAnyPackage(
-                                "io.quorate.client", "io.quorate.data", "io.quorate.recipes.."))))
+                                "io.quorate.client",
+                                "io.quorate.client.internal",
+                                "io.quorate.data..",
+                                "io.quorate.recipes.."))))
             .as("A10: recipes use the public client and the data types only"));
     check(
         noClasses()
@@ -471,7 +489,8 @@ public abstract class ArchitectureContract extends TestCodeContract {
                             resideInAnyPackage(
                                 "io.quorate",
                                 "io.quorate.client",
-                                "io.quorate.data",
+                                "io.quorate.client.internal",
+                                "io.quorate.data..",
                                 "io.quorate.recipes..",
                                 "io.quorate.samples..",
                                 "io.quorate.server.cli.launcher",

@@ -80,6 +80,15 @@ final class Arrows {
     return packageName.substring(ROOT.length() + 1);
   }
 
+  /**
+   * Returns the package whose row applies. {@code x.internal} is the hidden part of {@code x}, and
+   * the two use each other. Only {@code recipes.internal} stands alone, because all recipes share
+   * it.
+   */
+  static String owner(String packageName) {
+    return packageName.replaceFirst("(?<!\\.recipes)\\.internal$", "");
+  }
+
   static boolean isOurs(String packageName) {
     return packageName.equals(ROOT) || packageName.startsWith(ROOT + ".");
   }
@@ -90,7 +99,7 @@ final class Arrows {
   }
 
   boolean allows(String fromPackage, String toPackage) {
-    String to = shortName(toPackage);
+    String to = shortName(owner(toPackage));
     return row(shortName(fromPackage)).orElse(List.of()).stream()
         .anyMatch(pattern -> matches(pattern, to));
   }

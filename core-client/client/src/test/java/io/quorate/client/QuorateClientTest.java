@@ -10,11 +10,12 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.client.internal.BuilderSpi;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -986,7 +987,7 @@ final class QuorateClientTest {
   @Test
   void status_isAskedWithoutASession() throws Exception {
     String first = ensemble.addresses().split(",")[0];
-    ServerStatus status = QuorateClient.statusAsync(first, ofSeconds(20)).get(20, TimeUnit.SECONDS);
+    ServerStatus status = BuilderSpi.statusAsync(first, ofSeconds(20)).get(20, TimeUnit.SECONDS);
     assertThat(status.serverId()).isEqualTo(1);
     assertThat(status.role()).isEqualTo("leader");
     assertThat(status.digest()).isEqualTo(7);
@@ -995,7 +996,7 @@ final class QuorateClientTest {
   @Test
   void statusOfASilentServer_leavesNoSocketOpen() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      var status = QuorateClient.statusAsync("127.0.0.1:" + silent.getLocalPort(), ofSeconds(2));
+      var status = BuilderSpi.statusAsync("127.0.0.1:" + silent.getLocalPort(), ofSeconds(2));
       silent.setSoTimeout(20_000);
       try (Socket accepted = silent.accept()) {
         accepted.setSoTimeout(20_000);

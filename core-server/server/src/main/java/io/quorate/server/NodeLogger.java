@@ -1,8 +1,8 @@
 package io.quorate.server;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.Zxid;
 import io.quorate.protocol.LogLimit;
 import io.quorate.server.divergence.Divergence;
 import io.quorate.server.replication.EnsembleMember;

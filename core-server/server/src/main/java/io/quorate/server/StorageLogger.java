@@ -1,6 +1,6 @@
 package io.quorate.server;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.Effect;
 import io.quorate.server.replication.Input;
 import io.quorate.server.status.NodeObserver;

@@ -34,7 +34,7 @@ public final class QuorateNameResolverProvider extends NameResolverProvider
   private final LoadBalancerProvider policy = new DiscoveryBalancer.Provider();
 
   /** A target outlives its resolvers, so that an idle channel can wake up during an outage. */
-  private final Map<URI, Target> targets = new ConcurrentHashMap<>();
+  private final Map<URI, SharedDiscovery> targets = new ConcurrentHashMap<>();
 
   private QuorateNameResolverProvider(Function<String, Discovery> discover) {
     this.discover = discover;
@@ -67,7 +67,8 @@ public final class QuorateNameResolverProvider extends NameResolverProvider
   @Override
   public @Nullable NameResolver newNameResolver(URI uri, NameResolver.Args args) {
     return getDefaultScheme().equals(uri.getScheme())
-        ? new Resolver(targets.computeIfAbsent(uri, key -> Target.start(uri, discover)), args)
+        ? new Resolver(
+            targets.computeIfAbsent(uri, key -> SharedDiscovery.start(uri, discover)), args)
         : null;
   }
 

@@ -54,7 +54,7 @@ final class Resolver extends NameResolver {
    */
   record Resolution(Discovery discovery, Set<Backend> backends, Runnable onAccepted) {}
 
-  private final Target target;
+  private final SharedDiscovery target;
   private final Args args;
   private final AtomicBoolean isQueued = new AtomicBoolean();
 
@@ -66,7 +66,7 @@ final class Resolver extends NameResolver {
   private SynchronizationContext.@Nullable ScheduledHandle timeout;
   private boolean knowsPolicy;
 
-  Resolver(Target target, Args args) {
+  Resolver(SharedDiscovery target, Args args) {
     this.target = target;
     this.args = args;
   }
@@ -138,7 +138,8 @@ final class Resolver extends NameResolver {
    * was known keeps its address, so that a fault of DNS closes no connection.
    */
   private EquivalentAddressGroup addressOf(Instance instance) {
-    InetSocketAddress found = new InetSocketAddress(instance.host(), Target.portOf(instance));
+    InetSocketAddress found =
+        new InetSocketAddress(instance.host(), SharedDiscovery.portOf(instance));
     if (!found.isUnresolved()) {
       hosts.put(instance.host(), found.getAddress());
     }

@@ -1,7 +1,7 @@
 package io.quorate.recipes;
 
 import io.quorate.client.QuorateException;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.quorate.recipes;
 
 import io.quorate.client.Znode;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.regex.Matcher;

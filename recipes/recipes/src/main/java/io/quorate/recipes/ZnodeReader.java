@@ -1,8 +1,8 @@
 package io.quorate.recipes;
 
 import io.quorate.client.Znode;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.ZnodePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

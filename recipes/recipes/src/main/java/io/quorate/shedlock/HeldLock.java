@@ -4,7 +4,7 @@ import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.work.GrantScope;
 import java.time.Duration;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -14,9 +14,9 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 /** A lock that ShedLock has taken. Each extension replaces its handle. Thread-safe. */
 abstract class HeldLock {
   final QuorateClient client;
-  final Hold hold;
+  final GrantScope hold;
 
-  HeldLock(QuorateClient client, Hold hold) {
+  HeldLock(QuorateClient client, GrantScope hold) {
     this.client = client;
     this.hold = hold;
   }
@@ -33,7 +33,7 @@ abstract class HeldLock {
   }
 
   /** Applies {@code lockAtLeastFor} to a lock that is already held. */
-  static void keepAtLeast(QuorateClient client, Hold hold, LockConfiguration configuration) {
+  static void keepAtLeast(QuorateClient client, GrantScope hold, LockConfiguration configuration) {
     Waits.uninterrupted(
         client, "lock " + hold.grant().path(), () -> hold.keepFromNow(minimum(configuration)));
   }

@@ -2,10 +2,10 @@ package io.quorate.shedlock;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.recipes.internal.lock.Hold;
 import io.quorate.recipes.internal.lock.LockObservation;
-import io.quorate.recipes.internal.lock.RunningWork;
-import io.quorate.recipes.internal.lock.ThreadHolds;
+import io.quorate.recipes.internal.work.GrantScope;
+import io.quorate.recipes.internal.work.RunningWork;
+import io.quorate.recipes.internal.work.ThreadScopes;
 import java.time.Duration;
 
 /** The lock of a job that runs on the creating thread. It has no time limit. */
@@ -15,15 +15,15 @@ final class Job extends HeldLock {
   private final Subscription scope;
 
   /** Takes over one call of the hold, and leaves it if the client is closing. */
-  Job(QuorateClient client, Hold hold) {
+  Job(QuorateClient client, GrantScope hold) {
     super(client, hold);
     if (!RunningWork.of(client).addHold(hold)) {
       hold.leave();
       throw RunningWork.refusal("lock " + hold.grant().path());
     }
-    ThreadHolds.of(client).enter(thread, ThreadHolds.Use.METHOD, hold);
+    ThreadScopes.of(client).enter(thread, ThreadScopes.Use.METHOD, hold);
     this.scope = LockObservation.scope(hold.grant());
-    this.interruptible = hold.interruptible(ThreadHolds.of(client).all());
+    this.interruptible = hold.interruptible(ThreadScopes.of(client).all());
   }
 
   @Override
@@ -39,7 +39,7 @@ final class Job extends HeldLock {
     if (thread.equals(Thread.currentThread())) {
       scope.close();
     }
-    ThreadHolds.of(client).exit(thread, ThreadHolds.Use.METHOD, hold);
+    ThreadScopes.of(client).exit(thread, ThreadScopes.Use.METHOD, hold);
     hold.leaveAndWait();
     if (!held) {
       throw hold.lost();

@@ -3,7 +3,7 @@ package io.quorate.shedlock;
 import io.quorate.client.Deadline;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.work.GrantScope;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +19,7 @@ final class Lease extends HeldLock {
   private Deadline end;
   private Subscription timer = () -> {};
 
-  Lease(QuorateClient client, Hold hold, Duration atMost) {
+  Lease(QuorateClient client, GrantScope hold, Duration atMost) {
     super(client, hold);
     endAfter(atMost);
   }

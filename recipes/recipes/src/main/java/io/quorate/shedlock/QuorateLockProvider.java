@@ -5,8 +5,8 @@ import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.lock.Hold;
-import io.quorate.recipes.internal.lock.ThreadHolds;
+import io.quorate.recipes.internal.work.GrantScope;
+import io.quorate.recipes.internal.work.ThreadScopes;
 import io.quorate.recipes.lock.DistributedLock;
 import java.lang.StackWalker.Option;
 import java.time.Duration;
@@ -57,7 +57,7 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     Duration minimum = HeldLock.minimum(configuration);
     DistributedLock lock = quorate.lock(directory, configuration.getName()).minHold(minimum);
     boolean isJob = isCalledByExecutor();
-    Hold shared = isJob ? Hold.share(ThreadHolds.of(client).all(), lock.path()) : null;
+    GrantScope shared = isJob ? GrantScope.share(ThreadScopes.of(client).all(), lock.path()) : null;
     if (shared != null) {
       try {
         shared.requireHeld();
@@ -78,7 +78,7 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     if (grant == null) {
       return Optional.empty();
     }
-    Hold hold = Hold.ofLock(grant, minimum);
+    GrantScope hold = GrantScope.ofLock(grant, minimum);
     HeldLock held =
         isJob ? new Job(client, hold) : new Lease(client, hold, configuration.getLockAtMostFor());
     return Optional.of(held.newHandle());
@@ -108,7 +108,7 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
    * @throws IllegalStateException if no job runs on this thread
    */
   public Grant currentGrant() {
-    List<Hold> holds = ThreadHolds.of(quorate.client()).get(ThreadHolds.Use.METHOD);
+    List<GrantScope> holds = ThreadScopes.of(quorate.client()).get(ThreadScopes.Use.METHOD);
     if (holds.isEmpty()) {
       throw new IllegalStateException(
           "No job runs on the thread "

@@ -18,7 +18,7 @@ import io.grpc.stub.ServerCalls;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.data.Mirror;
+import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;

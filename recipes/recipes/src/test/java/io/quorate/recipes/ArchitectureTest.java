@@ -12,7 +12,7 @@ class ArchitectureTest extends ArchitectureContract {
   void decisionsOfARollout_arePure() {
     noClasses()
         .that()
-        .haveNameMatching(".*\\.(RolloutMachine|Participant|RolloutTexts|Stages|Verdict)(\\$.*)?")
+        .haveNameMatching(".*\\.(RolloutMachine|ReaderProcess|RolloutTexts|Stages|Verdict)(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .haveNameMatching(

@@ -13,7 +13,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
-import io.quorate.data.ReadOp;
+import io.quorate.data.internal.ReadOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.cache.TreeCache;

@@ -3,7 +3,7 @@ package io.quorate.spring;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
-import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.work.GrantScope;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +47,7 @@ final class CallInterceptor implements MethodInterceptor {
 
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-    Hold hold;
+    GrantScope hold;
     try {
       hold = acquire(call);
     } catch (QuorateException e) {
@@ -84,7 +84,7 @@ final class CallInterceptor implements MethodInterceptor {
     }
   }
 
-  private @Nullable Hold acquire(MethodInvocation call) throws InterruptedException {
+  private @Nullable GrantScope acquire(MethodInvocation call) throws InterruptedException {
     try {
       return source.request(call).acquire(current.shareable());
     } catch (InterruptedException e) {
@@ -104,7 +104,7 @@ final class CallInterceptor implements MethodInterceptor {
     }
   }
 
-  private @Nullable Object proceed(MethodInvocation call, Hold hold) throws Throwable {
+  private @Nullable Object proceed(MethodInvocation call, GrantScope hold) throws Throwable {
     try (Subscription interruptible = hold.interruptible(current.holds())) {
       Object result = current.proceed(call, List.of(hold));
       if (returnsFuture && result instanceof Future<?> work && !(work instanceof CompletionStage)) {
@@ -127,7 +127,7 @@ final class CallInterceptor implements MethodInterceptor {
   }
 
   /** An interrupt does not stop the work, so it ends the wait only if the grant is lost. */
-  private static void await(Future<?> work, Hold hold) throws ExecutionException {
+  private static void await(Future<?> work, GrantScope hold) throws ExecutionException {
     boolean interrupted = false;
     try {
       while (true) {
@@ -147,7 +147,7 @@ final class CallInterceptor implements MethodInterceptor {
   }
 
   /** Returns a new future, because cancelling the original one would not stop its work. */
-  private static CompletableFuture<?> holdUntil(CompletionStage<?> work, Hold hold) {
+  private static CompletableFuture<?> holdUntil(CompletionStage<?> work, GrantScope hold) {
     hold.join();
     CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
     var unused =

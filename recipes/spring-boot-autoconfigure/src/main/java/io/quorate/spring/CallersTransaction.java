@@ -1,8 +1,8 @@
 package io.quorate.spring;
 
-import io.quorate.recipes.internal.lock.Hold;
-import io.quorate.recipes.internal.lock.ThreadHolds;
-import io.quorate.recipes.internal.lock.ThreadHolds.Use;
+import io.quorate.recipes.internal.work.GrantScope;
+import io.quorate.recipes.internal.work.ThreadScopes;
+import io.quorate.recipes.internal.work.ThreadScopes.Use;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -11,19 +11,19 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * read the rows before this transaction has committed them. Needs {@code spring-tx}.
  */
 final class CallersTransaction implements TransactionSynchronization {
-  private final Hold hold;
-  private final ThreadHolds table;
+  private final GrantScope hold;
+  private final ThreadScopes table;
 
   /** JTA can complete the transaction on another thread. */
   private final Thread thread = Thread.currentThread();
 
-  private CallersTransaction(Hold hold, ThreadHolds table) {
+  private CallersTransaction(GrantScope hold, ThreadScopes table) {
     this.hold = hold;
     this.table = table;
   }
 
   /** Does nothing if the calling thread has no transaction. */
-  static void keep(Hold hold, ThreadHolds table) {
+  static void keep(GrantScope hold, ThreadScopes table) {
     if (isActive() && !table.get(Use.TRANSACTION).contains(hold) && hold.join()) {
       CallersTransaction kept = new CallersTransaction(hold, table);
       TransactionSynchronizationManager.registerSynchronization(kept);

@@ -2,7 +2,7 @@ package io.quorate.spring;
 
 import io.quorate.client.ConnectionState;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,10 +3,10 @@ package io.quorate.spring;
 import io.quorate.Quorate;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.Grant;
-import io.quorate.recipes.internal.lock.Hold;
 import io.quorate.recipes.internal.lock.LockObservation;
-import io.quorate.recipes.internal.lock.ThreadHolds;
-import io.quorate.recipes.internal.lock.ThreadHolds.Use;
+import io.quorate.recipes.internal.work.GrantScope;
+import io.quorate.recipes.internal.work.ThreadScopes;
+import io.quorate.recipes.internal.work.ThreadScopes.Use;
 import java.util.List;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ public final class CurrentGrant {
    * @throws IllegalStateException if no such method runs on this thread
    */
   public Grant get() {
-    List<Hold> all = holds();
+    List<GrantScope> all = holds();
     if (all.isEmpty()) {
       throw new IllegalStateException(
           "No @Locked or @LeaderOnly method runs on the thread "
@@ -44,22 +44,22 @@ public final class CurrentGrant {
   }
 
   /** Returns the holds of the annotated methods on this thread, the innermost last. */
-  List<Hold> holds() {
+  List<GrantScope> holds() {
     return quorate.get() == null ? List.of() : table().get(Use.METHOD);
   }
 
   /** Returns all holds that a call on this thread can share. */
-  List<Hold> shareable() {
+  List<GrantScope> shareable() {
     return quorate.get() == null ? List.of() : table().all();
   }
 
-  ThreadHolds table() {
-    return ThreadHolds.of(quorate.obtain().client());
+  ThreadScopes table() {
+    return ThreadScopes.of(quorate.obtain().client());
   }
 
   /** Continues a call with these further holds. */
-  @Nullable Object proceed(MethodInvocation call, List<Hold> with) throws Throwable {
-    ThreadHolds table = table();
+  @Nullable Object proceed(MethodInvocation call, List<GrantScope> with) throws Throwable {
+    ThreadScopes table = table();
     Thread thread = Thread.currentThread();
     with.forEach(hold -> table.enter(thread, Use.METHOD, hold));
     try (Subscription scope = LockObservation.scope(with.get(with.size() - 1).grant())) {

@@ -4,7 +4,7 @@ import io.github.resilience4j.retry.Retry;
 import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.Retries;
-import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.work.GrantScope;
 import io.quorate.recipes.jdbc.FencedTransactions;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -159,7 +159,7 @@ final class FencedCall implements MethodInterceptor {
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
     prepare();
     PlatformTransactionManager manager = database.get().manager();
-    Hold hold = current.holds().get(current.holds().size() - 1);
+    GrantScope hold = current.holds().get(current.holds().size() - 1);
     TransactionStatus transaction = begin(manager, hold.grant());
     Object result;
     try {

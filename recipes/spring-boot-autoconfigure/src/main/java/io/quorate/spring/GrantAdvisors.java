@@ -1,7 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
-import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.work.GrantScope;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,14 +146,15 @@ final class GrantAdvisors {
       public Request request(MethodInvocation call) {
         return new Request() {
           @Override
-          public @Nullable Hold acquire(List<Hold> enclosing) throws InterruptedException {
+          public @Nullable GrantScope acquire(List<GrantScope> enclosing)
+              throws InterruptedException {
             return enabled
                 ? GrantSource.await(quorate.get().client(), acquireAsync(enclosing))
                 : null;
           }
 
           @Override
-          public CompletableFuture<@Nullable Hold> acquireAsync(List<Hold> enclosing) {
+          public CompletableFuture<@Nullable GrantScope> acquireAsync(List<GrantScope> enclosing) {
             return enabled
                 ? leadership.get().acquireAsync(enclosing)
                 : CompletableFuture.completedFuture(null);

@@ -1,7 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.work.GrantScope;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,14 +24,15 @@ interface GrantSource {
      *
      * @return null if the call must be skipped
      */
-    @Nullable Hold acquire(List<Hold> enclosing) throws InterruptedException;
+    @Nullable GrantScope acquire(List<GrantScope> enclosing) throws InterruptedException;
 
     /** As {@link #acquire}. Cancelling the future withdraws the request. */
-    CompletableFuture<@Nullable Hold> acquireAsync(List<Hold> enclosing);
+    CompletableFuture<@Nullable GrantScope> acquireAsync(List<GrantScope> enclosing);
   }
 
   /** Waits for a request. An interrupt withdraws it. */
-  static @Nullable Hold await(QuorateClient client, CompletableFuture<@Nullable Hold> request)
+  static @Nullable GrantScope await(
+      QuorateClient client, CompletableFuture<@Nullable GrantScope> request)
       throws InterruptedException {
     try {
       return request.isDone() && !request.isCompletedExceptionally()
@@ -44,9 +45,9 @@ interface GrantSource {
   }
 
   /** Withdraws a request, or leaves its hold if it has one. */
-  static void withdraw(CompletableFuture<@Nullable Hold> request) {
+  static void withdraw(CompletableFuture<@Nullable GrantScope> request) {
     if (!request.cancel(false) && !request.isCompletedExceptionally()) {
-      Optional.ofNullable(request.join()).ifPresent(Hold::leave);
+      Optional.ofNullable(request.join()).ifPresent(GrantScope::leave);
     }
   }
 
@@ -54,12 +55,12 @@ interface GrantSource {
    * Returns a future of the hold that a request leads to. It passes a cancellation on to the
    * request, and ends a hold that arrives afterwards.
    */
-  static <T extends @Nullable Object> CompletableFuture<@Nullable Hold> then(
-      CompletableFuture<T> request, Function<T, @Nullable Hold> next) {
-    CompletableFuture<@Nullable Hold> result = new CompletableFuture<>();
+  static <T extends @Nullable Object> CompletableFuture<@Nullable GrantScope> then(
+      CompletableFuture<T> request, Function<T, @Nullable GrantScope> next) {
+    CompletableFuture<@Nullable GrantScope> result = new CompletableFuture<>();
     var unused =
         request
-            .<@Nullable Hold>thenApply(next)
+            .<@Nullable GrantScope>thenApply(next)
             .whenComplete(
                 (hold, failure) -> {
                   if (failure != null) {

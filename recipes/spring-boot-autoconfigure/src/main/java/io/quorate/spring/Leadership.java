@@ -1,13 +1,13 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
-import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
+import io.quorate.client.internal.ClientSpi;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.work.GrantScope;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
 import java.time.Duration;
@@ -51,7 +51,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
   private CompletableFuture<Boolean> decided = new CompletableFuture<>();
   private @Nullable Term present;
   private CompletableFuture<Boolean> steppedDown = CompletableFuture.completedFuture(true);
-  private final Set<Hold> holds = new HashSet<>();
+  private final Set<GrantScope> holds = new HashSet<>();
 
   Leadership(Quorate quorate, String path, Duration handOver, QuorateEvents events) {
     this.quorate = quorate;
@@ -135,7 +135,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
   }
 
   private void deposed(Term term) {
-    List<Hold> running;
+    List<GrantScope> running;
     CompletableFuture<Boolean> done;
     synchronized (this) {
       present = null;
@@ -143,7 +143,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
       running = List.copyOf(holds);
     }
     LOG.info("This process was deposed as leader of {}.", path);
-    running.forEach(Hold::revoke);
+    running.forEach(GrantScope::revoke);
     CompletableFuture<Void> heard =
         events.publish(new LeaderDeposed(term)).exceptionally(logged -> null);
     try {
@@ -175,8 +175,8 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
    * Admits a call, or completes with null if this process does not lead. A call right after the
    * start waits for the election, because otherwise every process could skip it.
    */
-  CompletableFuture<@Nullable Hold> acquireAsync(List<Hold> enclosing) {
-    Hold shared = Hold.share(enclosing, path);
+  CompletableFuture<@Nullable GrantScope> acquireAsync(List<GrantScope> enclosing) {
+    GrantScope shared = GrantScope.share(enclosing, path);
     if (shared != null) {
       return CompletableFuture.completedFuture(shared);
     }
@@ -191,15 +191,15 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
     return GrantSource.then(first.copy(), done -> admit());
   }
 
-  private synchronized @Nullable Hold admit() {
-    Hold hold = term().map(term -> new Hold(term, this::ended)).orElse(null);
+  private synchronized @Nullable GrantScope admit() {
+    GrantScope hold = term().map(term -> new GrantScope(term, this::ended)).orElse(null);
     if (hold != null) {
       holds.add(hold);
     }
     return hold;
   }
 
-  private synchronized void ended(Hold hold) {
+  private synchronized void ended(GrantScope hold) {
     holds.remove(hold);
     notifyAll();
   }

@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.lock.LockKeys;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

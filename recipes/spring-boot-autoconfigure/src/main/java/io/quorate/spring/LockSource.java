@@ -4,8 +4,8 @@ import io.quorate.Quorate;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.lock.Hold;
-import io.quorate.recipes.internal.lock.RunningWork;
+import io.quorate.recipes.internal.work.GrantScope;
+import io.quorate.recipes.internal.work.RunningWork;
 import io.quorate.recipes.lock.DistributedLock;
 import java.time.Duration;
 import java.util.List;
@@ -75,16 +75,16 @@ final class LockSource implements GrantSource {
     String at = path.of(call);
     return new Request() {
       @Override
-      public @Nullable Hold acquire(List<Hold> enclosing) throws InterruptedException {
-        Hold shared = Hold.share(enclosing, at);
+      public @Nullable GrantScope acquire(List<GrantScope> enclosing) throws InterruptedException {
+        GrantScope shared = GrantScope.share(enclosing, at);
         return shared != null
             ? GrantSource.await(quorate.get().client(), nest(admit(shared)))
             : hold(skip ? lock(at).tryAcquire(timeout) : lock(at).acquire(timeout));
       }
 
       @Override
-      public CompletableFuture<@Nullable Hold> acquireAsync(List<Hold> enclosing) {
-        Hold shared = Hold.share(enclosing, at);
+      public CompletableFuture<@Nullable GrantScope> acquireAsync(List<GrantScope> enclosing) {
+        GrantScope shared = GrantScope.share(enclosing, at);
         if (shared != null) {
           return branchOf(admit(shared));
         }
@@ -101,14 +101,14 @@ final class LockSource implements GrantSource {
   }
 
   /** Waits for the other reactive calls that share a hold, as it would for another holder. */
-  private CompletableFuture<@Nullable Hold> branchOf(Hold shared) {
-    CompletableFuture<@Nullable Hold> turn = shared.branch();
+  private CompletableFuture<@Nullable GrantScope> branchOf(GrantScope shared) {
+    CompletableFuture<@Nullable GrantScope> turn = shared.branch();
     if (!turn.isDone()) {
       Subscription timer =
           quorate.get().client().spi().schedule(timeout, () -> giveUp(turn, shared));
       var unused = turn.whenComplete((branch, failure) -> timer.close());
     }
-    CompletableFuture<@Nullable Hold> result = new CompletableFuture<>();
+    CompletableFuture<@Nullable GrantScope> result = new CompletableFuture<>();
     var unused =
         turn.whenComplete(
             (branch, failure) -> {
@@ -124,7 +124,7 @@ final class LockSource implements GrantSource {
     return result;
   }
 
-  private void giveUp(CompletableFuture<@Nullable Hold> turn, Hold shared) {
+  private void giveUp(CompletableFuture<@Nullable GrantScope> turn, GrantScope shared) {
     if (skip) {
       turn.complete(null);
     } else {
@@ -135,13 +135,13 @@ final class LockSource implements GrantSource {
     }
   }
 
-  private CompletableFuture<@Nullable Hold> nest(Hold shared) {
-    CompletableFuture<@Nullable Hold> result = new CompletableFuture<>();
+  private CompletableFuture<@Nullable GrantScope> nest(GrantScope shared) {
+    CompletableFuture<@Nullable GrantScope> result = new CompletableFuture<>();
     nest(shared, result);
     return result;
   }
 
-  private void nest(Hold shared, CompletableFuture<@Nullable Hold> result) {
+  private void nest(GrantScope shared, CompletableFuture<@Nullable GrantScope> result) {
     CompletableFuture<?> kept = shared.keepAtLeast(minimum);
     var unused =
         kept.whenComplete(
@@ -155,11 +155,11 @@ final class LockSource implements GrantSource {
             });
   }
 
-  private @Nullable Hold hold(@Nullable Grant grant) {
-    return grant == null ? null : admit(Hold.ofLock(grant, minimum));
+  private @Nullable GrantScope hold(@Nullable Grant grant) {
+    return grant == null ? null : admit(GrantScope.ofLock(grant, minimum));
   }
 
-  private Hold admit(Hold hold) {
+  private GrantScope admit(GrantScope hold) {
     if (!RunningWork.of(quorate.get().client()).addHold(hold)) {
       hold.leave();
       throw RunningWork.refusal("lock " + hold.grant().path());

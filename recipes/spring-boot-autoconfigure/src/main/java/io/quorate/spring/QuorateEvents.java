@@ -3,7 +3,7 @@ package io.quorate.spring;
 import io.quorate.Quorate;
 import io.quorate.client.SessionLoss;
 import io.quorate.client.Subscription;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package io.quorate.spring;
 
 import io.micrometer.observation.Observation;
 import io.quorate.client.Subscription;
-import io.quorate.recipes.internal.lock.Hold;
 import io.quorate.recipes.internal.lock.LockObservation;
+import io.quorate.recipes.internal.work.GrantScope;
 import io.quorate.recipes.leader.Term;
 import java.util.List;
 import java.util.Objects;
@@ -79,8 +79,10 @@ final class ReactiveInterceptor implements MethodInterceptor {
   private Flux<Object> subscribe(
       ProxyMethodInvocation call, GrantSource.Request request, ContextView context) {
     // The key is the bean, so that two applications in one JVM do not share their holds.
-    List<Hold> outer = Objects.requireNonNull(context.getOrDefault(current, List.<Hold>of()));
-    List<Hold> enclosing = Stream.concat(current.shareable().stream(), outer.stream()).toList();
+    List<GrantScope> outer =
+        Objects.requireNonNull(context.getOrDefault(current, List.<GrantScope>of()));
+    List<GrantScope> enclosing =
+        Stream.concat(current.shareable().stream(), outer.stream()).toList();
     return Flux.using(
         () -> {
           Observation parent = context.getOrDefault(OBSERVATION, null);
@@ -96,7 +98,7 @@ final class ReactiveInterceptor implements MethodInterceptor {
         GrantSource::withdraw);
   }
 
-  private Flux<Object> run(ProxyMethodInvocation call, Hold hold, List<Hold> holds) {
+  private Flux<Object> run(ProxyMethodInvocation call, GrantScope hold, List<GrantScope> holds) {
     CompletableFuture<Boolean> revoked = hold.revoked();
     return tasks
         .track(Flux.defer(() -> proceed(call, hold, holds)), hold)
@@ -117,7 +119,8 @@ final class ReactiveInterceptor implements MethodInterceptor {
                         : Mono.empty()));
   }
 
-  private Publisher<Object> proceed(ProxyMethodInvocation call, Hold hold, List<Hold> holds) {
+  private Publisher<Object> proceed(
+      ProxyMethodInvocation call, GrantScope hold, List<GrantScope> holds) {
     try (Subscription interruptible = hold.interruptible(current.holds())) {
       hold.requireHeld();
       Publisher<Object> work = adapter.toPublisher(current.proceed(call.invocableClone(), holds));
@@ -135,7 +138,7 @@ final class ReactiveInterceptor implements MethodInterceptor {
   }
 
   /** Keeps the hold while the work runs, also after the caller has cancelled. */
-  private Flux<Object> untilItsEnd(Publisher<Object> work, Hold hold) {
+  private Flux<Object> untilItsEnd(Publisher<Object> work, GrantScope hold) {
     // Work under a lock may also finish during a shutdown. A leader's work can be endless.
     Mono<Boolean> stop =
         hold.grant() instanceof Term
@@ -152,7 +155,7 @@ final class ReactiveInterceptor implements MethodInterceptor {
                 hold.grant()));
   }
 
-  private static Mono<Boolean> revocation(Hold hold) {
+  private static Mono<Boolean> revocation(GrantScope hold) {
     return Mono.fromFuture(hold.revoked(), true).publishOn(Schedulers.boundedElastic());
   }
 }

@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.work.GrantScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ final class ReactorTasks {
   }
 
   /** Returns a publisher whose subscription counts as a call of the hold. */
-  Flux<Object> track(Flux<Object> work, Hold hold) {
+  Flux<Object> track(Flux<Object> work, GrantScope hold) {
     return new Flux<>() {
       @Override
       public void subscribe(CoreSubscriber<? super Object> subscriber) {
@@ -74,7 +74,7 @@ final class ReactorTasks {
 
   /** One subscription to the result of an annotated method. */
   private final class Pipeline implements CoreSubscriber<Object> {
-    private final Hold hold;
+    private final GrantScope hold;
     private final CoreSubscriber<? super Object> subscriber;
     private final List<Pipeline> enclosing;
 
@@ -88,7 +88,7 @@ final class ReactorTasks {
     private boolean stopped;
     private boolean ended;
 
-    Pipeline(Hold hold, CoreSubscriber<? super Object> subscriber) {
+    Pipeline(GrantScope hold, CoreSubscriber<? super Object> subscriber) {
       this.hold = hold;
       this.subscriber = subscriber;
       this.enclosing =

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.Quorate;
-import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.work.GrantScope;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
@@ -331,7 +331,7 @@ public class MatrixTest {
       return work(current.holds().get(0));
     }
 
-    private String work(Hold hold) {
+    private String work(GrantScope hold) {
       boolean open = hold.join();
       if (open) {
         hold.leave();
@@ -341,12 +341,12 @@ public class MatrixTest {
     }
 
     public CompletableFuture<String> later() {
-      Hold hold = current.holds().get(0);
+      GrantScope hold = current.holds().get(0);
       return CompletableFuture.supplyAsync(() -> work(hold), LATER);
     }
 
     public Mono<String> reactive() {
-      Hold hold = current.holds().get(0);
+      GrantScope hold = current.holds().get(0);
       return Mono.delay(Duration.ofMillis(15)).map(tick -> work(hold));
     }
   }

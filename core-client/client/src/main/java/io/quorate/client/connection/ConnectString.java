@@ -1,6 +1,6 @@
 package io.quorate.client.connection;
 
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.quorate.client.connection;
 
-import io.quorate.data.Credential;
+import io.quorate.data.internal.Credential;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.quorate.client.connection;
 
 import io.netty.util.NetUtil;
-import io.quorate.data.Addresses;
+import io.quorate.data.internal.Addresses;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,6 +1,6 @@
 package io.quorate.client.session;
 
-import io.quorate.data.Credential;
+import io.quorate.data.internal.Credential;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.quorate.client.session;
 
-import io.quorate.data.Credential;
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.Credential;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WatchEvent;
 import io.quorate.protocol.message.ClientMessage;
 import org.jspecify.annotations.Nullable;
 

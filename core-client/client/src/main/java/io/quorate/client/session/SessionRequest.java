@@ -1,9 +1,9 @@
 package io.quorate.client.session;
 
-import io.quorate.data.Credential;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WatchKind;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.Credential;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WatchKind;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.message.ClientMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

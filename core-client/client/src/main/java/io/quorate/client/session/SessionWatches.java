@@ -1,7 +1,7 @@
 package io.quorate.client.session;
 
 import io.quorate.client.session.SessionOutput.WatchNotice;
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import java.util.ArrayList;

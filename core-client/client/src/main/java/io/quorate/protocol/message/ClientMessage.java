@@ -1,8 +1,8 @@
 package io.quorate.protocol.message;
 
-import io.quorate.data.ReadOp;
-import io.quorate.data.WatchKind;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WatchKind;
+import io.quorate.data.internal.WriteOp;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -139,10 +139,10 @@ public sealed interface ClientMessage {
    * Moves watches to this connection after an attach.
    *
    * <p>The server first sends the events since {@code sinceZxid} from its history of changes. The
-   * answer {@link io.quorate.data.OpResult.WatchesResumed} tells whether the history was long
-   * enough. If it was not, persistent watches may have missed events. The server then compares the
-   * znodes of one-shot watches with {@code sinceZxid}, which does not find a znode that was created
-   * and deleted again.
+   * answer {@link io.quorate.data.internal.OpResult.WatchesResumed} tells whether the history was
+   * long enough. If it was not, persistent watches may have missed events. The server then compares
+   * the znodes of one-shot watches with {@code sinceZxid}, which does not find a znode that was
+   * created and deleted again.
    *
    * @param sinceZxid the client has received every event up to this zxid
    */

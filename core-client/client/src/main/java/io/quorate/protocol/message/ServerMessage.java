@@ -1,9 +1,9 @@
 package io.quorate.protocol.message;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.ServerStatus;
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ServerStatus;
+import io.quorate.data.internal.WatchEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,9 +3,9 @@ package io.quorate.client.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.session.SessionOutput.WatchNotice;
-import io.quorate.data.OpResult;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WatchKind;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WatchKind;
 import io.quorate.protocol.Framing;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.message.ClientMessage;

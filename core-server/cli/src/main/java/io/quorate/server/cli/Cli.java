@@ -6,7 +6,7 @@ import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.cli.server.ServerOutput;
 import io.quorate.server.config.ConfigException;
@@ -83,7 +83,7 @@ final class Cli {
       return ExitCodes.INTERRUPTED;
     }
     report(command.getCommandSpec().qualifiedName(), failure);
-    return Failures.exitCode(failure);
+    return FailureMessages.exitCode(failure);
   }
 
   private int execute(ParseResult parsed, Consumer<Traits> prepare) {
@@ -115,7 +115,9 @@ final class Cli {
         && String.valueOf(failure.getMessage()).equals("Missing required subcommand")) {
       command.usage(context.err());
     } else {
-      context.err().println("quorate: " + (typo == null ? Failures.describe(failure) : typo));
+      context
+          .err()
+          .println("quorate: " + (typo == null ? FailureMessages.describe(failure) : typo));
       String name = command.getCommandSpec().qualifiedName();
       context
           .err()
@@ -181,10 +183,10 @@ final class Cli {
       text =
           "the configuration is invalid:\n"
               + String.valueOf(failure.getMessage()).indent(2).stripTrailing();
-    } else if (Failures.exitCode(failure) == ExitCodes.INTERNAL) {
+    } else if (FailureMessages.exitCode(failure) == ExitCodes.INTERNAL) {
       text = "internal error: " + failure + (verbose ? "" : " (--verbose prints the stack trace)");
     } else {
-      text = Failures.describe(failure);
+      text = FailureMessages.describe(failure);
     }
     if (command.equals("quorate server")) {
       new ServerOutput(context).error(command + ": " + text);

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Consistency;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ServerStatus;
+import io.quorate.client.internal.BuilderSpi;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.TerminatingFaultHandler;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.embedded.FreePorts;
@@ -66,7 +67,7 @@ class ProcessesTest {
     List<Child> children = new ArrayList<>();
     String connect = awaitReady(ensemble, children);
     assertThat(children).hasSize(4);
-    assertThat(QuorateClient.statusAsync(children.get(3).clients(), TIMEOUT).get().role())
+    assertThat(BuilderSpi.statusAsync(children.get(3).clients(), TIMEOUT).get().role())
         .isEqualTo("observer");
     try (QuorateClient client =
         QuorateClient.builder(connect).requestTimeout(TIMEOUT).clientName("test").build()) {
@@ -207,7 +208,7 @@ class ProcessesTest {
   private static Child leader(List<Child> children)
       throws InterruptedException, ExecutionException {
     for (Child child : children) {
-      CompletableFuture<ServerStatus> status = QuorateClient.statusAsync(child.clients(), TIMEOUT);
+      CompletableFuture<ServerStatus> status = BuilderSpi.statusAsync(child.clients(), TIMEOUT);
       if (status.get().role().equals("leader")) {
         return child;
       }

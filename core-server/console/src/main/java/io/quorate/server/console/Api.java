@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 final class Api {
   private final QuorateServer server;
   private final LocalNode node;
-  private final Reports reports;
+  private final ServerSurvey reports;
   private final Edits edits;
   private final HttpApi http;
   private final SignIns signIns;
@@ -28,7 +28,7 @@ final class Api {
   /** What a browser learns before it signs in. */
   record Me(int server, List<String> identities, boolean mayView, boolean mayEdit) {}
 
-  Api(QuorateServer server, LocalNode node, Reports reports, HttpApi http) {
+  Api(QuorateServer server, LocalNode node, ServerSurvey reports, HttpApi http) {
     this.server = server;
     this.node = node;
     this.reports = reports;

@@ -1,8 +1,8 @@
 package io.quorate.server.console;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ZnodePath;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.server.access.AclText;
 import io.quorate.server.audit.Actor;

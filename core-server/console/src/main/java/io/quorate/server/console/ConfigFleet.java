@@ -2,8 +2,8 @@ package io.quorate.server.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.client.Znode;
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.Fleet;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.RolloutStatus;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.quorate.data.DataLimits;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.config.Fleet;
 import io.quorate.recipes.config.Release;

@@ -2,8 +2,8 @@ package io.quorate.server.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.ConfigZnodes;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.ConfigLayout;
 import io.quorate.recipes.config.DocumentSyntaxException;
 import io.quorate.recipes.config.Documents;

@@ -35,7 +35,7 @@ public final class Console implements WebConsole {
   private final Worker releases;
 
   private final Worker sampler;
-  private final Reports reports;
+  private final ServerSurvey reports;
   private final Lazy<Api> api;
 
   /**
@@ -54,7 +54,7 @@ public final class Console implements WebConsole {
     sampler = new Worker(name, 2);
     LocalNode node = new LocalNode(server);
     LoadHistory history = new LoadHistory();
-    reports = new Reports(server, node, history);
+    reports = new ServerSurvey(server, node, history);
     api = new Lazy<>(() -> new Api(server, node, reports, http));
     sampler.every(Duration.ofMillis(LoadHistory.INTERVAL_MILLIS), () -> history.add(server.load()));
     sampler.every(FindingMeters.INTERVAL, new FindingMeters(server, node)::update);

@@ -3,7 +3,7 @@ package io.quorate.server.console;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.data.Identity;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.access.Access;

@@ -1,7 +1,7 @@
 package io.quorate.server.console;
 
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.Fleet;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.server.QuorateServer;

@@ -1,6 +1,6 @@
 package io.quorate.server.console;
 
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.status.HealthFinding;
 import io.quorate.server.status.HealthRules;

@@ -2,10 +2,10 @@ package io.quorate.server.console;
 
 import io.quorate.client.Znode;
 import io.quorate.data.Acl;
-import io.quorate.data.Mirror;
-import io.quorate.data.OpResult;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateView;

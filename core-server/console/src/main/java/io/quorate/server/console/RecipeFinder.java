@@ -1,8 +1,8 @@
 package io.quorate.server.console;
 
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Roster;
 import io.quorate.recipes.discovery.ServiceZnodes;

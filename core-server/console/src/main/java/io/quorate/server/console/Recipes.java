@@ -1,10 +1,10 @@
 package io.quorate.server.console;
 
 import io.quorate.client.Znode;
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.discovery.Callers;
@@ -13,9 +13,9 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
 import io.quorate.recipes.discovery.Roster;
 import io.quorate.recipes.discovery.TrafficOverride;
-import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
+import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.queue.QueueSizes;
 import io.quorate.recipes.queue.QueueZnodes;
@@ -236,7 +236,7 @@ record Recipes(ReadableTree tree, Journal journal) {
         queue.kind(),
         requests,
         holders.size(),
-        Holders.waiting(queue, described),
+        QueueInspector.waiting(queue, described),
         longWaitSinceMillis(tree, path, queue) > 0,
         queue.pauses(tree, path).stream().limit(LIST_MAX).toList(),
         queue.warnings());
@@ -244,7 +244,7 @@ record Recipes(ReadableTree tree, Journal journal) {
 
   static List<LockRequest> describe(ReadableTree tree, String path) {
     tree.budget().checkTime();
-    return Holders.describe(tree, path);
+    return QueueInspector.describe(tree, path);
   }
 
   /**

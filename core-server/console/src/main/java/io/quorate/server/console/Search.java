@@ -1,7 +1,7 @@
 package io.quorate.server.console;
 
-import io.quorate.data.ZnodePath;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.web.HttpProblem;

@@ -1,6 +1,6 @@
 package io.quorate.server.console;
 
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.audit.JournalEntry;
 import io.quorate.server.base.NodeClock;

@@ -1,8 +1,8 @@
 package io.quorate.server.console;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.ZnodePath;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of the ensemble, with their connections to any server. */
-record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
+record Sessions(ReadableTree tree, LocalNode node, ServerSurvey reports) {
   private static final int ROWS_MAX = 100;
 
   /** A default name ends in a process id. Without it, the restarts of a program form one group. */
@@ -29,7 +29,7 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
    * @param connection null if the client is disconnected, or if its server has not answered
    */
   record Session(
-      String id, String name, long timeoutMillis, Reports.@Nullable Connection connection) {
+      String id, String name, long timeoutMillis, ServerSurvey.@Nullable Connection connection) {
     String address() {
       return connection == null ? "" : connection.address();
     }
@@ -77,12 +77,12 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
   record Detail(Session session, List<Owned> owned, List<String> watches, boolean truncated) {}
 
   Listing all(Query query) {
-    Map<Long, Reports.Connection> connections = reports.connections();
+    Map<Long, ServerSurvey.Connection> connections = reports.connections();
     List<Session> matching = new ArrayList<>();
     Map<List<String>, Client> clients = new HashMap<>();
     for (SessionInfo info : tree.state().sessions().infosAfter(0, Integer.MAX_VALUE)) {
       tree.budget().checkTime();
-      Reports.Connection connection = connections.get(info.id());
+      ServerSurvey.Connection connection = connections.get(info.id());
       Session session = session(info, connection);
       String server = connection == null ? "" : String.valueOf(connection.server());
       String words =
@@ -118,11 +118,11 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
       throw HttpProblem.Code.NOT_FOUND.because(
           "Session " + Zxid.format(id) + " has ended, or never existed.");
     }
-    Reports.Watching watching = reports.ofSession(id);
+    ServerSurvey.Watching watching = reports.ofSession(id);
     OpResult.Paths ephemerals =
-        node.ask(view -> view.state().ephemeralsAfter(id, "", Reports.LIST_MAX));
+        node.ask(view -> view.state().ephemeralsAfter(id, "", ServerSurvey.LIST_MAX));
     Map<String, LockQueue> queues = new HashMap<>();
-    Reports.Connection connection = watching.connection();
+    ServerSurvey.Connection connection = watching.connection();
     return new Detail(
         session(info, connection),
         ephemerals.paths().stream()
@@ -166,7 +166,7 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
             .toList();
   }
 
-  private static Session session(SessionInfo info, Reports.@Nullable Connection connection) {
+  private static Session session(SessionInfo info, ServerSurvey.@Nullable Connection connection) {
     return new Session(Zxid.format(info.id()), info.clientName(), info.timeoutMillis(), connection);
   }
 }

@@ -1,14 +1,14 @@
 package io.quorate.server.console;
 
-import io.quorate.data.Mirror;
+import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.config.Fleet;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.server.web.HttpProblem;
 import java.time.Duration;
@@ -123,7 +123,7 @@ final class Summary {
                           .findFirst()
                           .map(pause -> "It waits for " + pause.reason() + "."))
               .orElse("Nobody holds it. Check the limit of its permits.");
-      long waiters = Holders.waiting(queue, Recipes.describe(tree, path));
+      long waiters = QueueInspector.waiting(queue, Recipes.describe(tree, path));
       String text = "keeps " + (waiters == 1 ? "a client" : waiters + " calls") + " waiting";
       add(new Finding(kind, path, false, text, next, sinceMillis));
     }

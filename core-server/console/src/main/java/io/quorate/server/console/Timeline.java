@@ -2,9 +2,9 @@ package io.quorate.server.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.WatchEvent;
-import io.quorate.data.ZnodePath;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.Placeholder;

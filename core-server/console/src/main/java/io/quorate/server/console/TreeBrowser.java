@@ -1,9 +1,9 @@
 package io.quorate.server.console;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.server.access.Access;
 import io.quorate.server.access.AclText;

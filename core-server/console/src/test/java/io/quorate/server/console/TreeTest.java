@@ -8,7 +8,7 @@ import io.quorate.client.BadVersionException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Identity;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.statemachine.QuotaLimits;
 import java.util.ArrayList;
 import java.util.HexFormat;

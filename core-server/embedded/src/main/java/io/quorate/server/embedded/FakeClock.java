@@ -1,6 +1,5 @@
 package io.quorate.server.embedded;
 
-import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.Subscription;
@@ -72,7 +71,7 @@ public final class FakeClock extends Clock {
    * @param servers see {@link QuorateClient#builder}
    */
   public QuorateClientBuilder clientBuilder(String servers) {
-    return ClientSpi.builder(servers, this::platform);
+    return QuorateClient.builder(servers).spi().platform(this::platform);
   }
 
   private ClientPlatform platform(ConnectionSecurity security) {

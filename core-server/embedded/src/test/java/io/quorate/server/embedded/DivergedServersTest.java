@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.client.Created;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.divergence.Divergence;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;

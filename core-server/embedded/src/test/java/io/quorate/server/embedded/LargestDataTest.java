@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.Consistency;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.DataLimits;
+import io.quorate.data.internal.DataLimits;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

@@ -256,7 +256,7 @@ class LoginTest extends SecurityFixture {
             builder().tls(trustOnly()).password(secret + "-as-name", "x"),
             builder().tls(trustOnly()).credential("token", secret + "-wrong"),
             builder().password("ann", secret + "-in-plain-text"))) {
-      seen.append(catchThrowable(() -> wrong.statusAsync(address()).get()));
+      seen.append(catchThrowable(() -> wrong.spi().statusAsync(address()).get()));
     }
     Files.writeString(users, "ann " + secret + "-without-a-hash", StandardOpenOption.APPEND);
     ensemble.client(builder().tls(trustOnly()).password("ann", secret + "-password")).sync();

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.Consistency;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ZnodeEvent;
-import io.quorate.data.ServerStatus;
+import io.quorate.client.internal.BuilderSpi;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.transport.Await;
 import java.time.Duration;
@@ -61,7 +62,7 @@ class ObserverTest extends ServerFixture {
   void observer_saysSoInItsStatus() throws InterruptedException, ExecutionException {
     start(1);
     ServerStatus status =
-        QuorateClient.statusAsync(ensemble.connectString(OBSERVER), STATUS_TIMEOUT).get();
+        BuilderSpi.statusAsync(ensemble.connectString(OBSERVER), STATUS_TIMEOUT).get();
     assertThat(status.role()).isEqualTo("observer");
     assertThat(status.serving()).isTrue();
     assertThat(status.leaderId()).isEqualTo(ensemble.leader());

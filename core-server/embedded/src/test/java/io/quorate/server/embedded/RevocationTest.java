@@ -318,7 +318,7 @@ class RevocationTest extends SecurityFixture {
     revoked.forEach(Holder::awaitRefusal);
     Await.until("the alarm", () -> !alarm().isEmpty());
     QuorateClientBuilder ofTheServersAuthority = builder().tls(certificate("ops"));
-    assertThat(ofTheServersAuthority.statusAsync(address()).get().alarm())
+    assertThat(ofTheServersAuthority.spi().statusAsync(address()).get().alarm())
         .contains(serverFiles().stream().map(Path::toString).toList());
     assertThat(gauge("quorate.server.alarm")).isEqualTo(1);
     if (edit == Edit.DAMAGED) {

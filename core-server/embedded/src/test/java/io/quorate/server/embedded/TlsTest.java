@@ -141,6 +141,7 @@ class TlsTest extends SecurityFixture {
         () ->
             builder()
                 .tls(resuming)
+                .spi()
                 .statusAsync(address())
                 .handle((status, failure) -> failure != null)
                 .join());

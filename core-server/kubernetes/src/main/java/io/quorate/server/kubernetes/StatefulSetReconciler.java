@@ -6,7 +6,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.QuorateException;
 import io.quorate.data.Identity;
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.protocol.LogLimit;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigProblem;

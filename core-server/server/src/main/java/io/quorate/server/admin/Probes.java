@@ -1,6 +1,6 @@
 package io.quorate.server.admin;
 
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.status.HealthFinding;
 import io.quorate.server.status.HealthFinding.Severity;

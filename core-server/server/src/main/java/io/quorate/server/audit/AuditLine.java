@@ -1,6 +1,6 @@
 package io.quorate.server.audit;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.access.AclText;
 import io.quorate.server.json.FlatJson;
 import java.time.DateTimeException;

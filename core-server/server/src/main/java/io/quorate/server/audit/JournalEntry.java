@@ -2,7 +2,7 @@ package io.quorate.server.audit;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.WatchEvent;
 import io.quorate.server.access.Access;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;

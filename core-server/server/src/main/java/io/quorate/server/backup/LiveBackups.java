@@ -1,7 +1,7 @@
 package io.quorate.server.backup;
 
 import io.quorate.data.Identity;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.admin.BackupSource;
 import io.quorate.server.audit.JournalRecorder;
 import io.quorate.server.config.ServerConfig;

@@ -1,6 +1,6 @@
 package io.quorate.server.backup;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.protocol.LogLimit;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.replication.LogEntry;

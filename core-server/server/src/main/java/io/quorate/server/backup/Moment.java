@@ -1,6 +1,6 @@
 package io.quorate.server.backup;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;

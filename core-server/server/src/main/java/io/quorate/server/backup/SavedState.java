@@ -1,6 +1,6 @@
 package io.quorate.server.backup;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.Progress;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.codec.SnapshotLoader;

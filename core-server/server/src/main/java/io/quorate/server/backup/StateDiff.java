@@ -3,7 +3,7 @@ package io.quorate.server.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.session.SessionImage;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateMachine;

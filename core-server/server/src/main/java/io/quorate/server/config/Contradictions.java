@@ -1,7 +1,7 @@
 package io.quorate.server.config;
 
 import io.quorate.data.Identity;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.Invariant;
 import io.quorate.tls.TlsHandshake;
 import java.time.Duration;

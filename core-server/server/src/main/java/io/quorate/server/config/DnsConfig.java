@@ -1,6 +1,6 @@
 package io.quorate.server.config;
 
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.config.Setting.Form;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.server.config;
 
-import io.quorate.data.Addresses;
+import io.quorate.data.internal.Addresses;
 
 /**
  * A host name or address, and a port.

@@ -1,6 +1,6 @@
 package io.quorate.server.divergence;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.StateDigest;
 import java.util.Locale;
 

@@ -2,9 +2,9 @@ package io.quorate.server.members;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;

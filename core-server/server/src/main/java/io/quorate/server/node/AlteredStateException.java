@@ -1,6 +1,6 @@
 package io.quorate.server.node;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.SnapshotMeta;
 
 /** The digest of a state in memory is wrong, so the memory was altered. */

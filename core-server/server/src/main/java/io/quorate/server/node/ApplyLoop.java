@@ -1,6 +1,6 @@
 package io.quorate.server.node;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.config.WatchConfig;
 import io.quorate.server.divergence.DigestExchange;

@@ -1,8 +1,8 @@
 package io.quorate.server.node;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.access.Access;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.codec.PeerMessageCodec;

@@ -1,7 +1,7 @@
 package io.quorate.server.node;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.DigestExchange;

@@ -1,6 +1,6 @@
 package io.quorate.server.replication;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 
 /**
  * Converts the wall clock to an epoch: the number of seconds since 2020.

@@ -2,7 +2,7 @@ package io.quorate.server.replication;
 
 import static io.quorate.server.replication.EnsembleMember.NOBODY;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

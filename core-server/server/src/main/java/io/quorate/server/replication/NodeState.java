@@ -1,6 +1,6 @@
 package io.quorate.server.replication;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.RandomSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.quorate.server.replication;
 
 import static io.quorate.server.replication.EnsembleMember.NOBODY;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 
 /**
  * Repairs the log with the snapshot of a peer that no longer has the damaged entries.

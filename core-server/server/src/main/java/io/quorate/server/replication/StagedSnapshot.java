@@ -1,6 +1,6 @@
 package io.quorate.server.replication;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 
 /**
  * The part of a snapshot that a follower has when a transfer was interrupted.

@@ -1,6 +1,6 @@
 package io.quorate.server.replication;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.Invariant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

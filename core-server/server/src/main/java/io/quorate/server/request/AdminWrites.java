@@ -2,7 +2,7 @@ package io.quorate.server.request;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.ServerList;
 import io.quorate.server.statemachine.Caller;

@@ -93,7 +93,7 @@ final class ClientState {
   /** How much the replicated state has grown by the writes of this connection; 0 or more. */
   private long grownBytes;
 
-  private final Traffic traffic;
+  private final MessageCounts traffic;
 
   /** When its first message came; 0 before. */
   private long firstArrivedNanos;
@@ -103,8 +103,8 @@ final class ClientState {
 
   private final HeldState heldState = new HeldState();
 
-  ClientState(ClientConnection connection, Traffic allTraffic) {
-    traffic = new Traffic(allTraffic);
+  ClientState(ClientConnection connection, MessageCounts allTraffic) {
+    traffic = new MessageCounts(allTraffic);
     this.connection = connection;
     this.identities = Authenticator.atFirst(connection);
     listing = connection.speaksZooKeeper() ? new Listing() : null;
@@ -143,7 +143,7 @@ final class ClientState {
     largeAnswerBytes = largeBytes;
   }
 
-  Traffic traffic() {
+  MessageCounts traffic() {
     return traffic;
   }
 

@@ -37,7 +37,7 @@ public final class Connections {
    */
   private final TreeMap<Long, ClientState> entering = new TreeMap<>();
 
-  private final Traffic traffic = new Traffic(null);
+  private final MessageCounts traffic = new MessageCounts(null);
 
   /** Connections with messages that are not flushed. */
   private final LinkedHashSet<ClientState> unflushed = new LinkedHashSet<>();
@@ -214,7 +214,7 @@ public final class Connections {
   }
 
   /** Traffic of all connections, including closed ones. */
-  Traffic traffic() {
+  MessageCounts traffic() {
     return traffic;
   }
 

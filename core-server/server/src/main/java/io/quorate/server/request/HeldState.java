@@ -1,8 +1,8 @@
 package io.quorate.server.request;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;

@@ -1,7 +1,7 @@
 package io.quorate.server.request;
 
 import io.quorate.data.Identity;
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.serving.AppliedState;

@@ -1,9 +1,9 @@
 package io.quorate.server.request;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.replication.DiskSpace;

@@ -1,10 +1,10 @@
 package io.quorate.server.request;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WatchKind;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WatchKind;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.serving.AppliedState;

@@ -1,7 +1,7 @@
 package io.quorate.server.request;
 
 import io.quorate.data.Identity;
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerList;
 import io.quorate.server.members.MembersZnode;
@@ -64,7 +64,7 @@ public final class ServerView {
       long timeoutMillis,
       int waiting,
       long sinceMillis,
-      Traffic traffic) {}
+      MessageCounts traffic) {}
 
   ServerView(
       ServerState server,
@@ -128,7 +128,7 @@ public final class ServerView {
   // --- connections -------------------------------------------------------------------------------
 
   /** Over all connections. */
-  public Traffic traffic() {
+  public MessageCounts traffic() {
     return connections.traffic();
   }
 

@@ -1,6 +1,6 @@
 package io.quorate.server.session;
 
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.tree.TreeLimits;
 import java.util.ArrayList;

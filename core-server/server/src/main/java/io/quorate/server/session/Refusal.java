@@ -1,7 +1,7 @@
 package io.quorate.server.session;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 
 /**
  * Ends a command that is refused, before it has changed anything. The state machine catches it and

@@ -1,6 +1,6 @@
 package io.quorate.server.statemachine;
 
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 import io.quorate.server.tree.AppliedChange;
 import java.util.List;
 

@@ -2,10 +2,10 @@ package io.quorate.server.statemachine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.Mirror;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.PackedAcl;
 import io.quorate.server.tree.SystemPaths;

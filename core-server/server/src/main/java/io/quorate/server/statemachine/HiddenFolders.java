@@ -4,7 +4,7 @@ import static io.quorate.server.session.Refusal.unless;
 
 import io.quorate.data.Acl;
 import io.quorate.data.ErrorCode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.SystemPaths;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.quorate.server.statemachine;
 
 import io.quorate.data.Acl;
-import io.quorate.data.DataLimits;
-import io.quorate.data.HistoryEntry;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.HistoryEntry;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.base.Generations;

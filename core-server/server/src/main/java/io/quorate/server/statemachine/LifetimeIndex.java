@@ -1,6 +1,6 @@
 package io.quorate.server.statemachine;
 
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 import io.quorate.server.base.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,8 +2,8 @@ package io.quorate.server.statemachine;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.WriteOp;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.SystemPaths;
 import io.quorate.server.tree.TreeLimits;

@@ -2,12 +2,12 @@ package io.quorate.server.statemachine;
 
 import static io.quorate.server.session.Refusal.unless;
 
-import io.quorate.data.ConfigZnodes;
 import io.quorate.data.ErrorCode;
-import io.quorate.data.Mirror;
-import io.quorate.data.WriteOp;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.TreeView;

@@ -1,7 +1,7 @@
 package io.quorate.server.statemachine;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.tree.PathTrie;
 import io.quorate.server.tree.SystemPaths;

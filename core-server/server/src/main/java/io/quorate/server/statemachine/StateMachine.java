@@ -1,8 +1,8 @@
 package io.quorate.server.statemachine;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
 import io.quorate.server.base.Generations;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.OpenViews;

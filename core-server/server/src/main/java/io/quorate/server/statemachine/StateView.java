@@ -1,9 +1,9 @@
 package io.quorate.server.statemachine;
 
 import io.quorate.data.Acl;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.Generations;
 import io.quorate.server.session.EphemeralIndex;
 import io.quorate.server.session.SessionsView;

@@ -1,10 +1,10 @@
 package io.quorate.server.statemachine;
 
-import io.quorate.data.DataLimits;
 import io.quorate.data.Identity;
-import io.quorate.data.Mirror;
-import io.quorate.data.WriteOp;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.access.AclRules;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.PackedAcl;

@@ -1,7 +1,7 @@
 package io.quorate.server.status;
 
-import io.quorate.data.ServerStatus;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.ServerStatus;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.status.HealthFinding.Kind;
 import java.util.DoubleSummaryStatistics;

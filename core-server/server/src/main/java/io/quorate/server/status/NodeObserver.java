@@ -1,7 +1,7 @@
 package io.quorate.server.status;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.divergence.Divergence;
 import io.quorate.server.replication.Effect;

@@ -1,8 +1,8 @@
 package io.quorate.server.status;
 
-import io.quorate.data.Addresses;
-import io.quorate.data.ServerStatus;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Addresses;
+import io.quorate.data.internal.ServerStatus;
+import io.quorate.data.internal.Zxid;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.replication.EnsembleMember;

@@ -1,6 +1,6 @@
 package io.quorate.server.status;
 
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.quorate.server.status;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 
 /**
  * Why a server does not take a request that needs memory or disk space.

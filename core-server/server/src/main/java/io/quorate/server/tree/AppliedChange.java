@@ -1,8 +1,8 @@
 package io.quorate.server.tree;
 
 import io.quorate.data.Acl;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WriteOp;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

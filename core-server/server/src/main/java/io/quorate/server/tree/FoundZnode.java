@@ -3,9 +3,9 @@ package io.quorate.server.tree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
-import io.quorate.data.OpResult;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.OrderedPages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.quorate.server.tree;
 
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 
 /** The paths that ZooKeeper reserves for its own znodes. */
 public final class SystemPaths {

@@ -1,6 +1,6 @@
 package io.quorate.server.tree;
 
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 
 /**
  * The limits of the tree. They decide whether an operation succeeds, so they belong to the version

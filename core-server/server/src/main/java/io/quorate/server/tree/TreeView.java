@@ -2,9 +2,9 @@ package io.quorate.server.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.base.XxHash64;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.quorate.server.tree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
-import io.quorate.data.DataLimits;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.base.XxHash64;
 import java.util.Arrays;

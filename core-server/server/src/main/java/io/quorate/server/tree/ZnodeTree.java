@@ -3,8 +3,8 @@ package io.quorate.server.tree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.Generations;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.OrderedPages.Page;

@@ -1,6 +1,6 @@
 package io.quorate.server.watch;
 
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.WatchEvent;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.base.Invariant;

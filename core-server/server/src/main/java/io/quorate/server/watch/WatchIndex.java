@@ -1,7 +1,7 @@
 package io.quorate.server.watch;
 
-import io.quorate.data.Mirror;
-import io.quorate.data.WatchKind;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.WatchKind;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.tree.PathTrie;
 import io.quorate.server.tree.TreeLimits;

@@ -3,9 +3,9 @@ package io.quorate.server.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
-import io.quorate.data.OpResult;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.node.IsolatedObservers;
 import io.quorate.server.node.RealClock;

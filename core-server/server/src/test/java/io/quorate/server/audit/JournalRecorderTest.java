@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.node.RealClock;
 import io.quorate.server.statemachine.Command;

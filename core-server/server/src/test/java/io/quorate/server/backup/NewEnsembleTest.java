@@ -3,7 +3,7 @@ package io.quorate.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 

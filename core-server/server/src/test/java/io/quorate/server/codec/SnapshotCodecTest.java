@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.DataLimits;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.seeds.SeededTest;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;

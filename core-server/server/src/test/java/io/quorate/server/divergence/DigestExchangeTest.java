@@ -2,7 +2,7 @@ package io.quorate.server.divergence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Message;

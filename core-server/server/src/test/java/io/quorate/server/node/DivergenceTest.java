@@ -3,9 +3,9 @@ package io.quorate.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.statemachine.Command;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WatchKind;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WatchKind;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;

@@ -2,8 +2,8 @@ package io.quorate.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.ExampleMessages;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;

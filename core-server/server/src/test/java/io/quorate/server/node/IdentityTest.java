@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
 import io.quorate.protocol.ExampleMessages;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;

@@ -3,8 +3,8 @@ package io.quorate.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.codec.PeerMessageCodec;

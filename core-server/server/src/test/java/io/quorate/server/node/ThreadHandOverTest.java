@@ -2,7 +2,7 @@ package io.quorate.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.Effect;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.Input;

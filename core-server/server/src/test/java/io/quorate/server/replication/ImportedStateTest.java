@@ -2,7 +2,7 @@ package io.quorate.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;

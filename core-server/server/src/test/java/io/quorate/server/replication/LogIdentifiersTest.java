@@ -3,7 +3,7 @@ package io.quorate.server.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.seeds.SeededTest;
 import io.quorate.server.base.InvariantViolation;
 import java.util.ArrayList;

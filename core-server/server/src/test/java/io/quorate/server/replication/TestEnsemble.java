@@ -1,6 +1,6 @@
 package io.quorate.server.replication;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.codec.PeerMessageCodec;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,9 @@ package io.quorate.server.statemachine;
 import static io.quorate.data.CreateMode.PERSISTENT_SEQUENTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.tree.ZnodeTerms;
 import java.util.ArrayList;
 import java.util.List;

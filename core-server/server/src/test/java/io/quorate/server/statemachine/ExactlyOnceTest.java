@@ -13,8 +13,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.CreateMode;
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.session.SessionLimits;
 import java.util.ArrayList;

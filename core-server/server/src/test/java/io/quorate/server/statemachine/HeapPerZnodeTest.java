@@ -3,7 +3,7 @@ package io.quorate.server.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WriteOp;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.DataLimits;
 import io.quorate.data.ErrorCode;
-import io.quorate.data.HistoryEntry;
 import io.quorate.data.Identity;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.HistoryEntry;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.tree.TreeView;
 import java.util.ArrayList;

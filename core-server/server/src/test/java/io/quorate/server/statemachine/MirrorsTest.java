@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ErrorCode;
-import io.quorate.data.Mirror;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

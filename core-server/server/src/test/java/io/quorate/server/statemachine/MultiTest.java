@@ -6,10 +6,10 @@ import static io.quorate.data.CreateMode.PERSISTENT_SEQUENTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.tree.AppliedChange;
 import java.util.Collections;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.seeds.SeededTest;
 import io.quorate.server.base.Generations;
 import io.quorate.server.tree.FoundZnode;

@@ -15,13 +15,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.DataLimits;
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.ZnodeCursor;

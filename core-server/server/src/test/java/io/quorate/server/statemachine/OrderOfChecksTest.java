@@ -17,12 +17,12 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.DataLimits;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.tree.TreeLimits;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,9 +4,9 @@ import static io.quorate.data.CreateMode.EPHEMERAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.tree.AppliedChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorate.data.Acl;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
 import io.quorate.server.session.SessionImage;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.tree.TreeLimits;

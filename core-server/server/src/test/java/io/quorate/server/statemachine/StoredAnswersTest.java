@@ -4,9 +4,9 @@ import static io.quorate.data.ErrorCode.TOO_MANY_IN_FLIGHT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.session.SessionLimits;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.quorate.server.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Identity;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.session.SessionImage;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.tree.FoundZnode;

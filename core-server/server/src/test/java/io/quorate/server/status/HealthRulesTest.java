@@ -2,8 +2,8 @@ package io.quorate.server.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.ServerStatus;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.ServerStatus;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.status.HealthFinding.Severity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

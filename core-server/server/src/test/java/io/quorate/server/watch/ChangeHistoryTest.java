@@ -3,7 +3,7 @@ package io.quorate.server.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.WatchEvent;
 import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
 import java.util.List;

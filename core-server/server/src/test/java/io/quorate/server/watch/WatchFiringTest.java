@@ -1,11 +1,11 @@
 package io.quorate.server.watch;
 
-import static io.quorate.data.WatchEvent.Type.NODE_CREATED;
-import static io.quorate.data.WatchEvent.Type.NODE_DATA_CHANGED;
-import static io.quorate.data.WatchEvent.Type.NODE_DELETED;
+import static io.quorate.data.internal.WatchEvent.Type.NODE_CREATED;
+import static io.quorate.data.internal.WatchEvent.Type.NODE_DATA_CHANGED;
+import static io.quorate.data.internal.WatchEvent.Type.NODE_DELETED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.WatchKind;
+import io.quorate.data.internal.WatchKind;
 import io.quorate.protocol.message.ClientMessage.Registration;
 import io.quorate.protocol.message.ServerMessage.Events;
 import io.quorate.seeds.SeededTest;

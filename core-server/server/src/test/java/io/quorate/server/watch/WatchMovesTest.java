@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WatchKind;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WatchKind;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.seeds.SeededTest;

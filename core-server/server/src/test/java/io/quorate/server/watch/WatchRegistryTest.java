@@ -1,17 +1,17 @@
 package io.quorate.server.watch;
 
-import static io.quorate.data.WatchEvent.Type.NODE_CHILDREN_CHANGED;
-import static io.quorate.data.WatchEvent.Type.NODE_CREATED;
-import static io.quorate.data.WatchEvent.Type.NODE_DATA_CHANGED;
-import static io.quorate.data.WatchEvent.Type.NODE_DELETED;
-import static io.quorate.data.WatchKind.PERSISTENT_RECURSIVE;
+import static io.quorate.data.internal.WatchEvent.Type.NODE_CHILDREN_CHANGED;
+import static io.quorate.data.internal.WatchEvent.Type.NODE_CREATED;
+import static io.quorate.data.internal.WatchEvent.Type.NODE_DATA_CHANGED;
+import static io.quorate.data.internal.WatchEvent.Type.NODE_DELETED;
+import static io.quorate.data.internal.WatchKind.PERSISTENT_RECURSIVE;
 import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WatchKind;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WatchKind;
 import io.quorate.protocol.message.ServerMessage.Fired;
 import io.quorate.seeds.SeededTest;
 import io.quorate.server.tree.AppliedChange;

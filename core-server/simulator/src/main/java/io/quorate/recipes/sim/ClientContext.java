@@ -2,7 +2,6 @@ package io.quorate.recipes.sim;
 
 import io.quorate.Quorate;
 import io.quorate.client.ClientClosedException;
-import io.quorate.client.ClientSpi;
 import io.quorate.client.InsufficientSpaceException;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.OutcomeUnknownException;
@@ -67,8 +66,9 @@ final class ClientContext {
             .collect(Collectors.joining(","));
     RandomStream own = random("client");
     this.client =
-        ClientSpi.builder(
-                servers,
+        QuorateClient.builder(servers)
+            .spi()
+            .platform(
                 security ->
                     new ClientPlatform(
                         () -> clock.nanos() - origin,

@@ -3,7 +3,7 @@ package io.quorate.recipes.sim;
 import static io.quorate.recipes.sim.RandomStream.MILLI;
 
 import io.quorate.client.ConnectionState;
-import io.quorate.data.Mirror;
+import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Stages;
 import io.quorate.server.sim.SimEnvironment;

@@ -1,7 +1,7 @@
 package io.quorate.server.sim;
 
 import io.quorate.client.session.SessionState;
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.WatchEvent;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.LogEntry;

@@ -1,9 +1,9 @@
 package io.quorate.server.sim;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import org.jspecify.annotations.Nullable;
 
 /** One call of a client and its outcome. */

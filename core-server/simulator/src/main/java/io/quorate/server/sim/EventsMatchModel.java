@@ -1,9 +1,9 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.ZnodePath;
 
 /** W6: the contents of an event equal the answers to reads of its client at the event's zxid. */
 final class EventsMatchModel extends Checker {

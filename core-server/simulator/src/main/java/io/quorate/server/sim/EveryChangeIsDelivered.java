@@ -1,7 +1,7 @@
 package io.quorate.server.sim;
 
 import io.quorate.data.Acl;
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.WatchEvent;
 import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.codec.PeerMessageCodec;
 import io.quorate.server.replication.Effect;

@@ -1,7 +1,7 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import java.util.TreeMap;

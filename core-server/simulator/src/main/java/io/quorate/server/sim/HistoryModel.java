@@ -1,8 +1,8 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.LogEntry;

@@ -1,10 +1,10 @@
 package io.quorate.server.sim;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.ZnodePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

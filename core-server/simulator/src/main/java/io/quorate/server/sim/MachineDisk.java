@@ -1,6 +1,6 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.storage.file.FileStorage;
 import io.quorate.server.storage.file.SimDisk;

@@ -1,6 +1,6 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.ReplicaConfig;

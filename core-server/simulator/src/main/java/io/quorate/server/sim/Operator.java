@@ -2,9 +2,9 @@ package io.quorate.server.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.WriteOp;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.Zxid;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.message.ClientMessage;

@@ -1,8 +1,8 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.Mirror;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WatchKind;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WatchKind;
 import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
 import java.util.List;

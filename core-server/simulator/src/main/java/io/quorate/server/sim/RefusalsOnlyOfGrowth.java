@@ -1,9 +1,9 @@
 package io.quorate.server.sim;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.WriteOp;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.statemachine.Command;
 
 /**

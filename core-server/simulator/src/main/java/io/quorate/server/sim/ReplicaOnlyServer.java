@@ -2,7 +2,7 @@ package io.quorate.server.sim;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.node.StorageWorker;
 import io.quorate.server.replication.Effect;
 import io.quorate.server.replication.EnsembleMember;

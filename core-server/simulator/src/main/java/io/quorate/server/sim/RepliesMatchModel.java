@@ -1,8 +1,8 @@
 package io.quorate.server.sim;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WatchEvent;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import java.util.TreeSet;

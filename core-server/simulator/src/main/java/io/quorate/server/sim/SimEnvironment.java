@@ -1,6 +1,6 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.base.XxHash64;
 import io.quorate.server.statemachine.ApplyResult;

@@ -1,6 +1,6 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.ReadOp;
+import io.quorate.data.internal.ReadOp;
 import io.quorate.server.node.Node;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.LogEntry;

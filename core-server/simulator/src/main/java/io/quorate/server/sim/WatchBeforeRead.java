@@ -1,7 +1,7 @@
 package io.quorate.server.sim;
 
 import io.quorate.data.Acl;
-import io.quorate.data.WatchKind;
+import io.quorate.data.internal.WatchKind;
 import io.quorate.server.tree.AppliedChange;
 import java.util.List;
 

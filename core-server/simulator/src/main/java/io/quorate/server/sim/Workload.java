@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.Credential;
 import io.quorate.data.Identity;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.Credential;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WriteOp;
 import java.util.Arrays;
 
 /** Formats an operation with its data for comparisons, because arrays compare by identity. */

@@ -1,6 +1,6 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 
 /**
  * C1: the zxid order respects real time. A write gets a higher zxid than any that a client had seen

@@ -2,7 +2,7 @@ package io.quorate.recipes.torture;
 
 import io.quorate.client.GrantLostException;
 import io.quorate.client.Op;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.history.Entry;
 import io.quorate.recipes.history.GrantWeight;

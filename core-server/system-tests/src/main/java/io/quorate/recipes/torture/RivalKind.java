@@ -6,9 +6,9 @@ import java.util.Locale;
 
 /** A program that competes with the Java clients for their locks or their election. */
 enum RivalKind {
-  /** The library in {@code core-client/python}. */
+  /** The library in {@code recipes/python}. */
   PYTHON("locks", "leaders"),
-  /** The library in {@code core-client/node}. */
+  /** The library in {@code recipes/node}. */
   NODE("locks", "leaders"),
   QUORATE_LOCK("locks"),
   QUORATE_ELECT("leaders");

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** An environment into which {@code core-client/bin/prepare-tests} installs both libraries. */
+/** An environment into which {@code recipes/bin/prepare-tests} installs both libraries. */
 public enum ClientLibraries {
   /** Has only the packages and their dependencies. */
   BARE,
@@ -28,7 +28,7 @@ public enum ClientLibraries {
   public Path home() {
     Path home = checkout().resolve("target/clients").resolve(name().toLowerCase(Locale.ROOT));
     if (!Files.isDirectory(home)) {
-      throw new IllegalStateException("Expected " + home + ". Run core-client/bin/prepare-tests.");
+      throw new IllegalStateException("Expected " + home + ". Run recipes/bin/prepare-tests.");
     }
     return home;
   }

@@ -5,7 +5,7 @@ import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.cli.launcher.Directories;
 import io.quorate.server.process.ServerProcesses;
 import io.quorate.server.process.Signal;

@@ -1,7 +1,7 @@
 package io.quorate.server.adversary;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WriteOp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.data.CreateMode;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.adversary.Attacks.Attack;
 import io.quorate.server.http.Call;
 import io.quorate.server.http.Operation;

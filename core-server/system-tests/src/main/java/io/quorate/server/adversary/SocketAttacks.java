@@ -3,8 +3,8 @@ package io.quorate.server.adversary;
 import static io.quorate.server.adversary.Arena.ROOT;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.adversary.Attacker.Protocol;
 import io.quorate.server.adversary.Attacks.Attack;
 import io.quorate.server.process.ServerProcesses;

@@ -1,7 +1,7 @@
 package io.quorate.server.blackbox;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.process.Breakage;
 import io.quorate.server.process.Breakage.Broken;
 import io.quorate.server.process.Link;

@@ -1,8 +1,8 @@
 package io.quorate.server.blackbox;
 
 import io.quorate.client.session.SessionOutput.Reason;
-import io.quorate.data.OpResult;
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WatchEvent;
 
 /** An event that a client receives. The client's history is a list of these events. */
 sealed interface Heard {

@@ -1,6 +1,6 @@
 package io.quorate.server.blackbox;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.storage.file.CheckReport;

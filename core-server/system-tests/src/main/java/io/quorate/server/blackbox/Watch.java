@@ -1,6 +1,6 @@
 package io.quorate.server.blackbox;
 
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.WatchEvent;
 import io.quorate.server.tree.AppliedChange;
 
 /**

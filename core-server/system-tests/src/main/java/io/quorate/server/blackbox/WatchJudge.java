@@ -1,7 +1,7 @@
 package io.quorate.server.blackbox;
 
-import io.quorate.data.OpResult;
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WatchEvent;
 import io.quorate.server.sim.HistoryModel;
 import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.quorate.server.blackbox;
 
 import io.quorate.client.session.SessionRequest;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

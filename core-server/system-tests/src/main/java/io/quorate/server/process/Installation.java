@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.cli.CommandRun;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -70,7 +70,7 @@ public final class Installation implements AutoCloseable {
   public ServerStatus status(int id) {
     InetSocketAddress address =
         new InetSocketAddress(ServerProcesses.LOOPBACK, servers.clientPort(id));
-    return asAdmin(servers.connectString()).statusAsync(address).join();
+    return asAdmin(servers.connectString()).spi().statusAsync(address).join();
   }
 
   public List<Long> pids() {

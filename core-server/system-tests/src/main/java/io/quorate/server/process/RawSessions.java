@@ -11,7 +11,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
-import io.quorate.data.WatchKind;
+import io.quorate.data.internal.WatchKind;
 import io.quorate.protocol.Framing;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;

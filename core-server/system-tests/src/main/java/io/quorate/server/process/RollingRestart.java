@@ -2,7 +2,7 @@ package io.quorate.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

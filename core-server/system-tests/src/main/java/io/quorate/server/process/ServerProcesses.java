@@ -1,7 +1,7 @@
 package io.quorate.server.process;
 
-import io.quorate.client.QuorateClient;
-import io.quorate.data.ServerStatus;
+import io.quorate.client.internal.BuilderSpi;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.launcher.ServerProcess;
 import io.quorate.server.config.HostPort;
@@ -230,7 +230,7 @@ public final class ServerProcesses implements AutoCloseable {
   /** Returns the status of a server; null if it does not answer. */
   public @Nullable ServerStatus status(int id) throws InterruptedException {
     CompletableFuture<ServerStatus> asked =
-        QuorateClient.statusAsync(clientAddresses.get(id - 1).address().toString(), STATUS_TIMEOUT);
+        BuilderSpi.statusAsync(clientAddresses.get(id - 1).address().toString(), STATUS_TIMEOUT);
     try {
       return asked.get();
     } catch (ExecutionException e) {

@@ -6,7 +6,7 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.WatchListener;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

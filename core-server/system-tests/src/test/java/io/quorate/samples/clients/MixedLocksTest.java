@@ -15,7 +15,7 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.internal.lock.Break;
-import io.quorate.recipes.internal.lock.Holding;
+import io.quorate.recipes.internal.lock.GrantedRequest;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -165,7 +165,7 @@ class MixedLocksTest {
     ensemble.await("the waiter", () -> waits(path + "/", names));
     Break action = new Break(operator, path);
 
-    operator.join(action.safely(operator.join(Holding.all(operator, path)).get(0)));
+    operator.join(action.safely(operator.join(GrantedRequest.all(operator, path)).get(0)));
 
     ensemble.await(
         "a decision", () -> next.granted.isDone() || waits(path + "/", List.of("~broken.")));

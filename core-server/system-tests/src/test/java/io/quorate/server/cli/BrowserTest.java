@@ -8,7 +8,7 @@ import io.quorate.Quorate;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
-import io.quorate.data.Mirror;
+import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.RolloutStatus;

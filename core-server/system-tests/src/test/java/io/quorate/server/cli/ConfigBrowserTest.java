@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.Credential;
+import io.quorate.data.internal.Credential;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.config.Config;

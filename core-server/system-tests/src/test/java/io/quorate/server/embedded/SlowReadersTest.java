@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
 import io.quorate.protocol.Framing;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.QuorateServer;

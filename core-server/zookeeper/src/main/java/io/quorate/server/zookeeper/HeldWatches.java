@@ -1,6 +1,6 @@
 package io.quorate.server.zookeeper;
 
-import io.quorate.data.WatchKind;
+import io.quorate.data.internal.WatchKind;
 import io.quorate.protocol.message.ServerMessage;
 import java.util.ArrayList;
 import java.util.HashMap;

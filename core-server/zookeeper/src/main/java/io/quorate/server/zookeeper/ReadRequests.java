@@ -1,10 +1,10 @@
 package io.quorate.server.zookeeper;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WatchKind;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WatchKind;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.zookeeper.protocol.ZooKeeperReply;

@@ -2,9 +2,9 @@ package io.quorate.server.zookeeper;
 
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
-import io.quorate.data.OpResult;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.ZooKeeperReply;

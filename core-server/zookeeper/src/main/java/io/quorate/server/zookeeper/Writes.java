@@ -1,7 +1,7 @@
 package io.quorate.server.zookeeper;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.config.ServerList;
 import io.quorate.server.members.MemberChanges;
 import io.quorate.server.zookeeper.protocol.OpCode;

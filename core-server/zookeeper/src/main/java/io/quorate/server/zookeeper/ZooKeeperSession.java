@@ -1,11 +1,11 @@
 package io.quorate.server.zookeeper;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WatchEvent;
-import io.quorate.data.WriteOp;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.members.MemberChanges;

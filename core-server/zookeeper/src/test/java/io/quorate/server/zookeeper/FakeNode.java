@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;

@@ -3,7 +3,7 @@ package io.quorate.server.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -183,7 +183,7 @@ class SaslTest {
       assertThat(whoAmI(ann)).contains("sasl:ann");
       assertThat(logIn(again, "bob", "pl4nted-b")).isEqualTo(ErrorCode.AUTH_FAILED.wireNumber());
     }
-    assertThat(ensemble.clientBuilder("ops").statusAsync(address()).get().alarm())
+    assertThat(ensemble.clientBuilder("ops").spi().statusAsync(address()).get().alarm())
         .matches(broken ? ".*jaas.*expected a JAAS configuration, found a syntax error.*" : "");
   }
 

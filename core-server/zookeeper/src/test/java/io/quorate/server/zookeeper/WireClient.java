@@ -1,6 +1,6 @@
 package io.quorate.server.zookeeper;
 
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.WatchEvent;
 import io.quorate.server.zookeeper.protocol.ClientFrames;
 import io.quorate.server.zookeeper.protocol.Handshake;
 import io.quorate.server.zookeeper.protocol.OpCode;

@@ -3,7 +3,7 @@ package io.quorate.recipes.barrier;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.barrier.RoundPolicy.Range;

@@ -4,7 +4,7 @@ import io.quorate.client.Consistency;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Attempts;

@@ -6,7 +6,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuotaExceededException;
 import io.quorate.client.Znode;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.CountMismatchException;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Attempts;

@@ -2,11 +2,11 @@ package io.quorate.recipes.barrier;
 
 import io.quorate.client.Op;
 import io.quorate.client.Znode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.lock.Decision;
 import io.quorate.recipes.internal.lock.Ephemeral;
-import io.quorate.recipes.internal.lock.Listing;
+import io.quorate.recipes.internal.lock.QueueListing;
 import io.quorate.recipes.internal.lock.QueuePolicy;
 import io.quorate.recipes.internal.lock.SequentialNames;
 import io.quorate.recipes.internal.lock.SequentialNames.Numbered;
@@ -70,7 +70,7 @@ final class RoundPolicy implements QueuePolicy {
   }
 
   @Override
-  public CompletableFuture<Decision> decide(Listing listing, Ephemeral own) {
+  public CompletableFuture<Decision> decide(QueueListing listing, Ephemeral own) {
     Znode barrier = listing.directory();
     List<Integer> stored = barrier == null ? List.of() : Numbers.parse(barrier.data());
     if (barrier == null || stored.isEmpty() || stored.get(0) != size) {

@@ -1,7 +1,7 @@
 package io.quorate.recipes.cache;
 
 import io.quorate.client.Znode;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.ZnodeChange;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package io.quorate.recipes.cache;
 
 import io.quorate.client.Znode;
-import io.quorate.data.ZnodePath;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.data.internal.Zxid;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;

@@ -1,6 +1,6 @@
 package io.quorate.recipes.config;
 
-import io.quorate.data.ConfigZnodes;
+import io.quorate.data.internal.ConfigZnodes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

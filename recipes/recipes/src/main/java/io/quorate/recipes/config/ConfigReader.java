@@ -4,8 +4,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.Znode;
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.SubtreeFollower;
@@ -401,10 +401,11 @@ public final class ConfigReader implements AutoCloseable {
 
     private void findTrials(Map<String, Znode> znodes) {
       // No event tells of the end of a candidate that this client may no longer read.
-      Map<String, Candidate> found = Candidate.allIn(znodes, refusedCandidates, places);
+      Map<String, CandidateRelease> found =
+          CandidateRelease.allIn(znodes, refusedCandidates, places);
       trials.forEach(
           (key, trial) -> {
-            Candidate now = found.get(key);
+            CandidateRelease now = found.get(key);
             if (now == null) {
               trial.end();
             } else {

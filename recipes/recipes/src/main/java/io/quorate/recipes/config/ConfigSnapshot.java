@@ -1,6 +1,6 @@
 package io.quorate.recipes.config;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Passwords;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.recipes.config;
 
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.report.Reports;

@@ -12,7 +12,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.data.CreateMode;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.recipes.config.RolloutMachine.Mode;
 import io.quorate.recipes.config.RolloutMachine.Position;
 import io.quorate.recipes.internal.Attempts;
@@ -85,7 +85,7 @@ final class Proposal {
   }
 
   /** Tells the readers about a round, unless they know it. */
-  CompletableFuture<?> announce(Position at, List<Participant> chosen) {
+  CompletableFuture<?> announce(Position at, List<ReaderProcess> chosen) {
     if (at.round() == announcedRound) {
       return completedFuture(true);
     }
@@ -106,7 +106,7 @@ final class Proposal {
     return Futures.all(sent).thenAccept(done -> announcedZxid = done.get(done.size() - 1).zxid());
   }
 
-  private List<Op> orders(Position at, List<Participant> chosen) {
+  private List<Op> orders(Position at, List<ReaderProcess> chosen) {
     List<Op> ops = new ArrayList<>();
     for (String entry : entries(RolloutZnodes.ORDER)) {
       int index = ops.size();
@@ -114,13 +114,13 @@ final class Proposal {
           chosen.stream()
               .filter(
                   it ->
-                      at.step() != Order.Step.STORED
+                      at.step() != Instruction.Step.STORED
                           && it.answers().stream().anyMatch(answer -> answer.via() == index))
-              .map(Participant::session)
+              .map(ReaderProcess::session)
               .toList();
       byte[] data =
-          Order.CODEC.encode(
-              new Order(
+          Instruction.CODEC.encode(
+              new Instruction(
                   nonce,
                   index,
                   baseOf(index),
@@ -135,7 +135,7 @@ final class Proposal {
   }
 
   private long baseOf(int index) {
-    return Order.versionOf(plan.found().get(plan.changes().get(index).key()));
+    return Instruction.versionOf(plan.found().get(plan.changes().get(index).key()));
   }
 
   /** Returns a value that another client has written since the start or since the commit. */
@@ -146,7 +146,7 @@ final class Proposal {
               Znode now = znodes.get(plan.paths().get(i));
               return isStored
                   ? !Arrays.equals(Releases.dataOf(now), plan.changes().get(i).after())
-                  : Order.versionOf(now) != baseOf(i);
+                  : Instruction.versionOf(now) != baseOf(i);
             })
         .mapToObj(plan.paths()::get)
         .findFirst();
@@ -174,7 +174,7 @@ final class Proposal {
    *
    * @return empty if the values are stored already
    */
-  CompletableFuture<Optional<Release>> store(Position at, List<Participant> chosen) {
+  CompletableFuture<Optional<Release>> store(Position at, List<ReaderProcess> chosen) {
     if (!isAnnounced()) {
       return draft.copy(mode == Mode.FORCED).publishAsync();
     }

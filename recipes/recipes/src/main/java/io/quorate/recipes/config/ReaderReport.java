@@ -1,8 +1,8 @@
 package io.quorate.recipes.config;
 
-import io.quorate.data.ConfigZnodes;
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.report.Reports;
 import java.util.Collections;
@@ -38,10 +38,10 @@ record ReaderReport(
   /**
    * The answer to one rollout.
    *
-   * @param proof see {@link Order#proof}
+   * @param proof see {@link Instruction#proof}
    * @param via the index of an order that the reader follows
    * @param round the last round for which the reader has done everything
-   * @param sickness how its health has become worse, or empty
+   * @param failure how its health has become worse, or empty
    * @param provisional whether the stored values that it has tested are, or may soon be, outdated
    * @param monitored whether it has a health check that passed before the candidate
    */
@@ -50,13 +50,13 @@ record ReaderReport(
       int via,
       int round,
       Verdict verdict,
-      String sickness,
+      String failure,
       boolean provisional,
       boolean monitored) {
     Answer {
       Objects.requireNonNull(proof, "proof");
       Objects.requireNonNull(verdict, "verdict");
-      sickness = RolloutTexts.reason(sickness);
+      failure = RolloutTexts.reason(failure);
     }
   }
 

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 record ReportedKeys(List<Verdict> verdicts) {
   private static final int PATH_CHARS_MAX = 70;
 
-  static ReportedKeys of(List<Participant> processes) {
-    return new ReportedKeys(processes.stream().flatMap(Participant::verdicts).toList());
+  static ReportedKeys of(List<ReaderProcess> processes) {
+    return new ReportedKeys(processes.stream().flatMap(ReaderProcess::verdicts).toList());
   }
 
   /** Returns the key for a field of a value. */

@@ -4,10 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.data.ConfigZnodes;
-import io.quorate.data.HistoryEntry;
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.data.internal.HistoryEntry;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.ConfigReader.Values;
 import io.quorate.recipes.internal.report.Report;
 import java.time.Duration;

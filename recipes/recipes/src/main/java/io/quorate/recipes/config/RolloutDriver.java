@@ -10,8 +10,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.Znode;
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.config.RolloutMachine.Mode;
 import io.quorate.recipes.config.RolloutMachine.Position;
@@ -74,7 +74,7 @@ final class RolloutDriver implements SubtreeFollower.Owner {
   private final Set<String> unread = new TreeSet<>();
 
   /** By the path of the report. */
-  private final Map<String, Participant> readers = new TreeMap<>();
+  private final Map<String, ReaderProcess> readers = new TreeMap<>();
 
   /** The changed values and all their candidates. */
   private final Map<String, Znode> znodes = new HashMap<>();
@@ -181,7 +181,7 @@ final class RolloutDriver implements SubtreeFollower.Owner {
     advance();
   }
 
-  private @Nullable Participant readerOf(String path, @Nullable Znode znode) {
+  private @Nullable ReaderProcess readerOf(String path, @Nullable Znode znode) {
     ReaderReport report =
         Reports.decode(ReaderReport.ALL.codec(), znode == null ? null : znode.data()).orElse(null);
     String subject = Mirror.subjectOf(path);
@@ -193,13 +193,13 @@ final class RolloutDriver implements SubtreeFollower.Owner {
     }
     unread.removeIf(value -> report.follows(subject, value));
     long owner = znode.stat().ephemeralOwner();
-    String proof = Order.proof(proposal.nonce, owner);
+    String proof = Instruction.proof(proposal.nonce, owner);
     List<ReaderReport.Answer> proven =
         report.answers().stream().filter(it -> it.proof().equals(proof)).limit(1).toList();
-    if (proven.stream().anyMatch(it -> it.verdict().rejects() || !it.sickness().isEmpty())) {
+    if (proven.stream().anyMatch(it -> it.verdict().rejects() || !it.failure().isEmpty())) {
       quoted.add(subject);
     }
-    return new Participant(
+    return new ReaderProcess(
         owner,
         report.name(),
         report.application(),
@@ -278,9 +278,9 @@ final class RolloutDriver implements SubtreeFollower.Owner {
         .map(path -> "another writer has changed " + path)
         .or(
             () ->
-                Candidate.allIn(znodes, Set.of(), proposal.places).values().stream()
+                CandidateRelease.allIn(znodes, Set.of(), proposal.places).values().stream()
                     .filter(it -> it.order().staged())
-                    .min(Comparator.comparingLong(Candidate::createdZxid))
+                    .min(Comparator.comparingLong(CandidateRelease::createdZxid))
                     .filter(oldest -> !oldest.id().equals(proposal.id))
                     .map(oldest -> RolloutTexts.busy(oldest.id())));
   }
@@ -301,8 +301,8 @@ final class RolloutDriver implements SubtreeFollower.Owner {
     if (at.phase() == Phase.ASKING) {
       machine.renames(unreadNewNames());
     }
-    Map<Long, Participant> processes = new TreeMap<>();
-    readers.values().forEach(it -> processes.merge(it.session(), it, Participant::and));
+    Map<Long, ReaderProcess> processes = new TreeMap<>();
+    readers.values().forEach(it -> processes.merge(it.session(), it, ReaderProcess::and));
     machine.see(processes.values(), client.spi().nanoTime());
     if (machine.position().phase() == Phase.WAITING
         && !hasMoved()

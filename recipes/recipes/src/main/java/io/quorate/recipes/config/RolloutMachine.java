@@ -3,7 +3,7 @@ package io.quorate.recipes.config;
 import static io.quorate.recipes.config.RolloutTexts.sentence;
 import static io.quorate.recipes.config.RolloutTexts.time;
 
-import io.quorate.recipes.config.Order.Step;
+import io.quorate.recipes.config.Instruction.Step;
 import io.quorate.recipes.config.RolloutStatus.Mark;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
@@ -50,7 +50,7 @@ final class RolloutMachine {
   private final boolean hasCheck;
   private final boolean allowsUnknownKeys;
 
-  private final SortedMap<Long, Participant> processes = new TreeMap<>();
+  private final SortedMap<Long, ReaderProcess> processes = new TreeMap<>();
 
   /** The sessions that use the new values. None is ever removed or replaced. */
   private final Set<Long> chosen = new TreeSet<>();
@@ -97,11 +97,11 @@ final class RolloutMachine {
   }
 
   /** These processes read a changed value now. */
-  void see(Collection<Participant> running, long nanos) {
+  void see(Collection<ReaderProcess> running, long nanos) {
     nowNanos = nanos;
     processes.values().removeIf(it -> !isChosen(it) && it.rejection().isEmpty());
     processes.replaceAll((session, it) -> it.gone());
-    for (Participant it : running) {
+    for (ReaderProcess it : running) {
       processes.put(it.session(), it);
       if (it.hasAnswered(1)) {
         unheard.remove(it.session());
@@ -128,7 +128,7 @@ final class RolloutMachine {
   void timedOut() {
     switch (phase) {
       case ASKING -> {
-        if (!isOvertime && all().anyMatch(Participant::isProvisional)) {
+        if (!isOvertime && all().anyMatch(ReaderProcess::isProvisional)) {
           isOvertime = true; // another release came first, so the readers check again
           enter(Phase.ASKING);
         } else {
@@ -343,12 +343,12 @@ final class RolloutMachine {
     }
   }
 
-  private Optional<String> faultOf(Participant it) {
+  private Optional<String> faultOf(ReaderProcess it) {
     String after = " after " + time(Duration.ofNanos(nowNanos - stageNanos));
     if (it.rejection().isPresent()) {
       return it.rejection().map(why -> it.name() + " rejected the value (" + why + ")");
-    } else if (it.sickness().isPresent() && (isChosen(it) || it.isAffected())) {
-      return it.sickness().map(why -> it.name() + " became unhealthy" + after + " (" + why + ")");
+    } else if (it.failure().isPresent() && (isChosen(it) || it.isAffected())) {
+      return it.failure().map(why -> it.name() + " became unhealthy" + after + " (" + why + ")");
     } else if (isChosen(it) && it.isGone()) {
       return Optional.of(it.name() + " stopped or lost its session" + after);
     } else if (isChosen(it) && !isStored && !it.canTry()) {
@@ -358,7 +358,7 @@ final class RolloutMachine {
   }
 
   private void failForSilence() {
-    List<Participant> silent = silent();
+    List<ReaderProcess> silent = silent();
     silent.forEach(it -> processes.put(it.session(), it.gone()));
     fail(RolloutTexts.namesOf(silent) + " did not answer within " + time(timeout().orElseThrow()));
   }
@@ -370,22 +370,25 @@ final class RolloutMachine {
   // ---- the choice of processes
 
   private List<Long> select(String wanted) {
-    List<Participant> eligible = eligible();
+    List<ReaderProcess> eligible = eligible();
     if (wanted.contains("=")) {
-      return eligible.stream().filter(it -> it.hasLabel(wanted)).map(Participant::session).toList();
+      return eligible.stream()
+          .filter(it -> it.hasLabel(wanted))
+          .map(ReaderProcess::session)
+          .toList();
     }
     long number = Long.parseLong(wanted.replace("%", ""));
     long count = wanted.endsWith("%") ? (number * eligible.size() + 99) / 100 : number;
-    return eligible.stream().limit(count).map(Participant::session).toList();
+    return eligible.stream().limit(count).map(ReaderProcess::session).toList();
   }
 
   /** Returns the chosen processes, and then the best one of each role in turn. */
-  private List<Participant> eligible() {
-    Comparator<Participant> chosenFirst = Comparator.comparing(it -> !isChosen(it));
-    List<Participant> best =
+  private List<ReaderProcess> eligible() {
+    Comparator<ReaderProcess> chosenFirst = Comparator.comparing(it -> !isChosen(it));
+    List<ReaderProcess> best =
         all()
             .filter(it -> isChosen(it) || (it.hasAnswered(1) && it.canTry()))
-            .sorted(chosenFirst.thenComparingInt(Participant::weakness))
+            .sorted(chosenFirst.thenComparingInt(ReaderProcess::weakness))
             .toList();
     Map<String, Integer> counts = new HashMap<>();
     Map<Long, Integer> turns = new HashMap<>();
@@ -395,20 +398,20 @@ final class RolloutMachine {
         .toList();
   }
 
-  private Stream<Participant> all() {
+  private Stream<ReaderProcess> all() {
     return processes.values().stream();
   }
 
-  private Stream<Participant> affected() {
-    return all().filter(Participant::isAffected);
+  private Stream<ReaderProcess> affected() {
+    return all().filter(ReaderProcess::isAffected);
   }
 
-  private boolean isChosen(Participant process) {
+  private boolean isChosen(ReaderProcess process) {
     return chosen.contains(process.session());
   }
 
   /** Returns the chosen processes that owe a fresh answer. */
-  private List<Participant> silent() {
+  private List<ReaderProcess> silent() {
     return all().filter(it -> isChosen(it) && !it.isGone() && !it.hasAnswered(round)).toList();
   }
 
@@ -464,7 +467,7 @@ final class RolloutMachine {
     return new Position(moves, phase, step, round, stage, isStored);
   }
 
-  List<Participant> chosen() {
+  List<ReaderProcess> chosen() {
     return all().filter(this::isChosen).toList();
   }
 
@@ -493,7 +496,7 @@ final class RolloutMachine {
                         it.name(),
                         it.application(),
                         stateOf(it),
-                        it.rejection().or(it::sickness).orElse("")))
+                        it.rejection().or(it::failure).orElse("")))
             .toList(),
         keys.needingRestart(),
         Stream.concat(keys.unvalidated().stream(), unread.stream()).toList(),
@@ -501,10 +504,10 @@ final class RolloutMachine {
         List.copyOf(lines));
   }
 
-  private State stateOf(Participant it) {
+  private State stateOf(ReaderProcess it) {
     if (it.rejection().isPresent()) {
       return State.REJECTED;
-    } else if (it.sickness().isPresent()) {
+    } else if (it.failure().isPresent()) {
       return State.UNHEALTHY;
     } else if (!it.hasAnswered(1)) {
       return it.isGone() ? State.LOST : State.UNCHECKED;

@@ -69,8 +69,8 @@ final class RolloutTexts {
         + (items.size() > LISTED_MAX ? " and " + (items.size() - LISTED_MAX) + " more" : "");
   }
 
-  static String namesOf(List<Participant> processes) {
-    return list(processes.stream().map(Participant::name).toList());
+  static String namesOf(List<ReaderProcess> processes) {
+    return list(processes.stream().map(ReaderProcess::name).toList());
   }
 
   static String busy(String rollout) {
@@ -78,13 +78,14 @@ final class RolloutTexts {
   }
 
   /** Returns one reason for each application, such as "shop (2 of 3): too small". */
-  static String rejections(List<Participant> affected) {
+  static String rejections(List<ReaderProcess> affected) {
     List<String> parts = new ArrayList<>();
     affected.stream()
-        .collect(Collectors.groupingBy(Participant::application, TreeMap::new, Collectors.toList()))
+        .collect(
+            Collectors.groupingBy(ReaderProcess::application, TreeMap::new, Collectors.toList()))
         .forEach(
             (application, all) -> {
-              List<Participant> against =
+              List<ReaderProcess> against =
                   all.stream().filter(it -> it.rejection().isPresent()).toList();
               if (!against.isEmpty() && parts.size() < LISTED_MAX) {
                 parts.add(
@@ -99,7 +100,7 @@ final class RolloutTexts {
     return String.join("; and by ", parts);
   }
 
-  static List<String> accepted(List<Participant> affected, int round) {
+  static List<String> accepted(List<ReaderProcess> affected, int round) {
     List<String> lines = new ArrayList<>();
     if (!affected.isEmpty()) {
       int decided = affected.size() - undecided(affected, round).size();
@@ -121,21 +122,21 @@ final class RolloutTexts {
     return lines;
   }
 
-  private static List<Participant> undecided(List<Participant> affected, int round) {
+  private static List<ReaderProcess> undecided(List<ReaderProcess> affected, int round) {
     return affected.stream().filter(it -> !it.hasDecided(round)).toList();
   }
 
-  static String unchecked(List<Participant> affected, int round) {
-    List<Participant> silent = undecided(affected, round);
+  static String unchecked(List<ReaderProcess> affected, int round) {
+    List<ReaderProcess> silent = undecided(affected, round);
     return silent.isEmpty() ? "" : " Unchecked: " + namesOf(silent) + " did not answer.";
   }
 
-  static String applied(List<Participant> affected, int round) {
+  static String applied(List<ReaderProcess> affected, int round) {
     if (affected.isEmpty()) {
       return UNUSED;
     }
-    List<Participant> silent = affected.stream().filter(it -> !it.hasAnswered(round)).toList();
-    List<Participant> stale =
+    List<ReaderProcess> silent = affected.stream().filter(it -> !it.hasAnswered(round)).toList();
+    List<ReaderProcess> stale =
         affected.stream().filter(it -> it.hasAnswered(round) && it.needsRestart()).toList();
     return "Applied by "
         + share(affected.size() - silent.size() - stale.size(), affected.size())

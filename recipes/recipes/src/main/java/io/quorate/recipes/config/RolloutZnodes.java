@@ -1,8 +1,8 @@
 package io.quorate.recipes.config;
 
-import io.quorate.data.ConfigZnodes;
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Json;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** The paths of the znodes of rollouts, for a client with a namespace. */
 record RolloutZnodes(String namespace) {
-  /** Follows the id in the name of an {@link Order}. The id alone names the new data. */
+  /** Follows the id in the name of an {@link Instruction}. The id alone names the new data. */
   static final String ORDER = ".order";
 
   /** Follows the id, and precedes a stage. Deleting such a znode approves the stage. */

@@ -19,7 +19,7 @@ final class Trial {
   private final ReaderContext context;
   private final QuorateClient client;
   private final HealthProbe health;
-  private Candidate candidate;
+  private CandidateRelease candidate;
   private @Nullable CompletableFuture<Verdict> checking;
 
   // ---- generations: the present one, and those of the check, the use and the commit
@@ -36,7 +36,7 @@ final class Trial {
 
   // ---- the answer
   private @Nullable Verdict verdict;
-  private String sickness = "";
+  private String failure = "";
   private int answeredRound;
 
   /** The verdict about the stored release. */
@@ -45,22 +45,22 @@ final class Trial {
   /** How many reasons are on their way into the answer. */
   private int explaining;
 
-  Trial(ReaderContext context, Candidate candidate) {
+  Trial(ReaderContext context, CandidateRelease candidate) {
     this.context = context;
     this.client = context.client;
     this.health = new HealthProbe(context);
     this.candidate = candidate;
   }
 
-  Candidate candidate() {
+  CandidateRelease candidate() {
     return candidate;
   }
 
-  Order order() {
+  Instruction order() {
     return candidate.order();
   }
 
-  void see(Candidate now, boolean hasSameRoots) {
+  void see(CandidateRelease now, boolean hasSameRoots) {
     // Half a release must not stay in use.
     spent |= hasSameRoots && now.changes().size() < candidate.changes().size();
     candidate = now;
@@ -122,7 +122,7 @@ final class Trial {
     if (order().staged()) {
       health.poll(
           isInEffect() ? order().round() : 0,
-          why -> explain(why, candidate.over(stored), reason -> sickness = reason));
+          why -> explain(why, candidate.over(stored), reason -> failure = reason));
     }
   }
 
@@ -158,11 +158,11 @@ final class Trial {
     boolean isProvisional =
         isOutdated()
             || explaining > 0
-            || (order().step() == Order.Step.DECIDE && isWanted() && !isInEffect())
+            || (order().step() == Instruction.Step.DECIDE && isWanted() && !isInEffect())
             || all.stream().anyMatch(other -> other.candidate.precedes(candidate));
     return Optional.of(
         new ReaderReport.Answer(
-            Order.proof(order().nonce(), client.sessionId()),
+            Instruction.proof(order().nonce(), client.sessionId()),
             order().index(),
             answeredRound,
             context
@@ -170,7 +170,7 @@ final class Trial {
                 .rivalOf(this)
                 .map(id -> Verdict.rejected(RolloutTexts.busy(id)))
                 .orElse(now),
-            sickness,
+            failure,
             isProvisional,
             health.isConclusive()));
   }
@@ -181,7 +181,7 @@ final class Trial {
     }
     // The rounds of a stage must not cost a write in the other processes.
     boolean isAddressed =
-        order().step() != Order.Step.TRY
+        order().step() != Instruction.Step.TRY
             || answeredRound == 0
             || candidate.chosen().contains(client.sessionId());
     return isAddressed && (health.hasBaseline() || !order().staged());

@@ -2,8 +2,8 @@ package io.quorate.recipes.discovery;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.report.Report;

@@ -2,7 +2,7 @@ package io.quorate.recipes.discovery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.Addresses;
+import io.quorate.data.internal.Addresses;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HexFormat;

@@ -1,6 +1,6 @@
 package io.quorate.recipes.discovery;
 
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.internal.Numbers;

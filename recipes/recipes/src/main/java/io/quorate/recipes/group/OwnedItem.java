@@ -1,7 +1,7 @@
 package io.quorate.recipes.group;
 
 import io.quorate.recipes.ForwardingGrant;
-import io.quorate.recipes.internal.lock.Tenure;
+import io.quorate.recipes.internal.work.Tenure;
 
 /**
  * An item that only this member owns. After a release, {@code onGivenUp} runs, and then the item

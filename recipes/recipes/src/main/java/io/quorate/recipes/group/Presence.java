@@ -1,7 +1,7 @@
 package io.quorate.recipes.group;
 
-import io.quorate.client.ClientSpi;
 import io.quorate.client.Subscription;
+import io.quorate.client.internal.ClientSpi;
 import io.quorate.recipes.internal.ObservableValue;
 import io.quorate.recipes.internal.RecipeMeters;
 import java.util.concurrent.Executor;

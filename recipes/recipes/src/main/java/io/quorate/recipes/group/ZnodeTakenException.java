@@ -2,7 +2,7 @@ package io.quorate.recipes.group;
 
 import io.quorate.client.QuorateException;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 
 /**
  * The path has another owner. This can be another process, another object of this process, or a

@@ -10,7 +10,7 @@ import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package io.quorate.recipes.internal;
 
 import io.github.resilience4j.core.IntervalFunction;
-import io.quorate.client.ClientSpi;
+import io.quorate.client.internal.ClientSpi;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 

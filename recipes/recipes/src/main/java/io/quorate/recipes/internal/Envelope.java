@@ -1,7 +1,7 @@
 package io.quorate.recipes.internal;
 
 import io.quorate.client.Znode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import java.nio.BufferUnderflowException;

@@ -5,7 +5,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Backoff;
@@ -16,16 +16,16 @@ import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.AcquireRequest;
-import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.internal.lock.LockPolicy;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
+import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.lock.RequestType;
-import io.quorate.recipes.internal.lock.RunningWork;
-import io.quorate.recipes.internal.lock.Tenure;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
+import io.quorate.recipes.internal.work.RunningWork;
+import io.quorate.recipes.internal.work.Tenure;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -359,8 +359,8 @@ public final class LeaderLatch implements AutoCloseable {
         .thenApply(all -> all.stream().map(LeaderLatch::participant).toList());
   }
 
-  private Holders queue(QuorateClient asking) {
-    return new Holders(asking, path, LockQueue.Group.LOCKS);
+  private QueueInspector queue(QuorateClient asking) {
+    return new QueueInspector(asking, path, LockQueue.Group.LOCKS);
   }
 
   private static boolean mayLead(QueueEntry request) {

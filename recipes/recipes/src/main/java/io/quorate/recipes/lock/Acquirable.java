@@ -10,7 +10,7 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.AbstractGrant;
 import io.quorate.recipes.internal.lock.LockObservation;
-import io.quorate.recipes.internal.lock.RunningWork;
+import io.quorate.recipes.internal.work.RunningWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -6,11 +6,11 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.internal.lock.LockOptions;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.MinimumHold;
+import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.lock.RequestNames;
 import java.time.Duration;
 import java.util.List;
@@ -203,8 +203,8 @@ public final class DistributedLock extends Acquirable<Grant> {
     return queue().recall();
   }
 
-  private Holders queue() {
-    return new Holders(client, path(), LockQueue.Group.LOCKS);
+  private QueueInspector queue() {
+    return new QueueInspector(client, path(), LockQueue.Group.LOCKS);
   }
 
   @Override

@@ -7,11 +7,11 @@ import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.AcquireRequest;
-import io.quorate.recipes.internal.lock.HeldGrants;
-import io.quorate.recipes.internal.lock.Holders;
+import io.quorate.recipes.internal.lock.GrantRegistry;
 import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.internal.lock.LockPolicy;
 import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.time.Duration;
@@ -36,7 +36,7 @@ public final class DistributedReadWriteLock {
   private final RecipeMeters meters;
   private final ReadLock readLock;
   private final WriteLock writeLock;
-  private final HeldGrants held;
+  private final GrantRegistry held;
 
   /**
    * Use {@code Quorate.readWriteLock}.
@@ -48,7 +48,7 @@ public final class DistributedReadWriteLock {
     this.client = Objects.requireNonNull(client, "client");
     this.path = RequestNames.validPath(path, "a read-write lock");
     this.meters = new RecipeMeters(client.spi().meters(), "lock");
-    this.held = HeldGrants.of(client);
+    this.held = GrantRegistry.of(client);
     this.readLock = new ReadLock(client);
     this.writeLock = new WriteLock(client);
   }
@@ -150,7 +150,7 @@ public final class DistributedReadWriteLock {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return new Holders(client, path, LockQueue.Group.LOCKS).recall();
+    return new QueueInspector(client, path, LockQueue.Group.LOCKS).recall();
   }
 
   @Override

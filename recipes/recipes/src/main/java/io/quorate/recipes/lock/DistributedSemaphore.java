@@ -12,10 +12,10 @@ import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.AcquireRequest;
-import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.PermitPolicy;
+import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.lock.StoredLimit;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
@@ -218,7 +218,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return new Holders(client, path, LockQueue.Group.PERMITS).recall();
+    return new QueueInspector(client, path, LockQueue.Group.PERMITS).recall();
   }
 
   @Override

@@ -4,9 +4,9 @@ import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.lock.Hold;
-import io.quorate.recipes.internal.lock.ThreadHolds;
-import io.quorate.recipes.internal.lock.ThreadHolds.Use;
+import io.quorate.recipes.internal.work.GrantScope;
+import io.quorate.recipes.internal.work.ThreadScopes;
+import io.quorate.recipes.internal.work.ThreadScopes.Use;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /** A lock with the interface of the JDK: a thread owns it, and can lock it again. */
 final class JdkLock implements Lock {
   private final DistributedLock lock;
-  private final ThreadHolds holds;
+  private final ThreadScopes holds;
 
   JdkLock(DistributedLock lock) {
     this.lock = lock;
-    this.holds = ThreadHolds.of(lock.client);
+    this.holds = ThreadScopes.of(lock.client);
   }
 
   @Override
@@ -61,14 +61,14 @@ final class JdkLock implements Lock {
 
   private boolean own(@Nullable Grant grant) {
     if (grant != null) {
-      holds.enter(Thread.currentThread(), Use.JDK_LOCK, Hold.ofLock(grant, lock.minHold));
+      holds.enter(Thread.currentThread(), Use.JDK_LOCK, GrantScope.ofLock(grant, lock.minHold));
     }
     return grant != null;
   }
 
   /** Returns whether this thread has the lock already, and now once more. */
   private boolean lockAgain() {
-    Hold hold = Hold.share(holds.all(), lock.path());
+    GrantScope hold = GrantScope.share(holds.all(), lock.path());
     if (hold == null) {
       return false;
     }
@@ -97,7 +97,7 @@ final class JdkLock implements Lock {
    */
   @Override
   public void unlock() {
-    Hold hold =
+    GrantScope hold =
         holds.get(Use.JDK_LOCK).stream()
             .filter(each -> each.grant().path().equals(lock.path()))
             .findAny()

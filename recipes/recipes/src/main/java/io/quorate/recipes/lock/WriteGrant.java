@@ -1,7 +1,7 @@
 package io.quorate.recipes.lock;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.Waits;

@@ -5,7 +5,7 @@ import io.quorate.client.MultiResult;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.lock.SequentialNames;
 import java.util.ArrayDeque;

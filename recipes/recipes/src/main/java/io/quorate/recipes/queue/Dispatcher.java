@@ -16,7 +16,7 @@ import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Futures;

@@ -9,7 +9,7 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Backoff;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Futures;

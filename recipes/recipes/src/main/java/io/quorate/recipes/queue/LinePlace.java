@@ -6,8 +6,8 @@ import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.AcquireRequest;
 import io.quorate.recipes.internal.lock.Decision;
 import io.quorate.recipes.internal.lock.Ephemeral;
-import io.quorate.recipes.internal.lock.Listing;
 import io.quorate.recipes.internal.lock.LocalQueues;
+import io.quorate.recipes.internal.lock.QueueListing;
 import io.quorate.recipes.internal.lock.SequentialNames;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.util.concurrent.CompletableFuture;
@@ -94,7 +94,7 @@ final class LinePlace {
         });
   }
 
-  private static CompletableFuture<Decision> decide(Listing line, Ephemeral own) {
+  private static CompletableFuture<Decision> decide(QueueListing line, Ephemeral own) {
     return CompletableFuture.completedFuture(
         SequentialNames.inOrder(PREFIX, line.names()).stream()
             .map(SequentialNames.Numbered::name)

@@ -1,7 +1,7 @@
 package io.quorate.recipes.queue;
 
 import io.quorate.client.Znode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.Envelope;
 import java.util.Comparator;

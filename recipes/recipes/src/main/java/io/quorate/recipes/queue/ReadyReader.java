@@ -1,6 +1,6 @@
 package io.quorate.recipes.queue;
 
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.lock.SequentialNames;

@@ -4,7 +4,7 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuotaExceededException;
 import io.quorate.client.UnavailableException;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Futures;

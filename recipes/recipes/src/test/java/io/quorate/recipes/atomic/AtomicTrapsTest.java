@@ -8,7 +8,7 @@ import io.quorate.Quorate;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.Json;

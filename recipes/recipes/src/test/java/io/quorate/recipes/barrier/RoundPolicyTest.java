@@ -9,7 +9,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.barrier.RoundPolicy.Range;
 import io.quorate.recipes.internal.lock.Decision;
 import io.quorate.recipes.internal.lock.Ephemeral;
-import io.quorate.recipes.internal.lock.Listing;
+import io.quorate.recipes.internal.lock.QueueListing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +29,7 @@ class RoundPolicyTest {
     ZnodeStat stat = new ZnodeStat(1, 1, 0, 0, 0, 9, 0, 0, 0, 0, 0);
     Znode barrier = new Znode(stored.getBytes(UTF_8), stat, 7);
     return new RoundPolicy("/b", 3, RoundPolicyTest::begin)
-        .decide(new Listing(names, barrier, false), new Ephemeral("/b/" + name(own), 5, 6))
+        .decide(new QueueListing(names, barrier, false), new Ephemeral("/b/" + name(own), 5, 6))
         .join();
   }
 

@@ -10,6 +10,7 @@ import io.quorate.client.ClientClosedException;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.client.internal.BuilderSpi;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.internal.EnsembleFixture;
@@ -175,7 +176,7 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
   private long watches() throws InterruptedException {
     long watches = 0;
     for (int id : ensemble.ids()) {
-      watches += get(QuorateClient.statusAsync(ensemble.connectString(id), LONG)).watches();
+      watches += get(BuilderSpi.statusAsync(ensemble.connectString(id), LONG)).watches();
     }
     return watches;
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** The decisions of a rollout, without servers or time. */
 class RolloutMachineTest {
-  private final Map<Long, Participant> fleet = new TreeMap<>();
+  private final Map<Long, ReaderProcess> fleet = new TreeMap<>();
   private RolloutMachine machine;
 
   private void start(Mode mode, Stages stages, int size) {
@@ -35,7 +35,7 @@ class RolloutMachineTest {
     String application = session <= 12 ? "vets" : "visits";
     fleet.put(
         session,
-        new Participant(
+        new ReaderProcess(
             session,
             application + "-" + session,
             application + "-service",
@@ -45,11 +45,11 @@ class RolloutMachineTest {
             isTrusted));
   }
 
-  private void answer(long session, Verdict verdict, String sickness, boolean provisional) {
+  private void answer(long session, Verdict verdict, String failure, boolean provisional) {
     put(
         session,
         true,
-        new Answer("", 0, machine.position().round(), verdict, sickness, provisional, true));
+        new Answer("", 0, machine.position().round(), verdict, failure, provisional, true));
   }
 
   private void allAnswer(Verdict verdict) {
@@ -77,7 +77,7 @@ class RolloutMachineTest {
   }
 
   private List<Long> chosen() {
-    return machine.chosen().stream().map(Participant::session).toList();
+    return machine.chosen().stream().map(ReaderProcess::session).toList();
   }
 
   /** alibaba/nacos#337: nothing checks a value before it is stored. */

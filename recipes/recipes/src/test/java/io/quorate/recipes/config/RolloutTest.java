@@ -17,9 +17,9 @@ import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.DataLimits;
 import io.quorate.data.Identity;
-import io.quorate.data.Mirror;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
@@ -850,7 +850,7 @@ class RolloutTest extends EnsembleFixture {
       Proposal proposal =
           new Proposal(
               writer, "id" + wasStored, draft, get(draft.plan(writer)), RolloutMachine.Mode.ASKED);
-      var at = new RolloutMachine.Position(1, Phase.ASKING, Order.Step.DECIDE, 1, 0, false);
+      var at = new RolloutMachine.Position(1, Phase.ASKING, Instruction.Step.DECIDE, 1, 0, false);
       get(proposal.announce(at, List.of()));
       CompletableFuture<Optional<Release>> unknown =
           failedFuture(new OutcomeUnknownException("sent"));

@@ -19,6 +19,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
+import io.quorate.client.internal.BuilderSpi;
 import io.quorate.data.Acl;
 import io.quorate.recipes.internal.RemoteTree;
 import java.time.Duration;
@@ -311,7 +312,7 @@ class DiscoveryCommonTrapsTest {
     int sum = 0;
     for (int id : fixture.ensemble.ids()) {
       sum +=
-          get(QuorateClient.statusAsync(fixture.ensemble.connectString(id), Duration.ofSeconds(5)))
+          get(BuilderSpi.statusAsync(fixture.ensemble.connectString(id), Duration.ofSeconds(5)))
               .watches();
     }
     return sum;

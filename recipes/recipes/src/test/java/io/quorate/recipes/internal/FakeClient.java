@@ -1,7 +1,7 @@
 package io.quorate.recipes.internal;
 
-import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.internal.ClientSpi;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.resilience4j.retry.Retry;
-import io.quorate.client.ClientSpi;
+import io.quorate.client.internal.ClientSpi;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -16,7 +16,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.data.Acl;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.EnsembleFixture;
 import java.time.Duration;

@@ -10,6 +10,7 @@ import io.quorate.client.Deadline;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.client.internal.BuilderSpi;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
@@ -394,7 +395,7 @@ class CachedLockTest extends LockTestBase {
     await("no znode", () -> ann.client().ephemerals().isEmpty());
     await(
         "no watch",
-        () -> get(QuorateClient.statusAsync(ensemble.connectString(server), LONG)).watches() == 0);
+        () -> get(BuilderSpi.statusAsync(ensemble.connectString(server), LONG)).watches() == 0);
     assertThat(ann.client().sessionId()).isEqualTo(session);
     grants.clear();
     awaitForgotten(used);

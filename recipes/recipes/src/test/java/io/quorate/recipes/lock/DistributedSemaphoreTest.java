@@ -12,8 +12,8 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.internal.lock.Decision;
 import io.quorate.recipes.internal.lock.Ephemeral;
-import io.quorate.recipes.internal.lock.Listing;
 import io.quorate.recipes.internal.lock.PermitPolicy;
+import io.quorate.recipes.internal.lock.QueueListing;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.lock.StoredLimit;
 import java.time.Duration;
@@ -283,8 +283,8 @@ class DistributedSemaphoreTest extends LockTestBase {
     }
     int atTheFront = 0;
     for (int i = 8; i < 100; i++) {
-      Listing listing =
-          new Listing(
+      QueueListing listing =
+          new QueueListing(
               names,
               new Znode(
                   StoredLimit.of(8).bytes(), new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 1, 100), 1),

@@ -12,7 +12,7 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.CreateMode;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;

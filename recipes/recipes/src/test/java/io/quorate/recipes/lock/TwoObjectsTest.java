@@ -9,8 +9,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.lock.HeldGrants;
-import io.quorate.recipes.internal.lock.ThreadHolds;
+import io.quorate.recipes.internal.lock.GrantRegistry;
+import io.quorate.recipes.internal.work.ThreadScopes;
 import io.quorate.recipes.queue.Item;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,12 +156,12 @@ class TwoObjectsTest extends LockTestBase {
       assertThat(quorate.lock(path + i).asLock().tryLock()).isTrue();
       quorate.lock(path + i).asLock().unlock();
     }
-    assertThat(ThreadHolds.of(client).size()).isZero();
+    assertThat(ThreadScopes.of(client).size()).isZero();
     quorate.readWriteLock(path).readLock().acquire(LONG);
 
     ensemble.expireSession(client);
 
-    await("no entry", () -> HeldGrants.of(client).all().isEmpty());
+    await("no entry", () -> GrantRegistry.of(client).all().isEmpty());
   }
 
   @Test

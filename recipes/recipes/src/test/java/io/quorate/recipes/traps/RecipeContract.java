@@ -11,10 +11,11 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.ZnodeEvent;
+import io.quorate.client.internal.BuilderSpi;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.server.faults.FaultProxy;
@@ -769,7 +770,7 @@ abstract class RecipeContract extends EnsembleFixture {
   private int watches() {
     int sum = 0;
     for (int id : ensemble.ids()) {
-      sum += get(QuorateClient.statusAsync(ensemble.connectString(id), LONG)).watches();
+      sum += get(BuilderSpi.statusAsync(ensemble.connectString(id), LONG)).watches();
     }
     return sum;
   }

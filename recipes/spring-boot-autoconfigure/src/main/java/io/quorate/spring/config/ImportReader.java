@@ -2,7 +2,7 @@ package io.quorate.spring.config;
 
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.ConfigReader;
 import io.quorate.recipes.internal.Futures;
 import java.util.Collection;

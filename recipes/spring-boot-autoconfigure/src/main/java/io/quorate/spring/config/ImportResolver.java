@@ -1,7 +1,7 @@
 package io.quorate.spring.config;
 
-import io.quorate.data.ConfigZnodes;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.ConfigLayout;
 import java.util.ArrayList;
 import java.util.HashMap;

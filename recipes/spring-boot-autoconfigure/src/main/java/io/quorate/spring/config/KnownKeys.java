@@ -60,7 +60,7 @@ final class KnownKeys {
   }
 
   private void addDocumented(Property property) {
-    ConfigurationPropertyName name = Trial.nameOf(property.name());
+    ConfigurationPropertyName name = TrialEnvironment.nameOf(property.name());
     // A bean that binds a list or a map knows the keys of its elements better.
     if (property.hasElements() && !names.contains(name)) {
       addSubtree(name);
@@ -78,7 +78,7 @@ final class KnownKeys {
   }
 
   boolean contains(String key) {
-    ConfigurationPropertyName name = Trial.nameOf(key);
+    ConfigurationPropertyName name = TrialEnvironment.nameOf(key);
     return names.contains(name)
         || prefixes.stream().anyMatch(it -> it.equals(name) || it.isAncestorOf(name));
   }

@@ -96,7 +96,7 @@ final class LiveEnvironment {
    * @throws RuntimeException if they are invalid
    */
   Verdict ask(Loading.Result stored, Loading.Result next) {
-    Trial trial = trial(stored, next);
+    TrialEnvironment trial = trial(stored, next);
     test(trial, true);
     LogLevels.of(trial);
     Set<String> keys = new TreeSet<>(trial.keys());
@@ -105,7 +105,7 @@ final class LiveEnvironment {
       return next.reordered(stored).isEmpty() ? Verdict.UNAFFECTED : Verdict.ACCEPTED;
     }
     Set<String> restart = keysOf(trial, use -> !use.stale().isEmpty());
-    Set<String> validated = keysOf(trial, Trial.Use::validates);
+    Set<String> validated = keysOf(trial, TrialEnvironment.Use::validates);
     boolean hasEffect =
         !restart.containsAll(keys) || !keysOf(trial, use -> use.stale().isEmpty()).isEmpty();
     restart.removeIf(key -> trial.newValue(key).equals(staleValues.get(key)));
@@ -120,7 +120,7 @@ final class LiveEnvironment {
   }
 
   /** Leaves out the keys that another source overrides. */
-  private static Set<String> keysOf(Trial trial, Predicate<Trial.Use> uses) {
+  private static Set<String> keysOf(TrialEnvironment trial, Predicate<TrialEnvironment.Use> uses) {
     return trial.uses.stream()
         .filter(uses)
         .flatMap(use -> use.keys().stream())
@@ -128,19 +128,19 @@ final class LiveEnvironment {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private Trial trial(Loading.Result before, Loading.Result next) {
+  private TrialEnvironment trial(Loading.Result before, Loading.Result next) {
     RuntimeException failure = next.failure();
     if (failure != null) {
       throw failure;
     }
     ConfigurableEnvironment old = environmentWith(before);
     old.setConversionService(environment.getConversionService());
-    return new Trial(
+    return new TrialEnvironment(
         old, environmentWith(next), next.difference(before), beans, propertiesBeans::isCurrent);
   }
 
   /** Returns the new properties beans by name. */
-  private Map<String, Object> test(Trial trial, boolean isQuestion) {
+  private Map<String, Object> test(TrialEnvironment trial, boolean isQuestion) {
     List<String> outcomes =
         Stream.ofNullable(ConditionEvaluationReport.find(beans))
             .flatMap(report -> report.getConditionAndOutcomesBySource().values().stream())
@@ -152,12 +152,12 @@ final class LiveEnvironment {
         outcomes.stream()
             .flatMap(it -> CONDITION.matcher(it).results())
             .flatMap(LiveEnvironment::keysOfCondition)
-            .map(Trial::nameOf)
+            .map(TrialEnvironment::nameOf)
             .collect(Collectors.toSet());
     conditions.forEach(trial.known::add);
     for (String key : trial.keys()) {
-      if (READ_ONCE.matcher(key).matches() || conditions.contains(Trial.nameOf(key))) {
-        trial.uses.add(new Trial.Use(trial.withSources(Set.of(key)), false, key));
+      if (READ_ONCE.matcher(key).matches() || conditions.contains(TrialEnvironment.nameOf(key))) {
+        trial.uses.add(new TrialEnvironment.Use(trial.withSources(Set.of(key)), false, key));
       }
     }
     Map<String, Object> created = propertiesBeans.createAffected(trial, isQuestion);
@@ -192,7 +192,7 @@ final class LiveEnvironment {
     if (isCandidate && undo.isEmpty()) {
       undo.add(propertiesBeans.checkpoint());
     }
-    Trial trial = trial(imported.accepted(), next);
+    TrialEnvironment trial = trial(imported.accepted(), next);
     List<LogLevels.Level> levels = LogLevels.of(trial);
     Map<String, Object> created = test(trial, false);
     mask.add(next.environment());
@@ -225,7 +225,7 @@ final class LiveEnvironment {
     if (undo.isEmpty()) {
       return;
     }
-    Trial trial = trial(imported.accepted(), stored);
+    TrialEnvironment trial = trial(imported.accepted(), stored);
     Map<String, Object> created = new HashMap<>();
     try {
       // The checkpoint lacks the lazy beans that Spring has created since.
@@ -247,7 +247,7 @@ final class LiveEnvironment {
 
   private void install(
       Loading.Result next,
-      Trial trial,
+      TrialEnvironment trial,
       List<LogLevels.Level> levels,
       String message,
       Runnable effects) {
@@ -271,7 +271,7 @@ final class LiveEnvironment {
     List<String> stale =
         trial.uses.stream()
             .filter(use -> use.keys().stream().anyMatch(staleValues::containsKey))
-            .map(Trial.Use::stale)
+            .map(TrialEnvironment.Use::stale)
             .filter(place -> !place.isEmpty())
             .toList();
     if (!stale.isEmpty()) {

@@ -34,18 +34,19 @@ final class LogLevels {
    *
    * @throws org.springframework.boot.context.properties.bind.BindException if one is invalid
    */
-  static List<Level> of(Trial trial) {
+  static List<Level> of(TrialEnvironment trial) {
     List<Level> levels = new ArrayList<>();
     for (String key : trial.keys()) {
       if (key.startsWith(PREFIX)) {
         BindResult<LogLevel> level =
-            Binder.get(trial.environment()).bind(Trial.nameOf(key), Bindable.of(LogLevel.class));
+            Binder.get(trial.environment())
+                .bind(TrialEnvironment.nameOf(key), Bindable.of(LogLevel.class));
         levels.add(
             new Level(
                 key.substring(PREFIX.length()),
                 level.isBound() ? level.get() : null,
                 trial.oldValue(key).isEmpty()));
-        trial.uses.add(new Trial.Use(trial.withSources(Set.of(key)), true, ""));
+        trial.uses.add(new TrialEnvironment.Use(trial.withSources(Set.of(key)), true, ""));
       }
     }
     return levels;

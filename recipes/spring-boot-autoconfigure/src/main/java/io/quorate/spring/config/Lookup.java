@@ -1,7 +1,7 @@
 package io.quorate.spring.config;
 
-import io.quorate.data.ConfigZnodes;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.data.internal.ZnodePath;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -260,7 +260,7 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
    *
    * @param isQuestion whether the application must not notice it
    */
-  Map<String, Object> createAffected(Trial trial, boolean isQuestion) {
+  Map<String, Object> createAffected(TrialEnvironment trial, boolean isQuestion) {
     Map<String, Object> created = new HashMap<>();
     for (String name : beans.getBeanDefinitionNames()) {
       ConfigurationProperties annotation = annotation(name);
@@ -282,13 +282,13 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
             annotation.ignoreInvalidFields()
                 ? Set.of()
                 : trial.checkTypes(annotation.prefix(), type);
-        (properties.isEmpty() ? Set.of(Trial.nameOf(annotation.prefix())) : properties)
+        (properties.isEmpty() ? Set.of(TrialEnvironment.nameOf(annotation.prefix())) : properties)
             .forEach(trial.known::addSubtree);
       }
       keys = trial.withSources(keys);
-      trial.uses.add(new Trial.Use(keys, isTested, staleness(name, type)));
+      trial.uses.add(new TrialEnvironment.Use(keys, isTested, staleness(name, type)));
       if (followed.contains(name) || (isTestable(name, type) && !isIsolated(name, type))) {
-        trial.uses.add(new Trial.Use(keys, false, ""));
+        trial.uses.add(new TrialEnvironment.Use(keys, false, ""));
       }
     }
     return created;

@@ -2,7 +2,7 @@ package io.quorate.spring.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.disk.CopyFile;
 import java.time.Duration;
 import java.util.HashMap;

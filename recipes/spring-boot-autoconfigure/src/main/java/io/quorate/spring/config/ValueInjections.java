@@ -31,9 +31,9 @@ import org.springframework.util.ReflectionUtils;
  */
 final class ValueInjections {
   private final ConfigurableListableBeanFactory beans;
-  private final Trial trial;
+  private final TrialEnvironment trial;
 
-  private ValueInjections(ConfigurableListableBeanFactory beans, Trial trial) {
+  private ValueInjections(ConfigurableListableBeanFactory beans, TrialEnvironment trial) {
     this.beans = beans;
     this.trial = trial;
   }
@@ -41,7 +41,7 @@ final class ValueInjections {
   /**
    * @throws IllegalArgumentException if Spring could not inject a new value
    */
-  static void check(ConfigurableListableBeanFactory beans, Trial trial) {
+  static void check(ConfigurableListableBeanFactory beans, TrialEnvironment trial) {
     ValueInjections injections = new ValueInjections(beans, trial);
     for (String name : beans.getBeanDefinitionNames()) {
       if (beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
@@ -88,7 +88,7 @@ final class ValueInjections {
                 it == ConfigurationChanged.class
                     || it.getName().equals(LiveEnvironment.CLOUD_EVENT))) {
       // A listener can put any key into effect, for example by resizing a pool.
-      trial.uses.add(new Trial.Use(trial.keys(), false, ""));
+      trial.uses.add(new TrialEnvironment.Use(trial.keys(), false, ""));
     }
     for (Annotation annotation : method.getAnnotations()) {
       AnnotationUtils.getAnnotationAttributes(annotation)
@@ -165,6 +165,7 @@ final class ValueInjections {
     } catch (IllegalArgumentException | ExpressionException e) {
       throw new IllegalArgumentException("%s would fail: %s".formatted(place, e.getMessage()));
     }
-    trial.uses.add(new Trial.Use(keys, validates, beans.containsSingleton(bean) ? place : ""));
+    trial.uses.add(
+        new TrialEnvironment.Use(keys, validates, beans.containsSingleton(bean) ? place : ""));
   }
 }

@@ -1,6 +1,6 @@
 package io.quorate.spring.config;
 
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;

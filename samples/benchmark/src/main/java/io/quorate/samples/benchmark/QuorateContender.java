@@ -1,7 +1,6 @@
 package io.quorate.samples.benchmark;
 
 import io.quorate.Quorate;
-import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.connection.ClientIo;
 import io.quorate.client.connection.ClientPlatform;
@@ -61,8 +60,9 @@ final class QuorateContender implements TreeCoordinator {
     while (fleet.size() <= number) {
       String server = servers.get(fleet.size() % servers.size());
       fleet.add(
-          ClientSpi.builder(
-                  server,
+          QuorateClient.builder(server)
+              .spi()
+              .platform(
                   security ->
                       fleetPlatforms.computeIfAbsent(server, any -> sharedPlatform(security)))
               .build());

@@ -1,11 +1,11 @@
 package io.quorate.server.benchmark;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.DataLimits;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.audit.JournalRecorder;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.codec.PeerMessageCodec;

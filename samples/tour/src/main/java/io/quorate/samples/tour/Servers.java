@@ -1,7 +1,7 @@
 package io.quorate.samples.tour;
 
-import io.quorate.client.QuorateClient;
-import io.quorate.data.ServerStatus;
+import io.quorate.client.internal.BuilderSpi;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.cli.launcher.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -120,7 +120,7 @@ final class Servers {
     List<ServerStatus> all = new ArrayList<>();
     for (int id = 1; id <= SERVERS; id++) {
       try {
-        all.add(QuorateClient.statusAsync(address(id), STATUS_LIMIT).get());
+        all.add(BuilderSpi.statusAsync(address(id), STATUS_LIMIT).get());
       } catch (ExecutionException e) {
         continue; // it does not run or has not started yet
       } catch (InterruptedException e) {

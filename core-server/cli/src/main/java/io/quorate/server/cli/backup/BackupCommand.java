@@ -1,13 +1,13 @@
 package io.quorate.server.cli.backup;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.backup.BackupDirectory;
 import io.quorate.server.backup.SavedState;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.cli.io.ProgressLine;
 import io.quorate.server.replication.SnapshotMeta;
@@ -103,7 +103,7 @@ public final class BackupCommand implements Callable<Integer> {
           .err()
           .println(
               "warning: the metrics of %s do not show this backup: %s"
-                  .formatted(sender, Failures.reason(e)));
+                  .formatted(sender, FailureMessages.reason(e)));
     }
     return ExitCodes.OK;
   }
@@ -132,7 +132,7 @@ public final class BackupCommand implements Callable<Integer> {
         return SavedState.copy(in, "the answer of " + sender, out, progress);
       } catch (IOException e) {
         throw new IOException(
-            "The transfer failed: " + Failures.reason(e) + ". Repeat the backup.", e);
+            "The transfer failed: " + FailureMessages.reason(e) + ". Repeat the backup.", e);
       }
     }
   }

@@ -5,7 +5,7 @@ import io.quorate.server.base.Progress;
 import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.FailureMessages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -39,7 +39,9 @@ record BackupDownload(String url, InputStream body) {
         return new BackupDownload(url, request(url, options));
       } catch (IOException e) {
         failures.add(
-            url + ": " + (e instanceof UnknownHostException ? "unknown host" : Failures.reason(e)));
+            url
+                + ": "
+                + (e instanceof UnknownHostException ? "unknown host" : FailureMessages.reason(e)));
       }
     }
     throw new CommandFailure(ExitCodes.UNAVAILABLE, String.join("; ", failures));

@@ -9,7 +9,7 @@ import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.storage.StorageException;
 import java.io.IOException;
@@ -60,7 +60,7 @@ public final class DiffCommand implements Callable<Integer> {
       quorate.context().err().println(label + ": " + saved);
       return saved.state();
     } catch (IOException e) {
-      throw new CommandFailure(ExitCodes.UNREADABLE, source + ": " + Failures.reason(e));
+      throw new CommandFailure(ExitCodes.UNREADABLE, source + ": " + FailureMessages.reason(e));
     } catch (BackupException | StorageException | CommandFailure e) {
       throw new CommandFailure(ExitCodes.UNREADABLE, String.valueOf(e.getMessage()));
     }

@@ -1,6 +1,6 @@
 package io.quorate.server.cli.backup;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ProgressLine;

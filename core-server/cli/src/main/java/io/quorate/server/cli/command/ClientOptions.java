@@ -3,11 +3,11 @@ package io.quorate.server.cli.command;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.connection.ConnectString;
-import io.quorate.data.Credential;
+import io.quorate.data.internal.Credential;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.tls.Certificates;
 import io.quorate.tls.TlsFiles;
 import java.io.IOException;
@@ -271,7 +271,7 @@ public final class ClientOptions implements AutoCloseable {
     try {
       return Files.readAllBytes(file);
     } catch (IOException e) {
-      throw new CommandFailure(ExitCodes.USAGE, file + ": " + Failures.reason(e));
+      throw new CommandFailure(ExitCodes.USAGE, file + ": " + FailureMessages.reason(e));
     }
   }
 

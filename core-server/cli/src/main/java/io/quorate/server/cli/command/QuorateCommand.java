@@ -2,7 +2,7 @@ package io.quorate.server.cli.command;
 
 import io.quorate.Quorate;
 import io.quorate.client.Consistency;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.cli.io.CliContext;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.quorate.server.cli.command;
 
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import org.jline.terminal.Terminal;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.quorate.client.BadVersionException;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
@@ -394,7 +394,7 @@ public record MemberCommand(QuorateCommand quorate) {
     List<CompletableFuture<ServerStatus>> requests =
         addresses.stream()
             .flatMap(server -> Survey.addressesOf(server).values().stream())
-            .map(builder::statusAsync)
+            .map(builder.spi()::statusAsync)
             .toList();
     ServerStatus best = null;
     for (CompletableFuture<ServerStatus> request : requests) {

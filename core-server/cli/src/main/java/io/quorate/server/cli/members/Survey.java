@@ -2,7 +2,7 @@ package io.quorate.server.cli.members;
 
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.connection.ServerAddress;
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.status.HealthFinding;
 import io.quorate.server.status.HealthRules;
@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -41,7 +42,7 @@ public record Survey(List<Observation> answers, boolean complete) {
   private static Survey ask(QuorateClientBuilder builder, Map<String, InetSocketAddress> addresses)
       throws InterruptedException {
     Map<String, CompletableFuture<ServerStatus>> asked = new LinkedHashMap<>();
-    addresses.forEach((name, address) -> asked.put(name, builder.statusAsync(address)));
+    addresses.forEach((name, address) -> asked.put(name, builder.spi().statusAsync(address)));
     List<Observation> answers = new ArrayList<>();
     for (Map.Entry<String, CompletableFuture<ServerStatus>> request : asked.entrySet()) {
       answers.add(await(request.getKey(), request.getValue()));
@@ -57,7 +58,10 @@ public record Survey(List<Observation> answers, boolean complete) {
         if (peer.linkUp() && !named.hasAnswerOf(peer.serverId())) {
           relayed.computeIfAbsent(
               peer.serverId(),
-              id -> Map.entry("via " + via.source(), builder.statusAsync(address, id)));
+              id ->
+                  Map.entry(
+                      "via " + via.source(),
+                      builder.spi().statusAsync(address, OptionalInt.of(id))));
         }
       }
     }

@@ -1,7 +1,7 @@
 package io.quorate.server.cli.members;
 
-import io.quorate.data.ServerStatus;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.ServerStatus;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;

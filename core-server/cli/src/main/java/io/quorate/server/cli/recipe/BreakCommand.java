@@ -2,7 +2,7 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.internal.lock.Break;
-import io.quorate.recipes.internal.lock.Holding;
+import io.quorate.recipes.internal.lock.GrantedRequest;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
@@ -57,7 +57,8 @@ public final class BreakCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     QuorateClient client = quorate.client.connect();
     Break action = new Break(client, path);
-    Holding holding = token == null ? null : client.join(Holding.withToken(client, path, token));
+    GrantedRequest holding =
+        token == null ? null : client.join(GrantedRequest.withToken(client, path, token));
     String next;
     if (unsafe) {
       client.join(action.unsafely(holding));
@@ -66,7 +67,7 @@ public final class BreakCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCodes.FAILED,
           RecallCommand.holders(quorate, path).stream()
-              .map(Holding::holder)
+              .map(GrantedRequest::holder)
               .map(each -> TextTable.printable("  --token " + each.fencingToken() + " for " + each))
               .collect(Collectors.joining("\n", "choose the holder to remove:\n", "")));
     } else {

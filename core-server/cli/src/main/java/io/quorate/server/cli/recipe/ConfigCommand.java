@@ -2,7 +2,7 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.client.Consistency;
 import io.quorate.client.Znode;
-import io.quorate.data.ConfigZnodes;
+import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;

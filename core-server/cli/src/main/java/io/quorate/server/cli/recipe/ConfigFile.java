@@ -2,7 +2,7 @@ package io.quorate.server.cli.recipe;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.cli.supervision.FileGuard;
 import io.quorate.server.config.Platform;
@@ -77,7 +77,8 @@ final class ConfigFile {
     try {
       Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
     } catch (FileSystemException e) {
-      throw failure(Failures.reason(e) + ". If the file is a mount, mount its directory instead");
+      throw failure(
+          FailureMessages.reason(e) + ". If the file is a mount, mount its directory instead");
     }
     RealDisk.syncNames(directoryOf(target));
   }
@@ -150,7 +151,7 @@ final class ConfigFile {
     try {
       directory = Files.createTempDirectory(directoryOf(target), ".quorate-");
     } catch (FileSystemException e) {
-      throw failure("cannot write in " + directoryOf(target) + ": " + Failures.reason(e));
+      throw failure("cannot write in " + directoryOf(target) + ": " + FailureMessages.reason(e));
     }
     Path next = directory.resolve("next");
     try {

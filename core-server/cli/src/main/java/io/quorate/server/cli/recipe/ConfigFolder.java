@@ -2,12 +2,12 @@ package io.quorate.server.cli.recipe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.ConfigZnodes;
+import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.recipes.config.StoredValue;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.cli.io.TextTable;
 import java.io.IOException;
@@ -102,7 +102,7 @@ final class ConfigFolder {
       }
       return content;
     } catch (IOException e) {
-      throw refused("Cannot read " + Failures.describe(e) + ".");
+      throw refused("Cannot read " + FailureMessages.describe(e) + ".");
     }
   }
 
@@ -195,7 +195,7 @@ final class ConfigFolder {
       for (Path each : created) {
         Files.delete(each);
       }
-      throw refused("Cannot write " + Failures.describe(e) + ". --exclude skips a value.");
+      throw refused("Cannot write " + FailureMessages.describe(e) + ". --exclude skips a value.");
     }
   }
 

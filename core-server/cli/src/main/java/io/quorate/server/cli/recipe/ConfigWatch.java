@@ -15,7 +15,7 @@ import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.server.cli.io.StopSignal;
 import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.cli.supervision.ChildProcess;
@@ -266,7 +266,7 @@ final class ConfigWatch {
         byte[] plain = secrets.decrypt(document, data, secret -> secret);
         return new Content(plain, !Arrays.equals(plain, data));
       } catch (RuntimeException e) {
-        throw failure(path + ": " + Failures.describe(e));
+        throw failure(path + ": " + FailureMessages.describe(e));
       }
     }
 
@@ -338,9 +338,9 @@ final class ConfigWatch {
             retry = Deadline.after(pause, System::nanoTime);
             boolean repeats = !next.isCandidate() && !next.result().isCancelled();
             report(
-                Failures.describe(e)
+                FailureMessages.describe(e)
                     + (repeats ? "; trying again in " + pause.toMillis() + " ms" : ""));
-            next.result().complete(Verdict.rejected(Failures.describe(e)));
+            next.result().complete(Verdict.rejected(FailureMessages.describe(e)));
           }
         }
       }
@@ -403,7 +403,7 @@ final class ConfigWatch {
       try {
         reload(() -> false);
       } catch (IOException | CommandFailure e) {
-        report(Failures.describe(e));
+        report(FailureMessages.describe(e));
       }
     }
 

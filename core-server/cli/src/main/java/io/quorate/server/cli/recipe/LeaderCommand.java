@@ -2,8 +2,8 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.ZnodeReader;
-import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.leader.Participant;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
@@ -81,7 +81,7 @@ public record LeaderCommand(QuorateCommand quorate) {
   }
 
   private static Optional<Election> election(ZnodeReader tree, String path) {
-    List<LockRequest> requests = Holders.describe(tree, path);
+    List<LockRequest> requests = QueueInspector.describe(tree, path);
     LockQueue queue = LockQueue.inspect(tree, path);
     if (queue.kind() != LockQueue.Kind.ELECTION
         && requests.stream().noneMatch(each -> each.kind().equals(LockRequest.LEADERSHIP))) {

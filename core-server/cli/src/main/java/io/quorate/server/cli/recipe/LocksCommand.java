@@ -3,8 +3,8 @@ package io.quorate.server.cli.recipe;
 import io.quorate.Quorate;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.ZnodeReader;
-import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
@@ -56,7 +56,7 @@ public final class LocksCommand implements Callable<Integer> {
       List<LockQueue.Pause> pauses,
       List<String> warnings) {
     static Optional<Lock> at(ZnodeReader tree, String path) {
-      List<LockRequest> requests = Holders.describe(tree, path);
+      List<LockRequest> requests = QueueInspector.describe(tree, path);
       LockQueue queue = LockQueue.inspect(tree, path);
       List<LockQueue.Pause> pauses = queue.pauses(tree, path);
       if (requests.isEmpty() && pauses.isEmpty()) {
@@ -73,7 +73,12 @@ public final class LocksCommand implements Callable<Integer> {
           requests.stream().filter(LockRequest::granted).map(WhoCommand.Request::of).toList();
       return Optional.of(
           new Lock(
-              path, kind, holders, Holders.waiting(queue, requests), pauses, queue.warnings()));
+              path,
+              kind,
+              holders,
+              QueueInspector.waiting(queue, requests),
+              pauses,
+              queue.warnings()));
     }
 
     List<List<String>> rows() {

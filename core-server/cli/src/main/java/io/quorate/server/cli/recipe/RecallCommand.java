@@ -1,7 +1,7 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.internal.lock.Holding;
+import io.quorate.recipes.internal.lock.GrantedRequest;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
@@ -41,7 +41,7 @@ public final class RecallCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     QuorateClient client = quorate.client.connect();
     // A holder of another library ends the command, so it comes last.
-    for (Holding each :
+    for (GrantedRequest each :
         holders(quorate, path).stream()
             .sorted(Comparator.comparing(it -> !it.listens()))
             .toList()) {
@@ -52,9 +52,10 @@ public final class RecallCommand implements Callable<Integer> {
   }
 
   /** Returns the holders of a path, and fails if there are none. */
-  static List<Holding> holders(QuorateCommand quorate, String path) throws InterruptedException {
+  static List<GrantedRequest> holders(QuorateCommand quorate, String path)
+      throws InterruptedException {
     QuorateClient client = quorate.client.connect();
-    List<Holding> holders = client.join(Holding.all(client, path));
+    List<GrantedRequest> holders = client.join(GrantedRequest.all(client, path));
     if (holders.isEmpty()) {
       throw new CommandFailure(
           ExitCodes.FAILED,

@@ -3,7 +3,7 @@ package io.quorate.server.cli.recipe;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.lock.LockQueue;

@@ -1,6 +1,6 @@
 package io.quorate.server.cli.recipe;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.config.Releases;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.TextTable;

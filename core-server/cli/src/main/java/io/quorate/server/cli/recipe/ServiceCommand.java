@@ -2,8 +2,8 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.Addresses;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.Addresses;
 import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.DrainResult;
 import io.quorate.recipes.discovery.Instance;

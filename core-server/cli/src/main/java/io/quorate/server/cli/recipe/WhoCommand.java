@@ -2,7 +2,7 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.internal.RemoteTree;

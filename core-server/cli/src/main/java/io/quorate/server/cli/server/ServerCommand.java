@@ -1,7 +1,7 @@
 package io.quorate.server.cli.server;
 
 import io.quorate.data.Identity;
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.TerminatingFaultHandler;
@@ -10,7 +10,6 @@ import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.standby.Standby;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.Need;
@@ -24,6 +23,7 @@ import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
 import io.quorate.server.threads.Worker;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
+import io.quorate.server.zookeeper.standby.Standby;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;

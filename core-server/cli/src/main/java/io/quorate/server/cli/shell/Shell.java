@@ -3,7 +3,7 @@ package io.quorate.server.cli.shell;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.Subscription;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
@@ -12,7 +12,7 @@ import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.cli.znode.Subtree;
@@ -190,7 +190,8 @@ public final class Shell {
     } catch (IOException e) {
       context
           .err()
-          .println("quorate shell: cannot keep a history in " + file + ": " + Failures.reason(e));
+          .println(
+              "quorate shell: cannot keep a history in " + file + ": " + FailureMessages.reason(e));
       return null;
     }
   }

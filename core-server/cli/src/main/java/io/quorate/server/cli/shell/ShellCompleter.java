@@ -2,8 +2,8 @@ package io.quorate.server.cli.shell;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.cli.command.PathArguments;
 import io.quorate.server.cli.io.TextTable;
 import java.time.Duration;

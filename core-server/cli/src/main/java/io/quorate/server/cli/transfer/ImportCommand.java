@@ -1,14 +1,14 @@
 package io.quorate.server.cli.transfer;
 
-import io.quorate.data.ZnodePath;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.Progress;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.server.cli.io.ProgressLine;
 import io.quorate.server.storage.file.MeteredInput;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
@@ -138,7 +138,7 @@ public final class ImportCommand implements Callable<Integer> {
             : MeteredInput.open(Path.of(name), progress)) {
       return new SubtreeImport(root, input, source);
     } catch (IOException e) {
-      throw new CommandFailure(ExitCodes.USAGE, name + ": " + Failures.reason(e));
+      throw new CommandFailure(ExitCodes.USAGE, name + ": " + FailureMessages.reason(e));
     }
   }
 

@@ -8,12 +8,12 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.access.Access;
 import io.quorate.server.base.Progress;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.server.cli.znode.RequestWindow;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -359,7 +359,7 @@ final class SubtreeImport {
 
   private CommandFailure incomplete(Target target, RuntimeException cause) {
     return new CommandFailure(
-        cause instanceof QuorateException ? Failures.exitCode(cause) : ExitCodes.FAILED,
+        cause instanceof QuorateException ? FailureMessages.exitCode(cause) : ExitCodes.FAILED,
         at(target.line)
             + String.valueOf(cause.getMessage()).replaceFirst("\\.$", "")
             + ". The import is incomplete. Fix the cause and repeat it with --overwrite");

@@ -5,7 +5,7 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.access.AclText;
 import io.quorate.server.cli.command.DataInput;
 import io.quorate.server.cli.command.KeepsData;

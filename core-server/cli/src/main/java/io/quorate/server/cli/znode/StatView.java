@@ -1,8 +1,8 @@
 package io.quorate.server.cli.znode;
 
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.Display;

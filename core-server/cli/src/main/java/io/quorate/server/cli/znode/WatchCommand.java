@@ -3,7 +3,7 @@ package io.quorate.server.cli.znode;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.client.WatchScope;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;

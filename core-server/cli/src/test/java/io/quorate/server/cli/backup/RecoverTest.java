@@ -4,7 +4,7 @@ import static io.quorate.server.cli.io.ExitCodes.FAILED;
 import static io.quorate.server.cli.io.ExitCodes.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.codec.CommandCodec;

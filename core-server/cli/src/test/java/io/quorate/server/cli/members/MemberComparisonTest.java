@@ -2,7 +2,7 @@ package io.quorate.server.cli.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.config.ServerList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
-import io.quorate.data.DataLimits;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.DataLimits;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Release;
 import io.quorate.recipes.config.Secrets;

@@ -1,6 +1,6 @@
 package io.quorate.server.storage.file;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.LogIdentifiers;
 import io.quorate.server.storage.Disk;
 import io.quorate.server.storage.file.CheckReport.Consequence;

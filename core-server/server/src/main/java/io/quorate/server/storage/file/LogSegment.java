@@ -1,6 +1,6 @@
 package io.quorate.server.storage.file;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.LogIdentifiers;
 import io.quorate.server.storage.Disk;
@@ -14,8 +14,8 @@ import java.util.List;
 /**
  * An open segment file. Only the process that created a segment appends to it.
  *
- * <p>The identifier of an entry is written after the sync of the entry. {@link Verdict} relies on
- * this.
+ * <p>The identifier of an entry is written after the sync of the entry. {@link DamageVerdict}
+ * relies on this.
  */
 final class LogSegment {
   private static final int ALLOCATED_BYTES = 512 << 10;

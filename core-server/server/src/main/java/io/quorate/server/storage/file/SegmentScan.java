@@ -1,6 +1,6 @@
 package io.quorate.server.storage.file;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.LogIdentifiers;
 import io.quorate.server.storage.Disk;
@@ -139,29 +139,31 @@ final class SegmentScan {
             : EntryRecord.problem(
                 window, start, bodyLength, entries.lastZxid(), entries.lastHash());
     boolean intact = problem.isEmpty();
-    Verdict verdict =
-        Verdict.of(
+    DamageVerdict verdict =
+        DamageVerdict.of(
             identifier != null
-                ? Verdict.Content.INTACT
+                ? DamageVerdict.Content.INTACT
                 : Identifier.isBlank(slots, loadSlot(slot))
-                    ? Verdict.Content.BLANK
-                    : Verdict.Content.DAMAGED,
+                    ? DamageVerdict.Content.BLANK
+                    : DamageVerdict.Content.DAMAGED,
             slot + 1 < slotsUsed || slot < marked,
             intact
-                ? Verdict.Content.INTACT
-                : isBlank(offset, bodyLength) ? Verdict.Content.BLANK : Verdict.Content.DAMAGED,
+                ? DamageVerdict.Content.INTACT
+                : isBlank(offset, bodyLength)
+                    ? DamageVerdict.Content.BLANK
+                    : DamageVerdict.Content.DAMAGED,
             intact
                 && identifier != null
                 && identifier.zxid() == EntryRecord.zxid(window, start)
                 && identifier.hash() == EntryRecord.hash(window, start));
-    if (verdict == Verdict.HOLE && identifier != null) {
+    if (verdict == DamageVerdict.HOLE && identifier != null) {
       found(offset, identifier.zxid(), problem, Consequence.HOLE);
       add(identifier.zxid(), identifier.hash(), identifier.bodyLength());
       return true;
     }
-    if (verdict == Verdict.KEEP || verdict == Verdict.REBUILD) {
+    if (verdict == DamageVerdict.KEEP || verdict == DamageVerdict.REBUILD) {
       long zxid = EntryRecord.zxid(window, start);
-      if (verdict == Verdict.REBUILD && slot < slotsUsed) {
+      if (verdict == DamageVerdict.REBUILD && slot < slotsUsed) {
         long slotOffset = SegmentHeader.SLOTS_OFFSET + (long) slot * Identifier.BYTES;
         String what = "identifier damaged, rebuilt from the entry";
         found(slotOffset, zxid, what, Consequence.REPAIRED);
@@ -172,9 +174,9 @@ final class SegmentScan {
       add(zxid, EntryRecord.hash(window, start), bodyLength);
       return true;
     }
-    if (verdict == Verdict.CUT) {
+    if (verdict == DamageVerdict.CUT) {
       found(offset, Zxid.NONE, problem + "; torn tail, cut", Consequence.CLEANED);
-    } else if (verdict == Verdict.LOST) {
+    } else if (verdict == DamageVerdict.LOST) {
       String what = intact ? "entry and identifier disagree" : problem + "; identifier damaged";
       found(
           offset,

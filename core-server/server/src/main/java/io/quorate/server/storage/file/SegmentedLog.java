@@ -1,6 +1,6 @@
 package io.quorate.server.storage.file;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.LogIdentifiers;

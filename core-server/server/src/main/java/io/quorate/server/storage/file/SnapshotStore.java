@@ -1,7 +1,7 @@
 package io.quorate.server.storage.file;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.storage.Disk;
 import io.quorate.server.storage.Storage;

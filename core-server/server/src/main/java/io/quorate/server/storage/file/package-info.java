@@ -3,8 +3,9 @@
  * moment loses nothing.
  *
  * <p>Start with {@link io.quorate.server.storage.file.FileStorage}, then read {@link
- * io.quorate.server.storage.file.Recovery} and {@link io.quorate.server.storage.file.Verdict},
- * which decide what happens after a crash and with damaged files.
+ * io.quorate.server.storage.file.Recovery} and {@link
+ * io.quorate.server.storage.file.DamageVerdict}, which decide what happens after a crash and with
+ * damaged files.
  */
 @NullMarked
 package io.quorate.server.storage.file;

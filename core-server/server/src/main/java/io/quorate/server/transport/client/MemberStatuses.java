@@ -1,6 +1,6 @@
 package io.quorate.server.transport.client;
 
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 

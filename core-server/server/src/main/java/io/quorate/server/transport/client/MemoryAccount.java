@@ -1,6 +1,6 @@
 package io.quorate.server.transport.client;
 
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.message.ClientMessage;
 
 /**

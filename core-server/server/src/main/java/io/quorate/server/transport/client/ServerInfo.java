@@ -1,7 +1,7 @@
 package io.quorate.server.transport.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.config.ServerConfig;
 import java.util.function.LongSupplier;
 

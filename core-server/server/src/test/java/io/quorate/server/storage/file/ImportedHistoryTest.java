@@ -3,7 +3,7 @@ package io.quorate.server.storage.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.Membership;

@@ -2,7 +2,7 @@ package io.quorate.server.transport.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 import io.quorate.protocol.Framing;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.data.ErrorCode;
-import io.quorate.data.OpResult;
-import io.quorate.data.WatchKind;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.WatchKind;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.Framing;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
@@ -322,7 +322,9 @@ class ClientPortTest {
               1,
               List.of(
                   new ServerMessage.Fired(
-                      1, io.quorate.data.WatchEvent.Type.values()[0], "/" + "x".repeat(100_000))));
+                      1,
+                      io.quorate.data.internal.WatchEvent.Type.values()[0],
+                      "/" + "x".repeat(100_000))));
       Await.until(
           "the limit is reached",
           () -> {
@@ -355,7 +357,9 @@ class ClientPortTest {
               1,
               List.of(
                   new ServerMessage.Fired(
-                      1, io.quorate.data.WatchEvent.Type.values()[0], "/" + "x".repeat(20_000))));
+                      1,
+                      io.quorate.data.internal.WatchEvent.Type.values()[0],
+                      "/" + "x".repeat(20_000))));
       // Kernel buffers take some megabytes from each client. The total limit applies before any
       // client reaches its own 2 MiB.
       Await.until(

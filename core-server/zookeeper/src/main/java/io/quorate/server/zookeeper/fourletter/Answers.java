@@ -1,6 +1,6 @@
 package io.quorate.server.zookeeper.fourletter;
 
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.server.request.ServerView;

@@ -1,11 +1,11 @@
 package io.quorate.server.zookeeper.fourletter;
 
-import io.quorate.data.ServerStatus;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.ServerStatus;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.ServerLine;
+import io.quorate.server.request.MessageCounts;
 import io.quorate.server.request.ServerView;
-import io.quorate.server.request.Traffic;
 import io.quorate.server.transport.client.ServerInfo;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -185,7 +185,7 @@ final class CommandAnswer implements Answer {
   }
 
   private void connection(ServerView server, ServerView.ConnectionInfo connection, boolean full) {
-    Traffic traffic = connection.traffic();
+    MessageCounts traffic = connection.traffic();
     json.object().put("remote_socket_address", connection.remoteAddress().replaceFirst("^/", ""));
     json.put("interest_ops", 1).put("outstanding_requests", connection.waiting());
     json.put("packets_received", traffic.received()).put("packets_sent", traffic.sent());

@@ -1,11 +1,11 @@
 package io.quorate.server.zookeeper.fourletter;
 
-import io.quorate.data.ReadOp;
-import io.quorate.data.WriteOp;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.message.ClientMessage;
+import io.quorate.server.request.MessageCounts;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.request.ServerView.ConnectionInfo;
-import io.quorate.server.request.Traffic;
 import java.util.List;
 import java.util.Map;
 
@@ -71,20 +71,20 @@ final class ConnectionTexts implements Answer {
     text.append(")\n");
   }
 
-  static String lastOperation(Traffic traffic) {
+  static String lastOperation(MessageCounts traffic) {
     Class<?> operation = traffic.lastOperation();
     return operation == null ? "NA" : OPERATIONS.getOrDefault(operation, "NA");
   }
 
   private static void traffic(ConnectionInfo connection, StringBuilder text) {
-    Traffic traffic = connection.traffic();
+    MessageCounts traffic = connection.traffic();
     text.append(' ').append(connection.remoteAddress()).append("[1](queued=");
     text.append(connection.waiting()).append(",recved=").append(traffic.received());
     text.append(",sent=").append(traffic.sent());
   }
 
   private static void session(ServerView server, ConnectionInfo connection, StringBuilder text) {
-    Traffic traffic = connection.traffic();
+    MessageCounts traffic = connection.traffic();
     Latency latency = new Latency(traffic);
     text.append(",sid=0x").append(Long.toHexString(connection.sessionId()));
     text.append(",lop=").append(lastOperation(traffic));

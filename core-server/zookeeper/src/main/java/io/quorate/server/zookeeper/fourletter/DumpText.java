@@ -1,6 +1,6 @@
 package io.quorate.server.zookeeper.fourletter;
 
-import io.quorate.data.OpResult;
+import io.quorate.data.internal.OpResult;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.session.SessionInfo;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.quorate.server.zookeeper.fourletter;
 
-import io.quorate.server.request.Traffic;
+import io.quorate.server.request.MessageCounts;
 
 /** The latency of answers in milliseconds, as ZooKeeper prints it. */
-record Latency(Traffic traffic) {
+record Latency(MessageCounts traffic) {
   private static final long NANOS_PER_MILLI = 1_000_000L;
   private static final double DECIMALS = 1e4;
 

@@ -1,8 +1,8 @@
 package io.quorate.server.zookeeper.fourletter;
 
-import io.quorate.data.ServerStatus;
+import io.quorate.data.internal.ServerStatus;
+import io.quorate.server.request.MessageCounts;
 import io.quorate.server.request.ServerView;
-import io.quorate.server.request.Traffic;
 import io.quorate.server.transport.client.ServerInfo;
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
@@ -43,7 +43,7 @@ final class ServerTexts {
   /** Writes the end of {@code srvr} and {@code stat}. */
   void figures(ServerView server, StringBuilder text) {
     ServerStatus status = server.status();
-    Traffic traffic = server.traffic();
+    MessageCounts traffic = server.traffic();
     Latency latency = new Latency(traffic);
     text.append("Latency min/avg/max: ").append(latency.min()).append('/');
     text.append(latency.mean()).append('/').append(latency.max()).append('\n');
@@ -89,7 +89,7 @@ final class ServerTexts {
   Map<String, Object> monitor(ServerView server, Map<String, Object> measured) {
     Map<String, Object> figures = new LinkedHashMap<>();
     ServerStatus status = server.status();
-    Traffic traffic = server.traffic();
+    MessageCounts traffic = server.traffic();
     Latency latency = new Latency(traffic);
     String mode = mode(server, status);
     figures.put("version", version(info));

@@ -1,6 +1,6 @@
 package io.quorate.server.zookeeper.migration;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.backup.ServerHistory;
 import io.quorate.server.backup.Survivors;
 import io.quorate.server.base.Progress;

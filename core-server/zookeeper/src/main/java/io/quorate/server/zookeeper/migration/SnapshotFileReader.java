@@ -1,7 +1,7 @@
 package io.quorate.server.zookeeper.migration;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.Progress;
 import io.quorate.server.storage.file.MeteredInput;
 import java.io.BufferedInputStream;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;

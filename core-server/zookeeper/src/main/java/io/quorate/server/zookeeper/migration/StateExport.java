@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
-import io.quorate.data.Mirror;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.request.SecretHash;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateView;

@@ -1,11 +1,11 @@
 package io.quorate.server.zookeeper.migration;
 
 import io.quorate.data.Acl;
-import io.quorate.data.DataLimits;
 import io.quorate.data.Identity;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.config.ServerList;
 import io.quorate.server.request.SecretHash;
 import io.quorate.server.session.SessionImage;

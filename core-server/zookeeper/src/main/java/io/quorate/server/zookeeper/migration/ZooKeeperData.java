@@ -2,7 +2,7 @@ package io.quorate.server.zookeeper.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.Progress;
 import io.quorate.server.zookeeper.migration.ZooKeeperFiles.Numbered;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.quorate.server.zookeeper.protocol;
 
-import io.quorate.data.WatchEvent;
+import io.quorate.data.internal.WatchEvent;
 
 /**
  * Encodes replies and notifications.

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.data.Identity;
-import io.quorate.data.OpResult;
-import io.quorate.data.ReadOp;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.base.Progress;
 import io.quorate.server.embedded.EmbeddedEnsemble;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
-import io.quorate.data.WatchEvent;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.WatchEvent;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -1,7 +1,7 @@
 package io.quorate.recipes.internal.disk;
 
-import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.internal.ClientSpi;
 import io.quorate.recipes.internal.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;

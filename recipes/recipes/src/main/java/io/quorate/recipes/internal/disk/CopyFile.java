@@ -2,8 +2,8 @@ package io.quorate.recipes.internal.disk;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.client.ClientSpi;
 import io.quorate.client.UnavailableException;
+import io.quorate.client.internal.ClientSpi;
 import io.quorate.recipes.internal.Futures;
 import java.io.FileOutputStream;
 import java.io.IOException;

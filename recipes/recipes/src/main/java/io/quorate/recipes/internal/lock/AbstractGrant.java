@@ -30,11 +30,16 @@ public abstract class AbstractGrant implements Grant {
   /** The end of the {@link MinimumHold}; null if there is none. */
   volatile @Nullable Deadline keptUntil;
 
-  /** The thread that works under this grant, if any. Set by {@link RunningWork}. */
-  volatile @Nullable Thread worker;
+  /**
+   * The application's work under a grant.
+   *
+   * @param thread the thread that does the work, if there is one
+   * @param stop asks work that can move between threads to stop; null without such work
+   */
+  public record Work(@Nullable Thread thread, @Nullable Runnable stop) {}
 
-  /** Asks work that can move between threads to stop; null without such work. */
-  volatile @Nullable Runnable stopWork;
+  /** Changed only under the monitor of the {@link GrantRegistry}. */
+  private volatile Work work = new Work(null, null);
 
   private final String path;
   private final long token;
@@ -73,13 +78,13 @@ public abstract class AbstractGrant implements Grant {
   /**
    * Counts this grant in the meters until it ends.
    *
-   * @param listed whether it is also among the {@link HeldGrants}
+   * @param listed whether it is also in the {@link GrantRegistry}
    */
   final void track(boolean listed) {
     metered = true;
     closeAtEnd(meters.held());
     if (listed) {
-      closeAtEnd(HeldGrants.of(client).add(this));
+      closeAtEnd(GrantRegistry.of(client).add(this));
     }
   }
 
@@ -156,6 +161,14 @@ public abstract class AbstractGrant implements Grant {
     if (observed != null) {
       observed.end();
     }
+  }
+
+  public final Work work() {
+    return work;
+  }
+
+  public final void assign(@Nullable Thread thread, @Nullable Runnable stop) {
+    work = new Work(thread, stop);
   }
 
   /** Returns the znode whose end is the end of the grant. */

@@ -7,7 +7,7 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
@@ -69,14 +69,14 @@ public final class AcquireRequest {
     return this;
   }
 
-  /** Keeps the grant out of the {@link HeldGrants}, because only the recipe itself uses it. */
+  /** Keeps the grant out of the {@link GrantRegistry}, because only the recipe itself uses it. */
   public AcquireRequest unlisted() {
     this.listed = false;
     return this;
   }
 
   /** Returns the queue at the zxid of an event; null if the event does not carry all of it. */
-  @Nullable Listing listingIn(ZnodeEvent event) {
+  @Nullable QueueListing listingIn(ZnodeEvent event) {
     List<String> names = event.names();
     boolean isDeleted = event.type() == ZnodeEvent.Type.DELETED;
     if (names == null
@@ -84,7 +84,7 @@ public final class AcquireRequest {
         || (directoryData != null && event.znode() == null)) {
       return null;
     }
-    return new Listing(names, directoryData == null ? null : event.znode(), true);
+    return new QueueListing(names, directoryData == null ? null : event.znode(), true);
   }
 
   /**

@@ -11,7 +11,7 @@ import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import java.time.Duration;
@@ -174,7 +174,7 @@ final class Acquisition {
     if (page.more()) {
       read(mine);
     } else {
-      decide(mine, new Listing(page.names(), directory, true));
+      decide(mine, new QueueListing(page.names(), directory, true));
     }
   }
 
@@ -188,7 +188,7 @@ final class Acquisition {
 
   // ---- 2. decide --------------------------------------------------------------------------------
 
-  private void decide(Place mine, Listing listing) {
+  private void decide(Place mine, QueueListing listing) {
     if (!RequestNames.isComplete(mine.znode.name(), listing.names())) {
       requeue();
       return;
@@ -251,7 +251,7 @@ final class Acquisition {
     if (mine != place) {
       return;
     }
-    Listing listing = request.listingIn(event);
+    QueueListing listing = request.listingIn(event);
     if (mine.deciding) {
       mine.changed = true;
     } else if (listing != null && wait.equals(mine.waitsFor)) {
@@ -266,12 +266,12 @@ final class Acquisition {
     // The directory is read after the names. Requests that have left since only make the decision
     // more careful.
     CompletableFuture<List<String>> names = Futures.names(untimed.childrenAsync(request.directory));
-    CompletableFuture<Listing> listing =
+    CompletableFuture<QueueListing> listing =
         request.directoryData == null
-            ? names.thenApply(read -> new Listing(read, null, false))
+            ? names.thenApply(read -> new QueueListing(read, null, false))
             : names.thenCombine(
                 Futures.orIfGone(untimed.getAsync(request.directory), null),
-                (read, znode) -> new Listing(znode == null ? List.of() : read, znode, false));
+                (read, znode) -> new QueueListing(znode == null ? List.of() : read, znode, false));
     after(mine, listing, read -> decide(mine, read));
   }
 

@@ -2,8 +2,8 @@ package io.quorate.recipes.internal.lock;
 
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a lock, permits or a leadership away from one holder. The futures fail with a {@link
- * Holding.RefusedException} if that holder has left.
+ * GrantedRequest.RefusedException} if that holder has left.
  */
 public record Break(QuorateClient client, String path) {
   /**
@@ -30,7 +30,7 @@ public record Break(QuorateClient client, String path) {
    *
    * @return how long the next holder waits, which is the session timeout of this one
    */
-  public CompletableFuture<Duration> safely(Holding holding) {
+  public CompletableFuture<Duration> safely(GrantedRequest holding) {
     if (!holding.listens()) {
       return holding.refuse(
           "would not notice a break. Stop its process, and the lock is free when its session"
@@ -42,7 +42,7 @@ public record Break(QuorateClient client, String path) {
             .thenCompose(lifetime -> replace(holding, lifetime.sessionTimeout())));
   }
 
-  private CompletableFuture<Duration> replace(Holding holding, Duration timeout) {
+  private CompletableFuture<Duration> replace(GrantedRequest holding, Duration timeout) {
     Ephemeral request = holding.request();
     List<Op> ops = request.deletion();
     ops.addAll(Placeholder.BROKEN.create(request, null, timeout.plus(TIME_TO_COMMIT)));
@@ -68,13 +68,13 @@ public record Break(QuorateClient client, String path) {
    *
    * @param holding null to delete only the placeholders of former holders
    */
-  public CompletableFuture<?> unsafely(@Nullable Holding holding) {
+  public CompletableFuture<?> unsafely(@Nullable GrantedRequest holding) {
     return unlessChanged(
         RemoteTree.read(client, tree -> deletions(tree, holding))
             .thenCompose(
                 ops -> {
                   if (ops.isEmpty()) {
-                    throw new Holding.RefusedException(
+                    throw new GrantedRequest.RefusedException(
                         path
                             + " does not wait for a former holder. To remove a present holder, pass"
                             + " its token.");
@@ -87,7 +87,7 @@ public record Break(QuorateClient client, String path) {
                 }));
   }
 
-  private List<Op> deletions(ZnodeReader tree, @Nullable Holding holding) {
+  private List<Op> deletions(ZnodeReader tree, @Nullable GrantedRequest holding) {
     LockQueue queue = LockQueue.inspect(tree, path);
     List<Op> ops = new ArrayList<>();
     List<String> names = new ArrayList<>();
@@ -116,7 +116,7 @@ public record Break(QuorateClient client, String path) {
         failure ->
             CompletableFuture.failedFuture(
                 Futures.isGone(Futures.unwrap(failure))
-                    ? new Holding.RefusedException(
+                    ? new GrantedRequest.RefusedException(
                         "The holders of " + path + " have just changed. Look at them again.")
                     : failure));
   }

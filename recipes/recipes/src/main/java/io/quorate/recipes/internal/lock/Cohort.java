@@ -136,7 +136,7 @@ final class Cohort extends LocalQueue<LockOptions, TurnGrant> {
     return turn == null
         ? readHolder(LockQueue.Group.LOCKS, request == null ? null : request.acquisition)
         : CompletableFuture.completedFuture(
-            "held by client '" + client.clientName() + "'" + Holders.THIS_CLIENT);
+            "held by client '" + client.clientName() + "'" + QueueInspector.THIS_CLIENT);
   }
 
   /** The request of the whole cohort, with the options of its first waiter. */

@@ -2,7 +2,7 @@ package io.quorate.recipes.internal.lock;
 
 import io.quorate.client.Created;
 import io.quorate.client.Op;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
 

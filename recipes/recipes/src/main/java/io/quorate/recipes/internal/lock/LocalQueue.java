@@ -221,7 +221,7 @@ abstract class LocalQueue<R, G extends AbstractGrant> {
   final CompletableFuture<String> readHolder(LockQueue.Group group, @Nullable Acquisition request) {
     if (explanation.isDone()) {
       explanation =
-          new Holders(client.withRequestTimeout(TIME_TO_EXPLAIN), path, group)
+          new QueueInspector(client.withRequestTimeout(TIME_TO_EXPLAIN), path, group)
               .explain(request == null ? List.of() : request.entriesAhead());
     }
     return explanation;

@@ -2,7 +2,7 @@ package io.quorate.recipes.internal.lock;
 
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.RemoteTree;
 import java.time.Duration;
 import java.util.HashSet;
@@ -38,7 +38,7 @@ public final class LockPolicy implements QueuePolicy {
   }
 
   @Override
-  public CompletableFuture<Decision> decide(Listing listing, Ephemeral own) {
+  public CompletableFuture<Decision> decide(QueueListing listing, Ephemeral own) {
     if (!own.equals(znode)) {
       // A new request can meet a new directory, in which the names mean other znodes.
       znode = own;

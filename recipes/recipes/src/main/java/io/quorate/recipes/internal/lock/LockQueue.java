@@ -2,8 +2,8 @@ package io.quorate.recipes.internal.lock;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.RemoteTree;
 import java.time.Duration;

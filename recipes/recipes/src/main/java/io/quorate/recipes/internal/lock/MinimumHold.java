@@ -33,7 +33,7 @@ public final class MinimumHold {
   }
 
   /** Keeps a held grant for a minimum time from now, unless its present minimum ends later. */
-  static CompletableFuture<?> extend(AbstractGrant grant, Duration minimum) {
+  public static CompletableFuture<?> extend(AbstractGrant grant, Duration minimum) {
     Deadline kept = grant.keptUntil;
     if (minimum.compareTo(kept == null ? Duration.ZERO : kept.remaining()) <= 0) {
       return CompletableFuture.completedFuture(true);

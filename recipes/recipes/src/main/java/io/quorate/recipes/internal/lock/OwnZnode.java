@@ -2,7 +2,6 @@ package io.quorate.recipes.internal.lock;
 
 import io.github.resilience4j.retry.Retry;
 import io.quorate.client.ClientClosedException;
-import io.quorate.client.ClientSpi;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.Deadline;
 import io.quorate.client.MultiResult;
@@ -10,6 +9,7 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.ZnodeEvent;
+import io.quorate.client.internal.ClientSpi;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Retries;

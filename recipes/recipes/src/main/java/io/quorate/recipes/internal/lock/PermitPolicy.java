@@ -20,11 +20,11 @@ import java.util.concurrent.CompletableFuture;
  */
 public record PermitPolicy(String directory, int permits, int expected) implements QueuePolicy {
   @Override
-  public CompletableFuture<Decision> decide(Listing listing, Ephemeral own) {
+  public CompletableFuture<Decision> decide(QueueListing listing, Ephemeral own) {
     return CompletableFuture.completedFuture(decide(listing, own.name()));
   }
 
-  private Decision decide(Listing listing, String name) {
+  private Decision decide(QueueListing listing, String name) {
     Znode znode = listing.directory();
     StoredLimit stored = znode == null ? null : StoredLimit.parse(znode.data());
     if (znode == null || stored == null || (expected != 0 && stored.limit() != expected)) {

@@ -3,7 +3,7 @@ package io.quorate.recipes.internal.lock;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Futures;
 import java.time.Duration;
 import java.util.List;

@@ -15,7 +15,7 @@ public interface QueuePolicy {
    *
    * @param listing contains the own request and its aliases
    */
-  CompletableFuture<Decision> decide(Listing listing, Ephemeral own);
+  CompletableFuture<Decision> decide(QueueListing listing, Ephemeral own);
 
   /**
    * Checks whether the last decision to wait is still right, now that its watch is set.

@@ -2,8 +2,8 @@ package io.quorate.recipes.internal.lock;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.internal.ClientSpi;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;

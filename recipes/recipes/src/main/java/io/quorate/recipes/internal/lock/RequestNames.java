@@ -1,6 +1,6 @@
 package io.quorate.recipes.internal.lock;
 
-import io.quorate.data.ZnodePath;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.RecipePaths;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package io.quorate.recipes.internal.lock;
 
-import io.quorate.client.ClientSpi;
 import io.quorate.client.Subscription;
+import io.quorate.client.internal.ClientSpi;
 import java.time.Duration;
 
 /**

@@ -8,8 +8,8 @@ import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLoss;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ZnodePath;
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.internal.Futures;
@@ -253,7 +253,7 @@ public final class ZnodeGrant extends AbstractGrant {
     ZnodeGrant grant = new ZnodeGrant(client, path(), there, token, holdUntil, atRelease, meters);
     grant.presence.limitSafeTime(presence.safeUntil(), grant::onUnconfirmed);
     grant.begin();
-    RunningWork.of(client).continueUnder(grant, this, thread);
+    GrantRegistry.of(client).continueUnder(grant, this, thread);
     if (!end()) {
       // It was released or lost in the meantime, which did not delete the new znode.
       grant.close();

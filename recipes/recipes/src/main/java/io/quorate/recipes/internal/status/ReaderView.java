@@ -1,6 +1,6 @@
 package io.quorate.recipes.internal.status;
 
-import io.quorate.data.Zxid;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.config.ReaderStatus;
 import java.util.List;
 import java.util.Map;

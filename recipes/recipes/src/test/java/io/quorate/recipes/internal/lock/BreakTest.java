@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
-import io.quorate.client.ClientSpi;
 import io.quorate.client.Deadline;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.OverloadedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.WatchListener;
+import io.quorate.client.internal.ClientSpi;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
@@ -40,9 +40,9 @@ class BreakTest extends EnsembleFixture {
     return get(new Break(operator, grant.path()).safely(seen(operator, grant)));
   }
 
-  private static Holding seen(QuorateClient operator, Grant grant) {
+  private static GrantedRequest seen(QuorateClient operator, Grant grant) {
     get(operator.syncAsync());
-    return get(Holding.withToken(operator, grant.path(), grant.fencingToken()));
+    return get(GrantedRequest.withToken(operator, grant.path(), grant.fencingToken()));
   }
 
   private Acquirable<? extends Grant> lock(QuorateClient client, String kind) {
@@ -77,7 +77,7 @@ class BreakTest extends EnsembleFixture {
     try (Subscription frozen = ensemble.freeze(holder)) {
       for (Grant grant : grants) {
         assertThat(breakSafely(operator, grant)).isEqualTo(STEADY_SESSION);
-        assertThat(get(Holding.all(operator, grant.path()))).isEmpty();
+        assertThat(get(GrantedRequest.all(operator, grant.path()))).isEmpty();
         assertThatThrownBy(() -> operator.multi(grant.guard()))
             .isInstanceOf(GrantLostException.class);
       }
@@ -124,7 +124,8 @@ class BreakTest extends EnsembleFixture {
     assertThat(get(loss).reason()).contains("not confirmed");
     assertThat(reader.isHeld()).isFalse();
     assertThat(watching.isHeld()).isTrue();
-    await("the removal of the reader", () -> get(Holding.all(other, reader.path())).isEmpty());
+    await(
+        "the removal of the reader", () -> get(GrantedRequest.all(other, reader.path())).isEmpty());
   }
 
   @Test
@@ -177,7 +178,7 @@ class BreakTest extends EnsembleFixture {
     QuorateClient client = client("app");
     client.create("/reused", null);
     Grant first = Quorate.on(client).lock("/reused").acquire(LONG);
-    Holding seen = seen(client, first);
+    GrantedRequest seen = seen(client, first);
     first.close();
     client.delete("/reused");
     Grant second = Quorate.on(client).lock("/reused").acquire(LONG);
@@ -188,8 +189,8 @@ class BreakTest extends EnsembleFixture {
             action.safely(seen),
             action.unsafely(seen),
             action.unsafely(null),
-            Holding.withToken(client, "/reused", first.fencingToken()))) {
-      assertThatThrownBy(() -> get(late)).isInstanceOf(Holding.RefusedException.class);
+            GrantedRequest.withToken(client, "/reused", first.fencingToken()))) {
+      assertThatThrownBy(() -> get(late)).isInstanceOf(GrantedRequest.RefusedException.class);
     }
     get(seen.recall(client));
 
@@ -204,7 +205,7 @@ class BreakTest extends EnsembleFixture {
     Break action = new Break(client, "/foreign");
     for (String label : List.of("_c_" + new UUID(1, 2) + "-lock-", "0af1__lock__", "lock-", "x-")) {
       client.create("/foreign/" + label, null, CreateMode.EPHEMERAL_SEQUENTIAL);
-      Holding holder = get(Holding.all(client, "/foreign")).get(0);
+      GrantedRequest holder = get(GrantedRequest.all(client, "/foreign")).get(0);
 
       assertThatThrownBy(() -> get(action.safely(holder))).hasMessageContaining("Stop its process");
       get(action.unsafely(holder));

@@ -3,10 +3,10 @@ package io.quorate.recipes.internal.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.client.ClientSpi;
 import io.quorate.client.Deadline;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLoss;
+import io.quorate.client.internal.ClientSpi;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;

@@ -1,0 +1,484 @@
+package io.quorate.data.internal;
+
+import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
+import io.quorate.data.ErrorCode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operation that changes the tree, or a condition or read that belongs to such a change. It
+ * travels unchanged from the caller through the log to the state machine.
+ *
+ * <p>This is the only description of an operation for all other classes. The page {@code
+ * docs/add-an-operation.md} shows the steps to add one.
+ *
+ * <p>The records do not check their paths. The state machine answers {@link
+ * ErrorCode#BAD_ARGUMENTS} if a path is invalid (see {@link ZnodePath}).
+ */
+public sealed interface WriteOp {
+  /** What grows when an operation succeeds. A full server refuses such operations. */
+  enum Growth {
+    /** Nothing that a full server must refuse. */
+    NOTHING,
+    /** The log, but not the state. */
+    LOG,
+    /** The log, and possibly the state in memory. */
+    STATE
+  }
+
+  /** The properties that all operations of one kind have in common. */
+  enum Kind {
+    /** The kind of {@link Create}. */
+    CREATE(1, "create", Acl.CREATE, Growth.STATE),
+    /** The kind of {@link Delete}. */
+    DELETE(2, "delete", Acl.DELETE, Growth.NOTHING),
+    /** The kind of {@link SetData}. */
+    SET_DATA(3, "set", Acl.WRITE, Growth.STATE),
+    /** The kind of {@link CheckVersion}. */
+    CHECK_VERSION(4, "check", Acl.READ, Growth.NOTHING),
+    /** The kind of {@link CheckCzxid}. */
+    CHECK_CZXID(5, "check", Acl.READ, Growth.NOTHING),
+    /** The kind of {@link Multi}. */
+    MULTI(6, "multi", 0, Growth.NOTHING),
+    /** The kind of {@link SetAcl}. */
+    SET_ACL(7, "setAcl", Acl.ADMIN, Growth.STATE),
+    /** The kind of {@link SetExpiry}. */
+    SET_EXPIRY(8, "setExpiry", Acl.WRITE, Growth.LOG),
+    /** The kind of {@link Read}. */
+    READ(9, "read", 0, Growth.NOTHING),
+    /** The kind of {@link Release}. */
+    RELEASE(10, "release", 0, Growth.NOTHING),
+    /** The kind of {@link PurgeHistory}. */
+    PURGE_HISTORY(11, "purgeHistory", Acl.ADMIN, Growth.NOTHING);
+
+    private final int wireNumber;
+    private final String title;
+    private final int permission;
+    private final Growth growth;
+
+    Kind(int wireNumber, String title, int permission, Growth growth) {
+      this.wireNumber = wireNumber;
+      this.title = title;
+      this.permission = permission;
+      this.growth = growth;
+    }
+
+    /** {@return the number in the log} Numbers are never reused. */
+    public int wireNumber() {
+      return wireNumber;
+    }
+
+    /** {@return the name in messages and metrics} */
+    public String title() {
+      return title;
+    }
+
+    /**
+     * {@return the permission that the caller needs: on the parent for create and delete, otherwise
+     * on the znode} It is 0 for multis, releases and reads, because their parts have their own.
+     */
+    public int permission() {
+      return permission;
+    }
+
+    /** {@return what grows} For a multi, the values of its operations count instead. */
+    public Growth growth() {
+      return growth;
+    }
+
+    /**
+     * {@return the kind with that number}
+     *
+     * @param number the number in the log
+     * @throws IllegalArgumentException if there is none
+     */
+    public static Kind ofWireNumber(int number) {
+      return WireNumbers.find(values(), Kind::wireNumber, number, "unknown operation kind");
+    }
+  }
+
+  /** An expected version that matches every version. */
+  int ANY_VERSION = -1;
+
+  /** {@return the kind of this operation} */
+  Kind kind();
+
+  /** {@return the path of the znode; the root for a multi} */
+  String path();
+
+  /** {@return the operations of a multi, otherwise this operation alone} */
+  default List<WriteOp> ops() {
+    return List.of(this);
+  }
+
+  /** {@return the name of the operation in messages} */
+  default String title() {
+    return kind().title();
+  }
+
+  /** {@return the data to store; null if there is none} */
+  default byte @Nullable [] data() {
+    return null;
+  }
+
+  /** {@return the access control list to store; empty if there is none} */
+  default List<Acl> acl() {
+    return List.of();
+  }
+
+  /** {@return how many missing parents the operation may create} */
+  default int parents() {
+    return 0;
+  }
+
+  /** {@return the largest size of the operation in a message, in bytes} */
+  default long bytes() {
+    byte[] data = data();
+    long bytes = ReadOp.FIXED_BYTES + Utf8Size.of(path()) + (data == null ? 0 : data.length);
+    for (Acl entry : acl()) {
+      bytes += Utf8Size.of(entry);
+    }
+    return bytes;
+  }
+
+  private static String lengthOf(byte @Nullable [] data) {
+    return data == null ? "null" : data.length + " bytes";
+  }
+
+  /**
+   * Creates a znode.
+   *
+   * @param path the full path; for sequential modes the prefix, which may end in {@code /}
+   * @param data the data, or null
+   * @param mode the kind of the znode
+   * @param acl the access control list, with at least one entry; empty if it is inherited
+   * @param ttlMillis the time to live since the last change of the data; 0 for modes without one
+   * @param expireAfterMillis the log time until the expiry, see {@link SetExpiry}; 0 for none
+   * @param inheritsAcl whether the znode gets the list that its parent has at that moment
+   * @param parents how many missing parents to create as containers, which inherit their lists
+   */
+  record Create(
+      String path,
+      byte @Nullable [] data,
+      CreateMode mode,
+      List<Acl> acl,
+      long ttlMillis,
+      long expireAfterMillis,
+      boolean inheritsAcl,
+      int parents)
+      implements WriteOp {
+    /** The largest number of parents that one operation creates. */
+    public static final int PARENTS_MAX = 16;
+
+    /** A longer path gets no parents, because each parent costs a walk along the path. */
+    public static final int PARENTS_PATH_CHARS_MAX = 2 << 10;
+
+    /**
+     * Lowers the number of parents to the limits.
+     *
+     * @param path the full path; for sequential modes the prefix, which may end in {@code /}
+     * @param data the data, or null
+     * @param mode the kind of the znode
+     * @param acl the access control list, with at least one entry; empty if it is inherited
+     * @param ttlMillis the time to live since the last change of the data; 0 for modes without one
+     * @param expireAfterMillis the log time until the expiry, see {@link SetExpiry}; 0 for none
+     * @param inheritsAcl whether the znode gets the list that its parent has at that moment
+     * @param parents how many missing parents to create as containers
+     */
+    public Create(
+        String path,
+        byte @Nullable [] data,
+        CreateMode mode,
+        List<Acl> acl,
+        long ttlMillis,
+        long expireAfterMillis,
+        boolean inheritsAcl,
+        int parents) {
+      // Not compact, because JDK 17 would drop the annotation of the data.
+      this.path = path;
+      this.data = data;
+      this.mode = mode;
+      this.acl = acl;
+      this.ttlMillis = ttlMillis;
+      this.expireAfterMillis = expireAfterMillis;
+      this.inheritsAcl = inheritsAcl;
+      this.parents =
+          path.length() > PARENTS_PATH_CHARS_MAX ? 0 : Math.max(0, Math.min(parents, PARENTS_MAX));
+    }
+
+    /**
+     * Creates a znode with its own access control list.
+     *
+     * @param path the full path; for sequential modes the prefix, which may end in {@code /}
+     * @param data the data, or null
+     * @param mode the kind of the znode
+     * @param acl the access control list, with at least one entry
+     * @param ttlMillis the time to live since the last change of the data; 0 for modes without one
+     * @param expireAfterMillis the log time until the expiry, see {@link SetExpiry}; 0 for none
+     */
+    public Create(
+        String path,
+        byte @Nullable [] data,
+        CreateMode mode,
+        List<Acl> acl,
+        long ttlMillis,
+        long expireAfterMillis) {
+      this(path, data, mode, acl, ttlMillis, expireAfterMillis, false, 0);
+    }
+
+    /**
+     * Creates a znode without expiry that inherits the access control list of its parent.
+     *
+     * @param path the full path; for sequential modes the prefix, which may end in {@code /}
+     * @param data the data, or null
+     * @param mode the kind of the znode
+     */
+    public Create(String path, byte @Nullable [] data, CreateMode mode) {
+      this(path, data, mode, List.of(), 0, 0, true, 0);
+    }
+
+    /**
+     * {@return a copy that also creates missing parents}
+     *
+     * @param count the largest number of parents to create
+     */
+    public Create withParents(int count) {
+      return new Create(path, data, mode, acl, ttlMillis, expireAfterMillis, inheritsAcl, count);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.CREATE;
+    }
+
+    /** Shows the length of the data instead of its content. */
+    @Override
+    public String toString() {
+      return "Create[path=%s, data=%s, mode=%s, acl=%s, ttlMillis=%d, expireAfterMillis=%d%s]"
+          .formatted(
+              path,
+              lengthOf(data),
+              mode,
+              inheritsAcl ? "inherited" : acl,
+              ttlMillis,
+              expireAfterMillis,
+              parents == 0 ? "" : ", parents=" + parents);
+    }
+  }
+
+  /**
+   * Deletes a znode without children, if its version matches.
+   *
+   * @param path the path of the znode
+   * @param expectedVersion {@link #ANY_VERSION} matches every version
+   */
+  record Delete(String path, int expectedVersion) implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.DELETE;
+    }
+  }
+
+  /**
+   * Replaces the data of a znode, if its version matches.
+   *
+   * @param path the path of the znode
+   * @param data the data, or null
+   * @param expectedVersion {@link #ANY_VERSION} matches every version
+   */
+  record SetData(String path, byte @Nullable [] data, int expectedVersion) implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.SET_DATA;
+    }
+
+    /** Shows the length of the data instead of its content. */
+    @Override
+    public String toString() {
+      return "SetData[path=%s, data=%s, expectedVersion=%d]"
+          .formatted(path, lengthOf(data), expectedVersion);
+    }
+  }
+
+  /**
+   * Fails unless the znode exists and has that version. Changes nothing.
+   *
+   * @param path the path of the znode
+   * @param expectedVersion {@link #ANY_VERSION} matches every version
+   */
+  record CheckVersion(String path, int expectedVersion) implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.CHECK_VERSION;
+    }
+  }
+
+  /**
+   * Fails unless the znode exists and was created at {@code expectedCzxid}. Changes nothing. This
+   * operation guards every grant.
+   *
+   * @param path the path of the znode
+   * @param expectedCzxid the expected zxid of the creation
+   */
+  record CheckCzxid(String path, long expectedCzxid) implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.CHECK_CZXID;
+    }
+  }
+
+  /**
+   * Replaces the access control list, if its version matches. Fires no watch and changes nothing
+   * else.
+   *
+   * @param path the path of the znode
+   * @param acl the new list
+   * @param expectedAversion {@link #ANY_VERSION} matches every version
+   */
+  record SetAcl(String path, List<Acl> acl, int expectedAversion) implements WriteOp {
+    /**
+     * Copies the list.
+     *
+     * @param path the path of the znode
+     * @param acl the new list
+     * @param expectedAversion {@link #ANY_VERSION} matches every version
+     */
+    public SetAcl {
+      acl = List.copyOf(acl);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.SET_ACL;
+    }
+  }
+
+  /**
+   * Sets or renews the expiry of a znode. The ensemble deletes the znode when {@code
+   * expireAfterMillis} of log time have passed since this entry, as soon as it has no children.
+   * Fires no watch and changes neither version nor mzxid.
+   *
+   * <p>A new or earlier expiry is a deletion, so it also needs {@link Acl#DELETE} on the parent.
+   *
+   * @param path the path of the znode
+   * @param expireAfterMillis 0 removes the expiry
+   */
+  record SetExpiry(String path, long expireAfterMillis) implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.SET_EXPIRY;
+    }
+  }
+
+  /**
+   * Records the changes of its multi at and below a path as a release. It must be the first
+   * operation, and the multi must change a znode there.
+   *
+   * @param path a value, or a folder of values
+   * @param message the reason for the change; may be empty
+   * @param commit the commit in a version control system; may be empty
+   * @param after the multi fails if the path has a change with a higher number; -1 for no condition
+   * @param restores the number whose values the multi restores, or -1. A restored value that was
+   *     deleted gets its former access control list
+   * @param forced whether the release ignores policies. The history and the audit log show this
+   */
+  record Release(
+      String path, String message, String commit, long after, long restores, boolean forced)
+      implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.RELEASE;
+    }
+
+    /** {@return the size of the message and the commit, in bytes} */
+    public long textBytes() {
+      return Utf8Size.of(message) + Utf8Size.of(commit);
+    }
+
+    @Override
+    public long bytes() {
+      return WriteOp.super.bytes() + textBytes();
+    }
+  }
+
+  /**
+   * Erases the old data of a value. The authors and messages stay.
+   *
+   * @param path the path of the value, which may be deleted
+   */
+  record PurgeHistory(String path) implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.PURGE_HISTORY;
+    }
+  }
+
+  /**
+   * A read as one operation of a multi. It sees the changes of the operations before it, and if it
+   * fails, the multi fails. Only allowed in a multi.
+   *
+   * @param op the read
+   */
+  record Read(ReadOp op) implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.READ;
+    }
+
+    @Override
+    public String path() {
+      return op.path();
+    }
+
+    @Override
+    public String title() {
+      return op.title();
+    }
+
+    @Override
+    public long bytes() {
+      return op.bytes();
+    }
+  }
+
+  /**
+   * Applies all operations at one zxid, or none. Not empty, and without another multi.
+   *
+   * @param ops the operations, in order
+   */
+  record Multi(List<WriteOp> ops) implements WriteOp {
+    /**
+     * Checks and copies the list.
+     *
+     * @param ops the operations, in order
+     * @throws IllegalArgumentException if it is empty or contains a multi
+     */
+    public Multi {
+      ops = List.copyOf(ops);
+      if (ops.isEmpty()) {
+        throw new IllegalArgumentException("a multi needs at least one operation");
+      }
+      for (WriteOp op : ops) {
+        if (op instanceof Multi) {
+          throw new IllegalArgumentException("a multi cannot contain another multi");
+        }
+      }
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.MULTI;
+    }
+
+    @Override
+    public String path() {
+      return ZnodePath.ROOT;
+    }
+
+    @Override
+    public long bytes() {
+      return ops.stream().mapToLong(WriteOp::bytes).sum();
+    }
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * Replaces a running ZooKeeper ensemble. {@link io.quorate.server.cli.standby.Standby} has the
- * steps, and ADR 0050 the reasons.
- */
-@NullMarked
-package io.quorate.server.cli.standby;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,32 @@
+package io.quorate.server.http;
+
+import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Stages;
+import io.quorate.recipes.internal.status.ReaderView;
+import io.quorate.recipes.internal.status.RolloutView;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The readers, the running rollouts and the policy of a path, as the client gets them. */
+record ConfigStatusBody(
+    List<ReaderView> readers, List<RolloutView> rollouts, @Nullable Policy policy) {
+  record Policy(String stages, long observeMillis, boolean approval) {
+    static Policy of(Stages it) {
+      return new Policy(it.text(), it.observation().toMillis(), it.needsApproval());
+    }
+  }
+
+  static CompletableFuture<ConfigStatusBody> read(Releases releases) {
+    var readers = releases.readersAsync();
+    var rollouts = releases.rolloutsAsync();
+    var policy = releases.policyAsync("");
+    return CompletableFuture.allOf(readers, rollouts, policy)
+        .thenApply(
+            done ->
+                new ConfigStatusBody(
+                    readers.join().stream().map(ReaderView::of).toList(),
+                    rollouts.join().stream().map(RolloutView::of).toList(),
+                    policy.join().map(Policy::of).orElse(null)));
+  }
+}

@@ -1,0 +1,250 @@
+package io.quorate.server.http;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.quorate.client.QuorateException;
+import io.quorate.client.Subscription;
+import io.quorate.client.Znode;
+import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.recipes.config.ConfigReader;
+import io.quorate.recipes.config.Verdict;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the calls of a {@link ConfigReader} into tasks that an HTTP client fetches and answers. The
+ * server never answers in its place, so a dead client can neither accept a value nor pass a stage.
+ */
+final class RemoteReader implements ConfigReader.Application {
+  /** The heap for an entry of a map, without the data that the session counts already. */
+  private static final long ENTRY_BYTES = 64;
+
+  /**
+   * @param stored the values to return to; only in a task that applies a candidate
+   */
+  record Task(
+      int id,
+      String kind,
+      @Nullable Map<String, EncodedValue> values,
+      @Nullable Map<String, EncodedValue> stored) {}
+
+  record Polled(long safeForMillis, @Nullable Task task) {}
+
+  private record Pending(
+      String kind, ConfigReader.@Nullable Values values, Consumer<Parameters> onAnswer) {}
+
+  final HostedSessions.Session session;
+  private final List<String> paths;
+  private final boolean validates;
+  private final Duration ttl;
+  private final NavigableMap<Integer, Pending> tasks = new TreeMap<>();
+  private final Set<String> unreadable = new HashSet<>();
+  private int lastTask;
+
+  /** The size of the last valid stored values. The reader keeps them for an undo. */
+  private long validBytes;
+
+  /** How much of that size exceeds the present values. */
+  private long surplusBytes;
+
+  /** Whether the client has accepted stored values, to which it can return. */
+  private boolean canReturn;
+
+  /** Ends the wait of the last poll. */
+  private CompletableFuture<Void> wakeUp = new CompletableFuture<>();
+
+  private Subscription expiry = () -> {};
+
+  /**
+   * @param session must be connected
+   */
+  RemoteReader(HostedSessions.Session session, List<String> paths, boolean validates) {
+    this.session = session;
+    this.paths = paths;
+    this.validates = validates;
+    ttl = session.client.sessionTimeout();
+  }
+
+  void start(boolean checksHealth) {
+    ConfigReader reader = new ConfigReader(session.client, this);
+    Supplier<CompletableFuture<Map<String, String>>> health =
+        () ->
+            send(
+                "health",
+                null,
+                in -> in.has("problem") ? Map.of("health check", in.text("problem")) : Map.of());
+    reader.health(health).remote(checksHealth).follow(paths, paths);
+    Subscription losses = session.client.onSessionLost(loss -> session.close());
+    renew();
+    var unused =
+        session.ended.thenRun(
+            () -> {
+              reader.close();
+              losses.close();
+              expiry.close();
+              wakeUp.complete(null);
+            });
+  }
+
+  @Override
+  public CompletableFuture<Verdict> check(ConfigReader.Values values) {
+    return send(
+        "check",
+        values,
+        in -> {
+          Verdict verdict =
+              switch (in.text("effect")) {
+                case "none" -> Verdict.UNAFFECTED;
+                case "restart" -> Verdict.UNTESTABLE;
+                default -> canReturn ? Verdict.ACCEPTED : Verdict.UNTESTABLE;
+              };
+          return unlessRejected(
+              in,
+              validates
+                  ? verdict.validated(values.proposed())
+                  : verdict.unvalidated(values.proposed()));
+        });
+  }
+
+  @Override
+  public CompletableFuture<Verdict> apply(ConfigReader.Values values) {
+    long bytes = bytesOf(values.stored());
+    holdSurplus(Math.max(0, validBytes - bytes));
+    return send(
+        "apply",
+        values,
+        in -> {
+          canReturn |= !in.has("problem");
+          if (!in.has("problem") && !values.isCandidate()) {
+            validBytes = bytes;
+            holdSurplus(0);
+          }
+          return unlessRejected(in, Verdict.ACCEPTED);
+        });
+  }
+
+  private void holdSurplus(long bytes) {
+    session.hold(bytes - surplusBytes);
+    surplusBytes = bytes;
+  }
+
+  private static Verdict unlessRejected(Parameters in, Verdict verdict) {
+    return in.has("problem")
+        ? Verdict.rejected(in.text("problem"))
+        : verdict.needsRestart(in.list("restartKeys"));
+  }
+
+  @Override
+  public void refused(String path, @Nullable QuorateException refusal) {
+    if (refusal != null && paths.contains(path)) {
+      session.end(ClientFailures.toProblem(refusal));
+    } else if (refusal == null ? unreadable.remove(path) : unreadable.add(path)) {
+      // The reader keeps the path and a message that repeats it.
+      session.hold((refusal == null ? -4 : 4) * (ENTRY_BYTES + path.length()));
+    }
+  }
+
+  private <T> CompletableFuture<T> send(
+      String kind, ConfigReader.@Nullable Values values, Function<Parameters, T> result) {
+    CompletableFuture<T> answered = new CompletableFuture<>();
+    int id = ++lastTask;
+    long bytes = values == null ? 0 : ENTRY_BYTES * values.znodes().size();
+    // A check outlasts a change of the stored values, and keeps their old data in memory.
+    long kept = kind.equals("check") && values != null ? bytes + bytesOf(values.stored()) : bytes;
+    tasks.put(id, new Pending(kind, values, in -> answered.complete(result.apply(in))));
+    session.hold(kept);
+    var unused =
+        answered.whenComplete(
+            (answer, cancelled) -> {
+              tasks.remove(id);
+              session.hold(-kept);
+            });
+    wakeUp.complete(null);
+    return answered;
+  }
+
+  private static long bytesOf(Map<String, Znode> znodes) {
+    return znodes.values().stream().mapToLong(znode -> znode.stat().dataLength()).sum();
+  }
+
+  /** Ignores the answer to a task that is answered already or no longer needed. */
+  boolean answer(Parameters in) {
+    Pending task = tasks.get(in.number("task"));
+    if (task != null) {
+      task.onAnswer().accept(in);
+    }
+    return task != null;
+  }
+
+  private void renew() {
+    expiry.close();
+    expiry = session.queue.after(ttl, session::close);
+  }
+
+  /** Waits for the oldest open task after a number. An earlier poll stops waiting. */
+  CompletableFuture<Polled> poll(ApiRequest request, int after, long waitMillis) {
+    request.requireRecent();
+    renew();
+    wakeUp.complete(null);
+    CompletableFuture<Void> due =
+        tasks.higherKey(after) == null ? new CompletableFuture<>() : completedFuture(null);
+    wakeUp = due;
+    Subscription timer =
+        session.queue.after(
+            Duration.ofMillis(Math.min(waitMillis, ttl.toMillis() / 3)), () -> due.complete(null));
+    return session
+        .queue
+        .nextAfter(due)
+        .thenApply(
+            woken -> {
+              timer.close();
+              if (session.ended.isDone()) {
+                throw session.ended.join();
+              }
+              Map.Entry<Integer, Pending> next = tasks.higherEntry(after);
+              return new Polled(
+                  safeForMillis(request),
+                  next == null ? null : taskOf(next.getKey(), next.getValue()));
+            });
+  }
+
+  /** The session ends if the client is silent, but also if this server loses the others. */
+  long safeForMillis(ApiRequest request) {
+    Duration ofSession = request.age().get().plus(session.client.safeUntil().remaining());
+    return Math.max(0, Math.min(Leases.safeForMillis(ttl.toMillis()), ofSession.toMillis()));
+  }
+
+  private static Task taskOf(int id, Pending task) {
+    ConfigReader.Values values = task.values();
+    return values == null
+        ? new Task(id, task.kind(), null, null)
+        : new Task(
+            id,
+            task.kind(),
+            encode(values.znodes()),
+            values.isCandidate() && task.kind().equals("apply") ? encode(values.stored()) : null);
+  }
+
+  private static Map<String, EncodedValue> encode(Map<String, Znode> znodes) {
+    Map<String, EncodedValue> values = new TreeMap<>();
+    znodes.forEach(
+        (path, znode) -> {
+          if (znode.data() != null
+              && !ConfigZnodes.isFolder(znode.stat(), false)
+              && !ConfigZnodes.isSkipped(path)) {
+            values.put(path, EncodedValue.of(znode.data()));
+          }
+        });
+    return values;
+  }
+}

@@ -1,0 +1,97 @@
+package io.quorate.recipes.config;
+
+import io.quorate.recipes.config.ReaderReport.Answer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A process that reads a changed value, with the proven answers of its readers.
+ *
+ * @param reports the path of each reader's report; empty if the process has gone
+ * @param isTrusted whether it can certainly read a changed value, even if it has not answered
+ */
+record ReaderProcess(
+    long session,
+    String name,
+    String application,
+    Map<String, String> labels,
+    List<String> reports,
+    List<Answer> answers,
+    boolean isTrusted) {
+
+  /** Joins the readers of one session. */
+  ReaderProcess and(ReaderProcess other) {
+    return new ReaderProcess(
+        session,
+        name,
+        application,
+        labels,
+        Stream.concat(reports.stream(), other.reports.stream()).toList(),
+        Stream.concat(answers.stream(), other.answers.stream()).toList(),
+        isTrusted || other.isTrusted);
+  }
+
+  ReaderProcess gone() {
+    return new ReaderProcess(session, name, application, labels, List.of(), answers, isTrusted);
+  }
+
+  boolean isGone() {
+    return reports.isEmpty();
+  }
+
+  boolean hasAnswered(int round) {
+    return !isGone()
+        && answers.size() == reports.size()
+        && answers.stream().allMatch(it -> it.round() >= round);
+  }
+
+  boolean isProvisional() {
+    return answers.stream().anyMatch(Answer::provisional);
+  }
+
+  boolean hasDecided(int round) {
+    return rejection().isPresent() || (hasAnswered(round) && !isProvisional());
+  }
+
+  Stream<Verdict> verdicts() {
+    return answers.stream().map(Answer::verdict);
+  }
+
+  /** A silent process counts as affected. */
+  boolean isAffected() {
+    return !hasAnswered(1) || verdicts().anyMatch(it -> it.kind() != Verdict.Kind.UNAFFECTED);
+  }
+
+  boolean canTry() {
+    return verdicts().anyMatch(it -> it.kind() == Verdict.Kind.ACCEPTED);
+  }
+
+  boolean needsRestart() {
+    return verdicts().anyMatch(it -> !it.restartKeys().isEmpty());
+  }
+
+  Optional<String> rejection() {
+    return verdicts().filter(Verdict::rejects).map(Verdict::reason).findFirst();
+  }
+
+  Optional<String> failure() {
+    return answers.stream().map(Answer::failure).filter(it -> !it.isEmpty()).findFirst();
+  }
+
+  /** Tells apart applications, and the readers of different values of the release. */
+  String role() {
+    return application + answers.stream().map(Answer::via).distinct().sorted().toList();
+  }
+
+  boolean hasLabel(String label) {
+    return labels.entrySet().stream()
+        .anyMatch(it -> label.equals(it.getKey() + "=" + it.getValue()));
+  }
+
+  /** Returns 0 for the processes in which a stage proves most. */
+  int weakness() {
+    return (answers.stream().anyMatch(Answer::monitored) ? 0 : 2) + (needsRestart() ? 1 : 0);
+  }
+}

@@ -1,0 +1,162 @@
+package io.quorate.recipes.internal.work;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
+import io.quorate.recipes.ForwardingGrant;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.lock.ZnodeGrant;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A grant of a recipe that works in the background. The recipe tells the application when the grant
+ * begins and when it ends.
+ *
+ * <p>A release first tells the application. The ensemble gets the grant back when the application
+ * has reacted, at most after the hand-over time. A recall by another client does the same.
+ */
+public final class Tenure extends ForwardingGrant {
+  private static final Logger LOG = LoggerFactory.getLogger(Tenure.class);
+
+  private final QuorateClient client;
+  private final ZnodeGrant grant;
+  private final Duration handOver;
+  private final Executor executor;
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
+  private final CompletableFuture<Void> dealtWith = new CompletableFuture<>();
+  private volatile boolean ending;
+  private volatile boolean failed;
+  private volatile CompletableFuture<?> work = CompletableFuture.completedFuture(true);
+
+  // Confined to the executor.
+  private Supplier<CompletableFuture<?>> tellEnd =
+      () -> CompletableFuture.completedFuture(Boolean.TRUE);
+  private Subscription overdue = () -> {};
+
+  /**
+   * @param executor the serial executor of the recipe
+   */
+  public Tenure(QuorateClient client, ZnodeGrant grant, Duration handOver, Executor executor) {
+    super(grant);
+    this.client = client;
+    this.grant = grant;
+    this.handOver = handOver;
+    this.executor = executor;
+  }
+
+  /**
+   * Call this once, on the executor.
+   *
+   * @param begun completes when the application has dealt with the begin; if it fails, this ends
+   * @param tellEnd tells the application of the end; completes when it has dealt with that
+   */
+  public void begin(CompletableFuture<?> begun, Supplier<CompletableFuture<?>> tellEnd) {
+    this.tellEnd = tellEnd;
+    Futures.then(
+        begun,
+        executor,
+        done -> {},
+        failure -> {
+          LOG.error("A listener failed when {} began. It is released now.", this, failure);
+          failed = true;
+          end();
+        });
+    grant.onLost(loss -> executor.execute(this::end));
+    grant.onRecall(() -> executor.execute(this::end));
+  }
+
+  /** Delays a release until some work has ended, even beyond the hand-over time. */
+  public void keepUntil(CompletableFuture<?> ended) {
+    work = ended;
+  }
+
+  /** Whether the work of {@link #keepUntil} still runs. */
+  public boolean isWorking() {
+    return !work.isDone();
+  }
+
+  /** Whether the application has been told of the end, or will be soon. */
+  public boolean isEnding() {
+    return ending;
+  }
+
+  /** Whether the application has thrown an exception. */
+  public boolean hasFailed() {
+    return failed;
+  }
+
+  /** Completes when the application has dealt with the end and the ensemble has the grant back. */
+  public CompletableFuture<Void> over() {
+    return CompletableFuture.allOf(released, dealtWith);
+  }
+
+  private void end() {
+    if (ending) {
+      return;
+    }
+    ending = true;
+    if (grant.isHeld()) {
+      overdue = client.spi().schedule(handOver, () -> executor.execute(this::onOverdue));
+    } else {
+      Subscription session = client.spi().keepSession(grant.node().sessionId());
+      var unused =
+          CompletableFuture.allOf(dealtWith, work).whenComplete((done, failure) -> session.close());
+      giveBack();
+    }
+    Futures.then(
+        tellEnd.get(),
+        executor,
+        done -> onDealtWith(),
+        failure -> {
+          LOG.error("A listener failed when {} ended.", this, failure);
+          failed = true;
+          onDealtWith();
+        });
+  }
+
+  private void onOverdue() {
+    if (isWorking()) {
+      LOG.warn(
+          "The task of {} ignores its interrupt. The next leader waits until it returns.", this);
+      Futures.then(work, executor, done -> giveBack(), failure -> giveBack());
+    } else if (!dealtWith.isDone()) {
+      LOG.warn(
+          "A listener has not returned within {} ms after {} ended. It is released now.",
+          handOver.toMillis(),
+          this);
+      giveBack();
+    }
+  }
+
+  private void onDealtWith() {
+    overdue.close();
+    dealtWith.complete(null);
+    giveBack();
+  }
+
+  private void giveBack() {
+    Futures.then(
+        grant.releaseAsync(), executor, released::complete, released::completeExceptionally);
+  }
+
+  @Override
+  public CompletableFuture<Void> releaseAsync() {
+    executor.execute(this::end);
+    return released.copy();
+  }
+
+  /** Waits for the application at most the hand-over time, and then for the ensemble. */
+  @Override
+  public void close() {
+    CompletableFuture<Void> end = releaseAsync();
+    Waits.quietly(client, CompletableFuture.anyOf(end, dealtWith), handOver);
+    if (!isWorking()) {
+      Waits.forEnsemble(client, end);
+    }
+  }
+}

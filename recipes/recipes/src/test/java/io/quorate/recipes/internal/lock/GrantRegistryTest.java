@@ -1,0 +1,96 @@
+package io.quorate.recipes.internal.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.GrantInfo;
+import io.quorate.recipes.GrantLoss;
+import io.quorate.recipes.internal.EnsembleFixture;
+import io.quorate.recipes.leader.LeaderLatch;
+import io.quorate.recipes.lock.MultiGrant;
+import io.quorate.recipes.queue.Item;
+import io.quorate.recipes.queue.QueueConsumer;
+import io.quorate.recipes.queue.WorkQueue;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+
+/** Goal: a process can list its grants and is notified of each loss, whichever recipe it used. */
+class GrantRegistryTest extends EnsembleFixture {
+
+  @Test
+  void grantsOfAllRecipes_areListedWhileTheyAreHeld() throws InterruptedException {
+    MeterRegistry meters = new SimpleMeterRegistry();
+    Quorate quorate = Quorate.on(client(ensemble.clientBuilder("holder").meters(meters)));
+    WorkQueue<String> queue = quorate.queue(path + "/queue", Codec.TEXT);
+    queue.put("work");
+    WorkQueue<String> idle = quorate.queue(path + "/idle", Codec.TEXT);
+
+    try (Grant lock = quorate.lock(path + "/lock").acquire(LONG);
+        Grant permit = quorate.semaphore(path + "/permits", 2).acquire(LONG);
+        MultiGrant both = quorate.lockAll(path + "/a", path + "/b").acquire(LONG);
+        LeaderLatch leader = quorate.leader(path + "/leader", "me").start();
+        Item<String> item = queue.poll(LONG);
+        QueueConsumer consumer = idle.consumer(Runnable::run, work -> {}).start()) {
+      await("the consumer to work for all", () -> held(meters, "queue-line") > 0);
+      long term = leader.await(LONG).fencingToken();
+
+      assertThat(quorate.grants())
+          .extracting(GrantInfo::path)
+          .containsExactlyInAnyOrder(
+              lock.path(),
+              permit.path(),
+              both.grants().get(0).path(),
+              both.grants().get(1).path(),
+              path + "/leader",
+              item.path());
+      assertThat(quorate.grants())
+          .extracting(GrantInfo::fencingToken)
+          .contains(lock.fencingToken(), term);
+      assertThat(quorate.grants())
+          .isSortedAccordingTo((one, next) -> next.heldFor().compareTo(one.heldFor()));
+    }
+
+    assertThat(quorate.grants()).isEmpty();
+  }
+
+  private static int held(MeterRegistry meters, String recipe) {
+    return meters.get("quorate.recipes.held").tag("recipe", recipe).longTaskTimer().activeTasks();
+  }
+
+  @Test
+  void lostSession_isToldOncePerGrant_untilTheListenerIsClosed() throws InterruptedException {
+    QuorateClient client = client("holder");
+    Quorate quorate = Quorate.on(client);
+    BlockingQueue<GrantLoss> losses = new LinkedBlockingQueue<>();
+    BlockingQueue<GrantLoss> ended = new LinkedBlockingQueue<>();
+    quorate.onGrantLost(losses::add);
+    Subscription subscription = quorate.onGrantLost(ended::add);
+    quorate.lock(path + "/released").acquire(LONG).close();
+    Grant first = quorate.lock(path + "/first").acquire(LONG);
+    Grant second = quorate.lock(path + "/second").acquire(LONG);
+
+    ensemble.expireSession(client.sessionId());
+
+    assertThat(List.of(take(losses), take(losses)))
+        .extracting(GrantLoss::path, GrantLoss::fencingToken)
+        .containsExactlyInAnyOrder(
+            tuple(first.path(), first.fencingToken()), tuple(second.path(), second.fencingToken()));
+    assertThat(quorate.grants()).isEmpty();
+
+    assertThat(List.of(take(ended), take(ended))).hasSize(2);
+    subscription.close();
+    Grant third = quorate.lock(path + "/third").acquire(LONG);
+    ensemble.expireSession(client.sessionId());
+    assertThat(take(losses).path()).isEqualTo(third.path());
+    assertThat(ended).isEmpty();
+  }
+}
