@@ -19,7 +19,7 @@ import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.cache.TreeChange;
 import io.quorate.recipes.config.Config;
-import io.quorate.recipes.discovery.Roster;
+import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.config.ConfigLayout;
 import io.quorate.recipes.config.DocumentSyntaxException;
-import io.quorate.recipes.config.Documents;
 import io.quorate.recipes.config.Releases;
-import io.quorate.recipes.queue.QueueZnodes;
+import io.quorate.recipes.config.internal.ConfigLayout;
+import io.quorate.recipes.config.internal.Documents;
+import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.http.ZnodeRevision;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.tree.FoundZnode;

@@ -2,9 +2,9 @@ package io.quorate.server.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.recipes.config.ConfigLayout;
 import io.quorate.recipes.config.DocumentSyntaxException;
 import io.quorate.recipes.config.Secrets;
+import io.quorate.recipes.config.internal.ConfigLayout;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

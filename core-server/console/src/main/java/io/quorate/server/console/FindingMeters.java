@@ -2,8 +2,8 @@ package io.quorate.server.console;
 
 import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.config.Fleet;
 import io.quorate.recipes.config.ReaderStatus;
+import io.quorate.recipes.config.internal.Fleet;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.UserRole;
 import io.quorate.server.metrics.ServerMeters;

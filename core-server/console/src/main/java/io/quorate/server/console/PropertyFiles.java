@@ -2,7 +2,7 @@ package io.quorate.server.console;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.quorate.recipes.config.Documents;
+import io.quorate.recipes.config.internal.Documents;
 import io.quorate.recipes.internal.PropertyLine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.quorate.server.console;
 
-import io.quorate.recipes.discovery.Callers;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
-import io.quorate.recipes.discovery.Roster;
+import io.quorate.recipes.discovery.internal.Callers;
+import io.quorate.recipes.discovery.internal.Roster;
 import java.util.Set;
 
 /**

@@ -1,15 +1,15 @@
 package io.quorate.server.console;
 
 import io.quorate.data.internal.Mirror;
-import io.quorate.recipes.config.Fleet;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.config.internal.Fleet;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueInspector;
-import io.quorate.recipes.queue.QueueZnodes;
+import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.web.HttpProblem;
 import java.time.Duration;
 import java.util.ArrayList;

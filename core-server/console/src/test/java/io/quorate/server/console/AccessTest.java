@@ -14,7 +14,7 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.server.access.AclText;
 import io.quorate.server.faults.CapturedLog;
 import io.quorate.server.security.Users;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.recipes.config.ConfigLayout;
+import io.quorate.recipes.config.internal.ConfigLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -14,7 +14,7 @@ import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.server.console.Console;
 import io.quorate.server.process.Browser;
 import io.quorate.server.process.Signal;

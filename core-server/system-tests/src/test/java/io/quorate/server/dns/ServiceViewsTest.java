@@ -12,7 +12,7 @@ import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
-import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.cli.CommandRun;

@@ -2,7 +2,7 @@ package io.quorate.server.dns;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.recipes.discovery.Callers;
+import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.DnsConfig;

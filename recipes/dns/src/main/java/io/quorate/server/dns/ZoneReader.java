@@ -1,7 +1,7 @@
 package io.quorate.server.dns;
 
 import io.quorate.protocol.LogLimit;
-import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.server.NodeReader;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.DnsConfig;

@@ -25,7 +25,7 @@ import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
-import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.server.NodeReader;
 import io.quorate.server.dns.Resolver.Response;
 import io.quorate.server.statemachine.StateView;

@@ -11,6 +11,11 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.ZnodeChange;
+import io.quorate.recipes.config.internal.ConfigReader;
+import io.quorate.recipes.config.internal.Documents;
+import io.quorate.recipes.config.internal.ReportedKeys;
+import io.quorate.recipes.config.internal.RolloutTexts;
+import io.quorate.recipes.config.internal.Verdict;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ValueWrites;
@@ -246,7 +251,7 @@ public final class Config<T> extends FollowedConfig<T> {
 
   /** A codec ignores unknown fields, so they are missing when it writes the value again. */
   private Verdict withFields(Verdict verdict, ConfigReader.Values candidate, T decoded) {
-    byte[] data = Releases.dataOf(candidate.znodes().get(path()));
+    byte[] data = Documents.dataOf(candidate.znodes().get(path()));
     if (data == null) {
       return verdict;
     }
@@ -259,7 +264,7 @@ public final class Config<T> extends FollowedConfig<T> {
       return hasFields ? notProven : verdict;
     }
     Set<String> added = new TreeSet<>(written.get());
-    Optional.ofNullable(Releases.dataOf(candidate.stored().get(path())))
+    Optional.ofNullable(Documents.dataOf(candidate.stored().get(path())))
         .flatMap(Documents::fieldsOf)
         .ifPresent(added::removeAll);
     if (added.isEmpty()) {
@@ -289,7 +294,7 @@ public final class Config<T> extends FollowedConfig<T> {
     }
     try {
       // A candidate in use has passed the check, which may be slow.
-      return parse(Releases.dataOf(proposed), isInUse, isInUse ? any -> {} : check);
+      return parse(Documents.dataOf(proposed), isInUse, isInUse ? any -> {} : check);
     } catch (RuntimeException | Error e) {
       throw new CodecException(path() + ": " + RolloutTexts.of(e), e);
     }
@@ -468,7 +473,7 @@ public final class Config<T> extends FollowedConfig<T> {
   private CompletableFuture<Znode> release(
       QuorateClient inTime, @Nullable Znode current, byte[] data) {
     if (isDocument()) {
-      Documents.check(path(), Releases.dataOf(current), data);
+      Documents.check(path(), Documents.dataOf(current), data);
     }
     return ValueWrites.replace(inTime, Op.release(path(), ""), path(), current, data, List.of());
   }

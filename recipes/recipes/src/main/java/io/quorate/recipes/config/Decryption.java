@@ -2,6 +2,8 @@ package io.quorate.recipes.config;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.CodecException;
+import io.quorate.recipes.config.internal.Documents;
+import io.quorate.recipes.config.internal.RolloutTexts;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -63,7 +65,7 @@ final class Decryption {
   /** A codec can move or transform a secret, so no comparison could prove a write harmless. */
   void checkWrite(String path, @Nullable Object value) {
     if (decrypted.contains(path)
-        && !(value instanceof String text && Secrets.isEncryptedAsAWhole(text))) {
+        && !(value instanceof String text && Documents.isEncryptedAsAWhole(text))) {
       throw new IllegalStateException(
           "Cannot write "
               + path

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.quorate.recipes.config.internal.Documents;
 import io.quorate.recipes.internal.PropertyLine;
 import java.io.IOException;
 import java.io.StringReader;

@@ -10,17 +10,18 @@ public final class DocumentSyntaxException extends IllegalArgumentException {
   /** The column of the error. */
   private final int column;
 
-  DocumentSyntaxException(String key, int line, int column, String problem) {
+  /**
+   * Creates the exception.
+   *
+   * @param key the name of the document
+   * @param line the line of the error, counted from 1
+   * @param column the column of the error, counted from 1
+   * @param problem a sentence that does not quote the document
+   */
+  public DocumentSyntaxException(String key, int line, int column, String problem) {
     super(key + ", line " + line + ", column " + column + ": " + problem);
     this.line = line;
     this.column = column;
-  }
-
-  static DocumentSyntaxException at(String key, String text, int index, String problem) {
-    String start = text.substring(0, index).replace("\r\n", "\n").replace('\r', '\n');
-    int line = 1 + (int) start.chars().filter(c -> c == '\n').count();
-    int column = start.length() - start.lastIndexOf('\n');
-    return new DocumentSyntaxException(key, line, column, problem);
   }
 
   /** {@return the line of the error, counted from 1} */

@@ -15,13 +15,14 @@ import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.config.internal.Documents;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.ZnodeReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -425,7 +426,7 @@ public final class Draft {
     for (String key : keys) {
       String path = releases.pathOf(key);
       Znode znode = found.get(key);
-      byte[] old = Releases.dataOf(znode);
+      byte[] old = Documents.dataOf(znode);
       byte[] data = target.getOrDefault(key, Optional.ofNullable(old)).orElse(null);
       boolean differs = !Arrays.equals(old, data);
       if (znode != null && (!differs || expected.containsKey(key) || restored.expectsBefore())) {
@@ -478,7 +479,7 @@ public final class Draft {
         (key, stat) -> {
           Znode now = found.get(key);
           if (stat.isEmpty()
-              ? Releases.dataOf(now) != null
+              ? Documents.dataOf(now) != null
               : now == null
                   || now.stat().czxid() != stat.get().czxid()
                   || now.stat().version() != stat.get().version()) {
@@ -486,7 +487,7 @@ public final class Draft {
           }
         });
     for (ValueChange change : restored.changes()) {
-      byte[] now = Releases.dataOf(found.get(change.key()));
+      byte[] now = Documents.dataOf(found.get(change.key()));
       if (restored.expectsBefore()
           && !Arrays.equals(now, change.before())
           && !Arrays.equals(now, change.after())) {

@@ -15,6 +15,10 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.recipes.config.RolloutMachine.Mode;
 import io.quorate.recipes.config.RolloutMachine.Position;
+import io.quorate.recipes.config.internal.Documents;
+import io.quorate.recipes.config.internal.Instruction;
+import io.quorate.recipes.config.internal.ReaderProcess;
+import io.quorate.recipes.config.internal.RolloutZnodes;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Retries;
@@ -145,7 +149,7 @@ final class Proposal {
             i -> {
               Znode now = znodes.get(plan.paths().get(i));
               return isStored
-                  ? !Arrays.equals(Releases.dataOf(now), plan.changes().get(i).after())
+                  ? !Arrays.equals(Documents.dataOf(now), plan.changes().get(i).after())
                   : Instruction.versionOf(now) != baseOf(i);
             })
         .mapToObj(plan.paths()::get)

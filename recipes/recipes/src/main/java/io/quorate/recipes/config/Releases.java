@@ -17,11 +17,14 @@ import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.config.internal.Documents;
+import io.quorate.recipes.config.internal.Fleet;
+import io.quorate.recipes.config.internal.RolloutZnodes;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.ZnodeReader;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -36,7 +39,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the values below one path atomically, lists these changes, and rolls them back.
@@ -199,7 +201,7 @@ public final class Releases {
               SortedMap<String, StoredValue> values = new TreeMap<>();
               found.forEach(
                   (key, znode) -> {
-                    byte[] data = dataOf(znode);
+                    byte[] data = Documents.dataOf(znode);
                     if (data != null
                         && !ConfigZnodes.isSkipped(key)
                         && (data.length > 0 || !key.isEmpty())) {
@@ -214,11 +216,6 @@ public final class Releases {
               }
               return values;
             });
-  }
-
-  /** Returns null for a missing znode and for a folder. */
-  static byte @Nullable [] dataOf(@Nullable Znode znode) {
-    return znode == null || ConfigZnodes.isFolder(znode.stat(), false) ? null : znode.data();
   }
 
   /**
@@ -318,7 +315,9 @@ public final class Releases {
                                 .map(
                                     key ->
                                         new ValueChange(
-                                            key, dataOf(before.get(key)), dataOf(after.get(key))))
+                                            key,
+                                            Documents.dataOf(before.get(key)),
+                                            Documents.dataOf(after.get(key))))
                                 .toList()));
   }
 
@@ -343,7 +342,7 @@ public final class Releases {
   public CompletableFuture<Optional<byte[]>> valueAtAsync(String key, long number) {
     return requirePast(number)
         .thenCompose(past -> read(key, number))
-        .thenApply(znode -> Optional.ofNullable(dataOf(znode)));
+        .thenApply(znode -> Optional.ofNullable(Documents.dataOf(znode)));
   }
 
   /**
@@ -444,7 +443,7 @@ public final class Releases {
                     history.newest(),
                     false,
                     keys.stream()
-                        .map(key -> new ValueChange(key, null, dataOf(old.get(key))))
+                        .map(key -> new ValueChange(key, null, Documents.dataOf(old.get(key))))
                         .toList()));
   }
 

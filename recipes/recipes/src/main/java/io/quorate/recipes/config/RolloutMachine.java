@@ -1,13 +1,16 @@
 package io.quorate.recipes.config;
 
-import static io.quorate.recipes.config.RolloutTexts.sentence;
-import static io.quorate.recipes.config.RolloutTexts.time;
+import static io.quorate.recipes.config.internal.RolloutTexts.sentence;
+import static io.quorate.recipes.config.internal.RolloutTexts.time;
 
-import io.quorate.recipes.config.Instruction.Step;
 import io.quorate.recipes.config.RolloutStatus.Mark;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
 import io.quorate.recipes.config.RolloutStatus.State;
+import io.quorate.recipes.config.internal.Instruction.Step;
+import io.quorate.recipes.config.internal.ReaderProcess;
+import io.quorate.recipes.config.internal.ReportedKeys;
+import io.quorate.recipes.config.internal.RolloutTexts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -120,22 +120,4 @@ public record RolloutStatus(
         || outcome == Outcome.CHECKED
         || outcome == Outcome.RELEASED;
   }
-
-  RolloutStatus withoutMarks() {
-    return new RolloutStatus(
-        id,
-        message,
-        paths,
-        stages,
-        stage,
-        phase,
-        outcome,
-        reason,
-        release,
-        List.of(),
-        restartKeys,
-        unvalidatedKeys,
-        unknownKeys,
-        lines);
-  }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.nimbusds.jose.jwk.ECKey;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.config.internal.Documents;
 import io.quorate.recipes.internal.disk.KeyFiles;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
@@ -14,7 +15,6 @@ import java.util.Properties;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +29,6 @@ import org.jspecify.annotations.Nullable;
  * {@code {cipher}} values of Spring Cloud Config Server.
  */
 public final class Secrets {
-  /** Within a text, {cipher} can be a placeholder, so it counts only before a full ciphertext. */
-  private static final Pattern ENCRYPTED =
-      Pattern.compile(
-          "jwe~[\\w.~-]{8,}+|^\\{cipher}\\S*+|\\{cipher}(?:\\{\\w++:[^{}]*+}){0,4}[A-Za-z0-9+/=]{32,}+");
-
   private record Key(String prefix, Function<String, Optional<String>> decrypt) {}
 
   private final List<Key> keys;
@@ -137,11 +132,7 @@ public final class Secrets {
    * @param text any text
    */
   public static boolean isEncrypted(String text) {
-    return hasPrefix(text) && ENCRYPTED.matcher(text).find();
-  }
-
-  static boolean isEncryptedAsAWhole(String text) {
-    return ENCRYPTED.matcher(text.strip()).matches();
+    return hasPrefix(text) && Documents.ENCRYPTED.matcher(text).find();
   }
 
   private static boolean hasPrefix(String text) {
@@ -166,8 +157,8 @@ public final class Secrets {
    * @throws DecryptionException if a value is damaged, or if no key fits
    */
   public String decrypt(String text, UnaryOperator<String> replacement) {
-    return ENCRYPTED
-        .matcher(isEncryptedAsAWhole(text) ? text.strip() : text)
+    return Documents.ENCRYPTED
+        .matcher(Documents.isEncryptedAsAWhole(text) ? text.strip() : text)
         .replaceAll(found -> Matcher.quoteReplacement(replacement.apply(secretOf(found.group()))));
   }
 
@@ -189,7 +180,9 @@ public final class Secrets {
     }
     Documents.check(name, null, document);
     Documents.Format format =
-        isEncryptedAsAWhole(text) ? Documents.Format.TEXT : Documents.formatOf(name, document);
+        Documents.isEncryptedAsAWhole(text)
+            ? Documents.Format.TEXT
+            : Documents.formatOf(name, document);
     String result = DocumentStrings.replace(format, text, each -> decrypt(each, replacement));
     if (!charset.newEncoder().canEncode(result)) {
       throw new DecryptionException("Convert the document to UTF-8.");

@@ -1,5 +1,6 @@
 package io.quorate.recipes.config;
 
+import io.quorate.recipes.config.internal.RolloutTexts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -6,6 +6,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.report.Reports.Filed;
 import java.time.Duration;

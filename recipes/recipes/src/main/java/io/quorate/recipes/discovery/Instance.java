@@ -1,5 +1,7 @@
 package io.quorate.recipes.discovery;
 
+import io.quorate.recipes.discovery.internal.InstancePayload;
+import io.quorate.recipes.discovery.internal.InstanceUri;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
 import java.net.URI;
@@ -43,9 +45,6 @@ public record Instance(
   /** Largest weight. */
   public static final int WEIGHT_MAX = 1_000_000;
 
-  static final int WARM = 100;
-  static final int PORT_MAX = 65_535;
-
   /**
    * Creates an instance with any URI.
    *
@@ -68,13 +67,13 @@ public record Instance(
         id.substring(0, Math.min(id.length(), RecipePaths.NAME_CHARS_MAX)), "id of an instance");
     Objects.requireNonNull(host, "host");
     Objects.requireNonNull(uriText, "uriText");
-    Numbers.inRange("a port", port, 0, PORT_MAX);
+    Numbers.inRange("a port", port, 0, InstancePayload.PORT_MAX);
     if (scheme.isBlank()) {
       throw new IllegalArgumentException("expected a scheme, found '" + scheme + "'");
     }
     Objects.requireNonNull(zone, "zone");
     Numbers.inRange("a weight", weight, 0, WEIGHT_MAX);
-    Numbers.inRange("a warmth", warmth, 1, WARM);
+    Numbers.inRange("a warmth", warmth, 1, InstancePayload.WARM);
     Objects.requireNonNull(health, "health");
     attributes =
         attributes.isEmpty()
@@ -118,7 +117,7 @@ public record Instance(
         draining,
         attributes,
         InstanceUri.of(scheme, host, port).text(),
-        WARM);
+        InstancePayload.WARM);
     if (host.isBlank()) {
       throw new IllegalArgumentException("expected a host, found '" + host + "'");
     }

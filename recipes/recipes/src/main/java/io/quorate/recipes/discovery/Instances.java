@@ -30,10 +30,17 @@ public final class Instances {
   private final List<String> invalid;
   private final long zxid;
 
-  Instances(List<Entry> entries, List<String> invalid, long zxid) {
-    this.entries = entries;
+  /**
+   * Creates a snapshot, for example for a test.
+   *
+   * @param entries see {@link #entries}
+   * @param invalid see {@link #invalid}
+   * @param zxid see {@link #zxid}
+   */
+  public Instances(List<Entry> entries, List<String> invalid, long zxid) {
+    this.entries = List.copyOf(entries);
     this.list = instancesOf(where(entries, entry -> !entry.missing()));
-    this.invalid = invalid;
+    this.invalid = List.copyOf(invalid);
     this.zxid = zxid;
   }
 

@@ -9,6 +9,9 @@ import io.quorate.client.Znode;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
+import io.quorate.recipes.discovery.internal.InstancePayload;
+import io.quorate.recipes.discovery.internal.Roster;
+import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.internal.CurrentProblem;
 import io.quorate.recipes.internal.Numbers;
@@ -184,8 +187,8 @@ public final class Registration extends PersistentNode<Instance> {
         value().warmth() == percent
             ? awaitAsync()
             : updateAsync(instance -> instance.warmth(percent));
-    if (percent < Instance.WARM) {
-      Duration step = times.warmUp().dividedBy(Instance.WARM / WARMTH_STEP - 1);
+    if (percent < InstancePayload.WARM) {
+      Duration step = times.warmUp().dividedBy(InstancePayload.WARM / WARMTH_STEP - 1);
       Runnable next = () -> warm(percent + (value().isAvailable() ? WARMTH_STEP : 0));
       var unused = written.thenRun(() -> client.spi().schedule(step, next));
     }

@@ -8,6 +8,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.ZnodeChange;
+import io.quorate.recipes.discovery.internal.Roster;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.quorate.client.Znode;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
@@ -144,7 +145,7 @@ public final class Traffic {
       ops.add(Op.exists(at));
       return client.multiAsync(ops).thenApply(MultiResult::zxid);
     }
-    ops.add(Parents.child(at, TrafficOverride.CODEC.encode(next), CreateMode.PERSISTENT));
+    ops.add(Parents.child(at, Roster.OVERRIDE_CODEC.encode(next), CreateMode.PERSISTENT));
     return Parents.write(client, at, () -> client.multiAsync(ops))
         .thenCompose(
             done ->
@@ -157,7 +158,7 @@ public final class Traffic {
             client,
             tree -> {
               List<List<Op>> deletions = new ArrayList<>();
-              for (String id : tree.children(ZnodePath.child(path, TrafficOverride.FOLDER))) {
+              for (String id : tree.children(ZnodePath.child(path, Roster.OVERRIDES))) {
                 ZnodeStat stat = tree.stat(overridePath(id));
                 if (stat != null
                     && stat.mtimeMillis() < beforeMillis
@@ -175,6 +176,6 @@ public final class Traffic {
   }
 
   private String overridePath(String id) {
-    return ZnodePath.child(ZnodePath.child(path, TrafficOverride.FOLDER), id);
+    return ZnodePath.child(ZnodePath.child(path, Roster.OVERRIDES), id);
   }
 }

@@ -1,8 +1,5 @@
 package io.quorate.recipes.discovery;
 
-import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.Codec;
-import io.quorate.recipes.Json;
 import io.quorate.recipes.internal.Numbers;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record TrafficOverride(
     String registration, boolean draining, @Nullable Integer weight, String author, String reason) {
-  static final String FOLDER = ZnodePath.HIDDEN_PREFIX + "overrides";
-  static final Codec<TrafficOverride> CODEC = Json.of(TrafficOverride.class);
-
   static final int TEXT_CHARS_MAX = 1_000;
 
   /**
@@ -38,9 +32,5 @@ public record TrafficOverride(
     Numbers.inRange("a weight", weight == null ? 0 : weight, 0, Instance.WEIGHT_MAX);
     Numbers.inRange("the length of the author", author.length(), 1, TEXT_CHARS_MAX);
     Numbers.inRange("the length of the reason", reason.length(), 0, TEXT_CHARS_MAX);
-  }
-
-  Instance applyTo(Instance own) {
-    return own.draining(draining || own.draining()).weight(weight == null ? own.weight() : weight);
   }
 }

@@ -8,7 +8,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.ZnodeReader;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.lock.SequentialNames;
+import io.quorate.recipes.queue.internal.QueueZnodes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -81,7 +82,7 @@ final class Appender {
       for (byte[] item : append.items) {
         ops.add(
             Op.create(
-                ZnodePath.child(into, QueueCore.ITEM),
+                ZnodePath.child(into, QueueZnodes.ITEM),
                 item,
                 CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL)));
       }
@@ -99,7 +100,7 @@ final class Appender {
         core.executor,
         result -> {
           String name = ZnodePath.name(result.created(last).path());
-          Integer number = SequentialNames.number(QueueCore.ITEM, name);
+          Integer number = SequentialNames.number(QueueZnodes.ITEM, name);
           if (number == null || number < 0 || number >= SEGMENT_ITEMS - 1) {
             full = into;
             leave(into);
@@ -135,7 +136,7 @@ final class Appender {
             .childrenAsync(folder)
             .thenCompose(
                 children -> {
-                  List<String> segments = QueueCore.segments(children.names());
+                  List<String> segments = QueueZnodes.segments(children.names());
                   String last =
                       segments.isEmpty()
                           ? null
@@ -160,7 +161,7 @@ final class Appender {
   }
 
   private CompletableFuture<String> begin(String folder) {
-    String next = ZnodePath.child(folder, QueueCore.SEGMENT);
+    String next = ZnodePath.child(folder, QueueZnodes.SEGMENT);
     return core.client
         .createAsync(next, new byte[0], CreateMode.PERSISTENT_SEQUENTIAL)
         .thenApply(created -> created.path());

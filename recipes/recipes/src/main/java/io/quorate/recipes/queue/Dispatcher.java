@@ -23,6 +23,7 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.lock.Ephemeral;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
 import io.quorate.recipes.queue.ReadyReader.Candidate;
+import io.quorate.recipes.queue.internal.QueueZnodes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -74,7 +75,7 @@ final class Dispatcher {
     this.idle =
         new LinePlace(
             core,
-            QueueCore.IDLE,
+            QueueZnodes.IDLE,
             () -> !waiting.isEmpty(),
             this::onFirst,
             this::onNotFirst,
@@ -236,7 +237,7 @@ final class Dispatcher {
   private void onFirst() {
     readyWatch =
         core.client.watch(
-            core.path(QueueCore.READY),
+            core.path(QueueZnodes.READY),
             WatchScope.RECURSIVE,
             event -> core.executor.execute(() -> onEvent(event)));
     // The watch is registered before this reads, so no item is missed.
@@ -254,7 +255,7 @@ final class Dispatcher {
   private void onEvent(ZnodeEvent event) {
     boolean item =
         event.type() == ZnodeEvent.Type.CREATED
-            && ZnodePath.name(event.path()).startsWith(QueueCore.ITEM);
+            && ZnodePath.name(event.path()).startsWith(QueueZnodes.ITEM);
     if (readyWatch == null || !(item || event.type() == ZnodeEvent.Type.RESYNC)) {
       return;
     }
@@ -307,8 +308,8 @@ final class Dispatcher {
         item.attempt(item.attempts() + 1),
         taken ->
             List.of(
-                Op.create(core.path(QueueCore.INFLIGHT, taken.id()), taken.encode()),
-                Op.create(core.path(QueueCore.CLAIMS, taken.id()), clientName, ephemeral)),
+                Op.create(core.path(QueueZnodes.INFLIGHT, taken.id()), taken.encode()),
+                Op.create(core.path(QueueZnodes.CLAIMS, taken.id()), clientName, ephemeral)),
         (taken, result) -> {
           core.moved("taken");
           Ephemeral claim = Ephemeral.of(result.created(result.results().size() - 1));
@@ -351,7 +352,7 @@ final class Dispatcher {
     ops.add(Op.delete(candidate.path()));
     if (item.roomed()) {
       // Before the creations, so that it succeeds even if a quota of znodes is used up.
-      ops.add(Op.delete(core.path(QueueCore.ROOM, item.id())));
+      ops.add(Op.delete(core.path(QueueZnodes.ROOM, item.id())));
     }
     Envelope moved = item.outOfRoom();
     ops.addAll(to.apply(moved));

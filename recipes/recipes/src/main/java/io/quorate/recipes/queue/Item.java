@@ -11,6 +11,7 @@ import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.lock.Ephemeral;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
+import io.quorate.recipes.queue.internal.QueueZnodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,7 @@ public final class Item<T> extends ForwardingGrant {
       QueueCore core, Envelope envelope, T value, Ephemeral claim, Deadline visibleUntil) {
     List<Op> atRelease =
         List.of(
-            Op.delete(core.path(QueueCore.INFLIGHT, envelope.id())),
+            Op.delete(core.path(QueueZnodes.INFLIGHT, envelope.id())),
             core.toFront(envelope.attempt(envelope.attempts() - 1)));
     ZnodeGrant grant =
         new ZnodeGrant(
@@ -182,7 +183,7 @@ public final class Item<T> extends ForwardingGrant {
     List<Op> ops = new ArrayList<>();
     ops.add(guard());
     ops.add(Op.delete(path()));
-    ops.add(Op.delete(core.path(QueueCore.INFLIGHT, id())));
+    ops.add(Op.delete(core.path(QueueZnodes.INFLIGHT, id())));
     ops.addAll(then);
     Futures.then(
         core.multi(core.untimed, envelope.priority(), ops),

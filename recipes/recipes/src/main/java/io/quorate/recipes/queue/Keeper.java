@@ -13,6 +13,7 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Backoff;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.queue.internal.QueueZnodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -46,12 +47,12 @@ final class Keeper {
     this.core = core;
     this.place =
         new LinePlace(
-            core, QueueCore.KEEPERS, needed, this::onFirst, this::onNotFirst, this::onFailure);
+            core, QueueZnodes.KEEPERS, needed, this::onFirst, this::onNotFirst, this::onFailure);
   }
 
   private void onFirst() {
-    watch(QueueCore.INFLIGHT, QueueCore.CLAIMS);
-    watch(QueueCore.DELAYED, QueueCore.TIMERS);
+    watch(QueueZnodes.INFLIGHT, QueueZnodes.CLAIMS);
+    watch(QueueZnodes.DELAYED, QueueZnodes.TIMERS);
     // The watches are registered before this reads, so nothing is missed.
     readAll();
   }
@@ -87,8 +88,8 @@ final class Keeper {
 
   private void readAll() {
     readAllAfter(Backoff.jittered(core.client.spi(), ROUND));
-    readAll(QueueCore.INFLIGHT, QueueCore.CLAIMS);
-    readAll(QueueCore.DELAYED, QueueCore.TIMERS);
+    readAll(QueueZnodes.INFLIGHT, QueueZnodes.CLAIMS);
+    readAll(QueueZnodes.DELAYED, QueueZnodes.TIMERS);
   }
 
   private void readAllAfter(Duration pause) {
@@ -128,7 +129,8 @@ final class Keeper {
                 (znode, companion) -> Optional.of(znode).filter(alone -> companion.isEmpty())),
         core.executor,
         found ->
-            found.ifPresent(znode -> bringBack(path, id, znode, items.equals(QueueCore.INFLIGHT))),
+            found.ifPresent(
+                znode -> bringBack(path, id, znode, items.equals(QueueZnodes.INFLIGHT))),
         this::onFailure);
   }
 

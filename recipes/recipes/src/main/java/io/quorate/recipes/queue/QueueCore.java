@@ -15,10 +15,9 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.lock.SequentialNames;
+import io.quorate.recipes.queue.internal.QueueZnodes;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,24 +34,15 @@ import org.slf4j.LoggerFactory;
 final class QueueCore {
   private static final Logger LOG = LoggerFactory.getLogger(QueueCore.class);
 
-  // ---- the znodes of a queue; docs/recipes/internals/queue.md explains them
-  static final String READY = "ready";
-  static final String FRONT = "front";
-  static final String ROOM = "room";
-  static final String INFLIGHT = "inflight";
-  static final String CLAIMS = "claims";
-  static final String DELAYED = "delayed";
-  static final String TIMERS = "timers";
-  static final String DEAD = "dead";
-  static final String IDLE = "idle";
-  static final String KEEPERS = "keepers";
   private static final List<String> FOLDERS =
-      List.of(READY, ROOM, INFLIGHT, CLAIMS, DELAYED, TIMERS, DEAD);
-
-  /** Prefixes of segments and of their items. The server appends a number. */
-  static final String SEGMENT = "s-";
-
-  static final String ITEM = "i-";
+      List.of(
+          QueueZnodes.READY,
+          QueueZnodes.ROOM,
+          QueueZnodes.INFLIGHT,
+          QueueZnodes.CLAIMS,
+          QueueZnodes.DELAYED,
+          QueueZnodes.TIMERS,
+          QueueZnodes.DEAD);
 
   private static final Duration PAUSE_MIN = Duration.ofMillis(50);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
@@ -118,13 +108,13 @@ final class QueueCore {
   }
 
   String ready(int priority) {
-    return path(READY, Integer.toString(priority));
+    return path(QueueZnodes.READY, Integer.toString(priority));
   }
 
   /** Puts an item before all others of its priority. */
   Op toFront(Envelope item) {
     return Op.create(
-        ready(item.priority()) + "/" + FRONT + "/" + ITEM,
+        ready(item.priority()) + "/" + QueueZnodes.FRONT + "/" + QueueZnodes.ITEM,
         item.encode(),
         CreateMode.PERSISTENT_SEQUENTIAL);
   }
@@ -133,21 +123,12 @@ final class QueueCore {
   List<Op> toDelayed(Envelope item, Duration delay) {
     CreateOptions timer = CreateOptions.of(CreateMode.PERSISTENT).withExpiry(delay);
     return List.of(
-        Op.create(path(DELAYED, item.id()), item.encode()),
-        Op.create(path(TIMERS, item.id()), new byte[0], timer));
+        Op.create(path(QueueZnodes.DELAYED, item.id()), item.encode()),
+        Op.create(path(QueueZnodes.TIMERS, item.id()), new byte[0], timer));
   }
 
   Op toDead(Envelope item) {
-    return Op.create(path(DEAD, item.id()), item.encode());
-  }
-
-  /** The segments among the folders of a priority, in the order of their numbers. */
-  static List<String> segments(List<String> names) {
-    List<String> segments = new ArrayList<>(names);
-    segments.removeIf(name -> SequentialNames.number(SEGMENT, name) == null);
-    // A hundred items each: their numbers never wrap around, so the names are in the same order.
-    Collections.sort(segments);
-    return segments;
+    return Op.create(path(QueueZnodes.DEAD, item.id()), item.encode());
   }
 
   /** Unique among all items. The ids of one queue object sort in the order of their creation. */
@@ -185,7 +166,7 @@ final class QueueCore {
     List<String> folders = new ArrayList<>(List.of(root));
     FOLDERS.forEach(folder -> folders.add(path(folder)));
     folders.add(ready(priority));
-    folders.add(ready(priority) + "/" + FRONT);
+    folders.add(ready(priority) + "/" + QueueZnodes.FRONT);
     return Parents.create(client, folders, new byte[0], CreateMode.PERSISTENT);
   }
 

@@ -4,6 +4,7 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.lock.SequentialNames;
+import io.quorate.recipes.queue.internal.QueueZnodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -122,7 +123,7 @@ final class ReadyReader {
     readNanos = core.nanoTime();
     CompletableFuture<List<Shelf>> read =
         core.client
-            .childrenAsync(core.path(QueueCore.READY))
+            .childrenAsync(core.path(QueueZnodes.READY))
             .thenComposeAsync(children -> read(children.names()), core.executor);
     return Futures.orIfGone(read, List.of())
         .thenAcceptAsync(found -> shelves = found, core.executor);
@@ -146,8 +147,8 @@ final class ReadyReader {
         .childrenAsync(core.ready(priority))
         .thenComposeAsync(
             children -> {
-              List<String> folders = QueueCore.segments(children.names());
-              folders.add(0, QueueCore.FRONT);
+              List<String> folders = QueueZnodes.segments(children.names());
+              folders.add(0, QueueZnodes.FRONT);
               return read(priority, folders);
             },
             core.executor);
@@ -167,7 +168,7 @@ final class ReadyReader {
               List<Candidate> items = new ArrayList<>();
               for (String name : page == null ? List.<String>of() : page.names()) {
                 String path = ZnodePath.child(folder, name);
-                if (SequentialNames.number(QueueCore.ITEM, name) != null
+                if (SequentialNames.number(QueueZnodes.ITEM, name) != null
                     && !trying.contains(path)) {
                   items.add(new Candidate(path, priority));
                 }
@@ -176,7 +177,7 @@ final class ReadyReader {
                 return CompletableFuture.completedFuture(
                     new Shelf(items, page.more() || !others.isEmpty()));
               }
-              boolean isSegment = !folders.get(0).equals(QueueCore.FRONT);
+              boolean isSegment = !folders.get(0).equals(QueueZnodes.FRONT);
               if (page != null && page.names().isEmpty() && isSegment && !others.isEmpty()) {
                 // Never the last one, because the next segment gets the number after it. If this
                 // fails, another client was faster.

@@ -12,6 +12,7 @@ import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.queue.internal.QueueZnodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -233,11 +234,11 @@ public final class WorkQueue<T> {
       String id = core.newId();
       items.add(new Envelope(id, priority, capacity > 0, 0, "", payload));
       if (capacity > 0) {
-        rooms.add(Op.create(core.path(QueueCore.ROOM, id), new byte[0]));
+        rooms.add(Op.create(core.path(QueueZnodes.ROOM, id), new byte[0]));
       }
     }
     if (capacity > 0) {
-      rooms.add(Op.subtreeCount(core.path(QueueCore.ROOM), capacity));
+      rooms.add(Op.subtreeCount(core.path(QueueZnodes.ROOM), capacity));
     }
     CompletableFuture<List<String>> put = new CompletableFuture<>();
     core.executor.execute(
@@ -273,7 +274,7 @@ public final class WorkQueue<T> {
 
   private Throwable asPutFailure(Throwable failure) {
     return failure instanceof QuotaExceededException quota
-            && quota.path().equals(core.path(QueueCore.ROOM))
+            && quota.path().equals(core.path(QueueZnodes.ROOM))
         ? new QueueFullException(
             "queue %s is limited to %d items, and with the new ones it would have %d"
                 .formatted(core.root, quota.limit(), quota.found()),
@@ -403,7 +404,7 @@ public final class WorkQueue<T> {
    * @param id the id of the dead letter
    */
   public CompletableFuture<Void> requeueAsync(String id) {
-    String path = core.path(QueueCore.DEAD, id);
+    String path = core.path(QueueZnodes.DEAD, id);
     return core.callers
         .getAsync(path)
         .thenComposeAsync(
@@ -438,7 +439,7 @@ public final class WorkQueue<T> {
    * @param id the id of the dead letter
    */
   public CompletableFuture<Void> deleteDeadLetterAsync(String id) {
-    return core.callers.deleteAsync(core.path(QueueCore.DEAD, id));
+    return core.callers.deleteAsync(core.path(QueueZnodes.DEAD, id));
   }
 
   @Override

@@ -6,6 +6,8 @@ import io.quorate.recipes.config.RolloutStatus.Mark;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
 import io.quorate.recipes.config.RolloutStatus.State;
+import io.quorate.recipes.config.internal.Fleet;
+import io.quorate.recipes.config.internal.RolloutZnodes;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,10 +3,14 @@ package io.quorate.recipes.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.recipes.config.ReaderReport.Answer;
 import io.quorate.recipes.config.RolloutMachine.Mode;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
+import io.quorate.recipes.config.internal.Disclosure;
+import io.quorate.recipes.config.internal.ReaderProcess;
+import io.quorate.recipes.config.internal.ReaderReport.Answer;
+import io.quorate.recipes.config.internal.ReportedKeys;
+import io.quorate.recipes.config.internal.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
+import io.quorate.recipes.discovery.internal.InstancePayload;
 import io.quorate.recipes.internal.EnsembleFixture;
 import java.net.URI;
 import java.util.ArrayList;

@@ -21,6 +21,7 @@ import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.internal.BuilderSpi;
 import io.quorate.data.Acl;
+import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.internal.RemoteTree;
 import java.time.Duration;
 import java.util.ArrayList;

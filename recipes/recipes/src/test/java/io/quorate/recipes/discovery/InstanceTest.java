@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.recipes.CodecException;
+import io.quorate.recipes.discovery.internal.InstancePayload;
 import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.Test;

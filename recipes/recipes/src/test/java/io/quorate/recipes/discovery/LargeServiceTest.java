@@ -3,6 +3,7 @@ package io.quorate.recipes.discovery;
 import io.quorate.Quorate;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.discovery.internal.InstancePayload;
 import java.lang.ref.WeakReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;

@@ -10,6 +10,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.Mirror;
+import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.RemoteTree;
 import java.time.Duration;

@@ -22,6 +22,7 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.Parents;
+import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.faults.FaultProxy;
 import io.quorate.server.faults.FaultProxy.Fault;
@@ -240,7 +241,7 @@ class WorkQueueTest {
     awaitSizes(queue, new QueueSizes(0, 0, 0, 0));
     List<String> segments =
         get(clients.get(0).childrenAsync(path + "/ready/4")).names().stream()
-            .filter(name -> name.startsWith(QueueCore.SEGMENT))
+            .filter(name -> name.startsWith(QueueZnodes.SEGMENT))
             .toList();
     assertThat(segments).as("empty ones are deleted, but the last").hasSize(1);
   }
@@ -843,7 +844,7 @@ class WorkQueueTest {
     queue.put("first");
     String segment =
         get(client.childrenAsync(path + "/ready/4")).names().stream()
-            .filter(name -> name.startsWith(QueueCore.SEGMENT))
+            .filter(name -> name.startsWith(QueueZnodes.SEGMENT))
             .map(name -> path + "/ready/4/" + name)
             .findFirst()
             .orElseThrow();
@@ -948,7 +949,8 @@ class WorkQueueTest {
     WorkQueue<String> queue = queue(client);
     queue.put("first");
     String priority = path + "/ready/" + queue.oldest().orElseThrow().priority();
-    String segment = priority + "/" + QueueCore.segments(client.children(priority).names()).get(0);
+    String segment =
+        priority + "/" + QueueZnodes.segments(client.children(priority).names()).get(0);
     // An operator has deleted the older items, and no consumer runs to delete their segments.
     client.delete(segment + "/" + client.children(segment).names().get(0));
     for (int i = 0; i < 40; i++) {

@@ -3,7 +3,7 @@ package io.quorate.spring.config;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.config.ConfigReader;
+import io.quorate.recipes.config.internal.ConfigReader;
 import io.quorate.recipes.internal.Futures;
 import java.util.Collection;
 import java.util.HashSet;

@@ -2,7 +2,7 @@ package io.quorate.spring.config;
 
 import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.config.ConfigLayout;
+import io.quorate.recipes.config.internal.ConfigLayout;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package io.quorate.spring.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.quorate.recipes.config.Verdict;
+import io.quorate.recipes.config.internal.Verdict;
 import io.quorate.spring.QuorateEvents;
 import io.quorate.spring.SecretMask;
 import java.util.ArrayList;

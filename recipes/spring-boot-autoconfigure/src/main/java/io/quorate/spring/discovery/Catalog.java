@@ -1,12 +1,12 @@
 package io.quorate.spring.discovery;
 
-import static io.quorate.recipes.discovery.ServiceZnodes.ROOT;
+import static io.quorate.recipes.discovery.internal.ServiceZnodes.ROOT;
 
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
-import io.quorate.recipes.discovery.Roster;
+import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.recipes.internal.disk.CopyFile;

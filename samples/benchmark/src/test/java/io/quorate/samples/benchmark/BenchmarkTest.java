@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.samples.benchmark.Results.Result;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;

@@ -2,7 +2,7 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.Quorate;
 import io.quorate.recipes.LockRequest;
-import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.server.cli.command.KeepsData;

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.queue.DeadLetter;
 import io.quorate.recipes.queue.QueueSizes;
-import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.recipes.queue.ReadyItem;
 import io.quorate.recipes.queue.WorkQueue;
+import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.cli.command.DataInput;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;

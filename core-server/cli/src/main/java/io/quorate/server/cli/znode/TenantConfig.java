@@ -6,7 +6,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.config.ConfigLayout;
+import io.quorate.recipes.config.internal.ConfigLayout;
 import io.quorate.server.access.Access;
 import io.quorate.server.cli.command.QuorateCommand;
 import java.util.List;

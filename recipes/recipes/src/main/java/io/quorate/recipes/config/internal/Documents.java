@@ -1,4 +1,4 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
@@ -12,6 +12,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import io.quorate.client.Znode;
+import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.recipes.config.DocumentSyntaxException;
 import io.quorate.recipes.internal.PropertyLine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +39,14 @@ import org.jspecify.annotations.Nullable;
  * io.quorate.recipes.Json}. The checks are safe for hostile input.
  */
 public final class Documents {
+  /**
+   * Finds encrypted values. Within a text, {cipher} can be a placeholder, so it counts only before
+   * a full ciphertext.
+   */
+  public static final Pattern ENCRYPTED =
+      Pattern.compile(
+          "jwe~[\\w.~-]{8,}+|^\\{cipher}\\S*+|\\{cipher}(?:\\{\\w++:[^{}]*+}){0,4}[A-Za-z0-9+/=]{32,}+");
+
   /** The start of an object, of a list of objects or texts, or a whole list of integers. */
   private static final Pattern JSON_START =
       Pattern.compile("[\\[\\s]*+\\{\\s*+\"|\\[[\\[\\s]*+\"|\\[\\s*+\\d++,[\\d,\\s]*+]$");
@@ -107,7 +118,7 @@ public final class Documents {
       return;
     }
     String text = stripped(after);
-    if (Secrets.isEncryptedAsAWhole(text)) {
+    if (isEncryptedAsAWhole(text)) {
       return;
     }
     boolean hasBracket =
@@ -129,7 +140,7 @@ public final class Documents {
    * elements of a list share their names, and a name with a dot is quoted. Returns empty for other
    * data, and for too many names.
    */
-  static Optional<Set<String>> fieldsOf(byte[] data) {
+  public static Optional<Set<String>> fieldsOf(byte[] data) {
     Set<String> fields = new TreeSet<>();
     long work = 0;
     try (JsonParser in = jsonFactory().createParser(data)) {
@@ -169,7 +180,7 @@ public final class Documents {
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 
-  static boolean hasUtf16Mark(byte[] data) {
+  public static boolean hasUtf16Mark(byte[] data) {
     int start = data.length < 2 ? 0 : ByteBuffer.wrap(data).getChar();
     return start == 0xFEFF || start == 0xFFFE;
   }
@@ -179,7 +190,7 @@ public final class Documents {
     boolean failed = charset.newDecoder().decode(ByteBuffer.wrap(data), decoded, true).isError();
     String text = withoutMark(decoded.flip().toString());
     if (failed) {
-      throw DocumentSyntaxException.at(key, text, text.length(), "Expected " + charset + " text.");
+      throw errorAt(key, text, text.length(), "Expected " + charset + " text.");
     }
     return text;
   }
@@ -229,7 +240,7 @@ public final class Documents {
         boolean isUnicode = text.charAt(i) == '\\' && text.charAt(++i) == 'u';
         for (int digit = 1; isUnicode && digit <= 4; digit++) {
           if (!HexFormat.isHexDigit(text.charAt(i + digit))) {
-            throw DocumentSyntaxException.at(
+            throw errorAt(
                 key,
                 text,
                 i - 1,
@@ -239,5 +250,21 @@ public final class Documents {
         }
       }
     }
+  }
+
+  /** Returns null for a missing znode and for a folder. */
+  public static byte @Nullable [] dataOf(@Nullable Znode znode) {
+    return znode == null || ConfigZnodes.isFolder(znode.stat(), false) ? null : znode.data();
+  }
+
+  static DocumentSyntaxException errorAt(String key, String text, int index, String problem) {
+    String start = text.substring(0, index).replace("\r\n", "\n").replace('\r', '\n');
+    int line = 1 + (int) start.chars().filter(c -> c == '\n').count();
+    int column = start.length() - start.lastIndexOf('\n');
+    return new DocumentSyntaxException(key, line, column, problem);
+  }
+
+  public static boolean isEncryptedAsAWhole(String text) {
+    return ENCRYPTED.matcher(text.strip()).matches();
   }
 }

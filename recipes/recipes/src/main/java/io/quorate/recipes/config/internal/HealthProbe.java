@@ -1,4 +1,4 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import io.quorate.client.Subscription;
 import io.quorate.recipes.internal.Futures;

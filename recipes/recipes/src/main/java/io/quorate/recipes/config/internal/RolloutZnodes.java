@@ -1,4 +1,4 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.Mirror;
@@ -11,19 +11,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** The paths of the znodes of rollouts, for a client with a namespace. */
-record RolloutZnodes(String namespace) {
+public record RolloutZnodes(String namespace) {
   /** Follows the id in the name of an {@link Instruction}. The id alone names the new data. */
-  static final String ORDER = ".order";
+  public static final String ORDER = ".order";
 
   /** Follows the id, and precedes a stage. Deleting such a znode approves the stage. */
-  static final String GATE = ".gate-";
+  public static final String GATE = ".gate-";
 
-  String absolute(String path) {
+  public String absolute(String path) {
     return Mirror.absolute(namespace, path);
   }
 
   /** Returns a path for this client. All paths outside its namespace become the root. */
-  String relative(String absolute) {
+  public String relative(String absolute) {
     return "/"
         + (ZnodePath.isInSubtree(absolute, namespace)
             ? ConfigZnodes.keyOf(namespace, absolute)
@@ -34,14 +34,14 @@ record RolloutZnodes(String namespace) {
     return Mirror.CANDIDATES.folder(absolute(path));
   }
 
-  String entry(String path, String name) {
+  public String entry(String path, String name) {
     return Mirror.CANDIDATES.entry(absolute(path), name);
   }
 
   /**
    * Returns the absolute paths of a znode and its ancestors without the root, the nearest first.
    */
-  List<String> upwards(String path) {
+  public List<String> upwards(String path) {
     return Stream.iterate(absolute(path), at -> !at.equals(ZnodePath.ROOT), ZnodePath::parent)
         .toList();
   }

@@ -1,4 +1,4 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import static io.quorate.recipes.internal.Passwords.KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps secrets out of the reasons that other clients can read. */
-final class Disclosure {
+public final class Disclosure {
   private static final Logger LOG = LoggerFactory.getLogger(Disclosure.class);
 
   /** A password-like key, followed by a quoted text, a YAML block, or the rest of the line. */
@@ -97,7 +97,7 @@ final class Disclosure {
   }
 
   /** Masks single words, because a parser may quote only a part of a password. */
-  static String mask(String reason, Map<String, String> textsByPath) {
+  public static String mask(String reason, Map<String, String> textsByPath) {
     // A large value can have very many words, so only those of the reason are kept.
     Set<String> quoted = words(reason).collect(Collectors.toSet());
     List<String> cut = quoted.stream().filter(word -> reason.contains(word + "...")).toList();
@@ -134,7 +134,7 @@ final class Disclosure {
   }
 
   /** Returns whether each reader of the subject can certainly read the paths. All are absolute. */
-  static CompletableFuture<Boolean> isOpen(
+  public static CompletableFuture<Boolean> isOpen(
       QuorateClient client, String subject, List<String> paths) {
     List<String> others = paths.stream().filter(path -> !path.equals(subject)).toList();
     if (others.isEmpty()) {

@@ -1,4 +1,4 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import io.quorate.client.Znode;
 import java.util.Arrays;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the state
  */
-final class UndoPoint<T> {
+public final class UndoPoint<T> {
   private Map<String, Znode> last = Map.of();
   private @Nullable Point<T> point;
 
@@ -28,7 +28,7 @@ final class UndoPoint<T> {
    * @param observer the rollout that is in its last stage, if any
    * @param state returns the present state, unless the stored values would restore it
    */
-  Optional<T> pass(
+  public Optional<T> pass(
       Map<String, Znode> next, @Nullable String observer, Supplier<Optional<T>> state) {
     Map<String, Znode> before = last;
     Point<T> old = point;
@@ -53,6 +53,6 @@ final class UndoPoint<T> {
   }
 
   private static boolean differs(String path, Map<String, Znode> one, Map<String, Znode> other) {
-    return !Arrays.equals(Releases.dataOf(one.get(path)), Releases.dataOf(other.get(path)));
+    return !Arrays.equals(Documents.dataOf(one.get(path)), Documents.dataOf(other.get(path)));
   }
 }

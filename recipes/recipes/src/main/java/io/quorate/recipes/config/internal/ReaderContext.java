@@ -1,4 +1,4 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import io.micrometer.core.instrument.Counter;
 import io.quorate.client.QuorateClient;

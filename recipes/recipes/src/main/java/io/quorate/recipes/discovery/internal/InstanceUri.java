@@ -1,4 +1,4 @@
-package io.quorate.recipes.discovery;
+package io.quorate.recipes.discovery.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rest the query and the fragment, with their separators
  */
-record InstanceUri(String scheme, String authority, String path, String rest) {
+public record InstanceUri(String scheme, String authority, String path, String rest) {
   private static final Pattern PARTS =
       Pattern.compile("([^:/?#]+)://([^/?#]*)([^?#]*)(.*)", Pattern.DOTALL);
   private static final Pattern PORT = Pattern.compile(":(\\d{1,5})$");
@@ -24,12 +24,12 @@ record InstanceUri(String scheme, String authority, String path, String rest) {
       Pattern.compile("[\\p{Cc}\\p{Z}\"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})");
 
   /** Leaves out a negative port. */
-  static InstanceUri of(String scheme, String host, int port) {
+  public static InstanceUri of(String scheme, String host, int port) {
     return new InstanceUri(scheme, Addresses.format(host, port), "", "");
   }
 
   /** Returns null if the text does not begin with {@code scheme://}. */
-  static @Nullable InstanceUri parse(String text) {
+  public static @Nullable InstanceUri parse(String text) {
     Matcher parts = PARTS.matcher(text);
     return parts.matches()
         ? new InstanceUri(parts.group(1), parts.group(2), parts.group(3), parts.group(4))
@@ -37,7 +37,7 @@ record InstanceUri(String scheme, String authority, String path, String rest) {
   }
 
   /** Escapes forbidden characters, but only if the text is no URI as it is. */
-  static URI toUri(String text) throws URISyntaxException {
+  public static URI toUri(String text) throws URISyntaxException {
     try {
       return new URI(text);
     } catch (URISyntaxException e) {
@@ -62,7 +62,7 @@ record InstanceUri(String scheme, String authority, String path, String rest) {
     return port.find() ? Integer.parseInt(port.group(1)) : -1;
   }
 
-  String text() {
+  public String text() {
     return scheme + "://" + authority + path + rest;
   }
 }

@@ -1,5 +1,6 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
+import io.quorate.recipes.config.Rollout;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -114,7 +115,7 @@ public record Verdict(
         kind, reason, restartKeys, unvalidatedKeys, validatedKeys, List.copyOf(keys));
   }
 
-  boolean rejects() {
+  public boolean rejects() {
     return kind == Kind.REJECTED;
   }
 }

@@ -1,6 +1,6 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
-import io.quorate.recipes.config.ConfigReader.Values;
+import io.quorate.recipes.config.internal.ConfigReader.Values;
 import io.quorate.recipes.internal.Futures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

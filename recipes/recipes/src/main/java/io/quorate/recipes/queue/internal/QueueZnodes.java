@@ -1,9 +1,15 @@
-package io.quorate.recipes.queue;
+package io.quorate.recipes.queue.internal;
 
 import io.quorate.client.Znode;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.Envelope;
+import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.internal.lock.SequentialNames;
+import io.quorate.recipes.queue.QueueSizes;
+import io.quorate.recipes.queue.ReadyItem;
+import io.quorate.recipes.queue.WorkQueue;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +27,23 @@ import org.jspecify.annotations.Nullable;
  * @param root the path of the queue
  */
 public record QueueZnodes(ZnodeReader tree, String root) {
+  // docs/recipes/internals/queue.md explains these folders.
+  public static final String READY = "ready";
+  public static final String FRONT = "front";
+  public static final String ROOM = "room";
+  public static final String INFLIGHT = "inflight";
+  public static final String CLAIMS = "claims";
+  public static final String DELAYED = "delayed";
+  public static final String TIMERS = "timers";
+  public static final String DEAD = "dead";
+  public static final String IDLE = "idle";
+  public static final String KEEPERS = "keepers";
+
+  /** Prefixes of segments and of their items. The server appends a number. */
+  public static final String SEGMENT = "s-";
+
+  public static final String ITEM = "i-";
+
   /** A queue has nine children. */
   private static final int NAMES_TO_RECOGNIZE = 12;
 
@@ -37,16 +60,7 @@ public record QueueZnodes(ZnodeReader tree, String root) {
       Pattern.compile(
           "/(%s)/"
               .formatted(
-                  String.join(
-                      "|",
-                      QueueCore.READY,
-                      QueueCore.INFLIGHT,
-                      QueueCore.CLAIMS,
-                      QueueCore.DELAYED,
-                      QueueCore.TIMERS,
-                      QueueCore.ROOM,
-                      QueueCore.IDLE,
-                      QueueCore.KEEPERS)));
+                  String.join("|", READY, INFLIGHT, CLAIMS, DELAYED, TIMERS, ROOM, IDLE, KEEPERS)));
 
   /**
    * An item in its znode.
@@ -63,8 +77,7 @@ public record QueueZnodes(ZnodeReader tree, String root) {
    * @return false if the znode is missing or is no queue
    */
   public boolean exists() {
-    return tree.page(root, "", NAMES_TO_RECOGNIZE)
-        .containsAll(List.of(QueueCore.READY, QueueCore.INFLIGHT));
+    return tree.page(root, "", NAMES_TO_RECOGNIZE).containsAll(List.of(READY, INFLIGHT));
   }
 
   /**
@@ -76,8 +89,7 @@ public record QueueZnodes(ZnodeReader tree, String root) {
    */
   public static boolean isTraffic(ZnodeReader tree, String path) {
     Matcher folder = BUSY_FOLDER.matcher(path);
-    return folder.find()
-        && tree.stat(path.substring(0, folder.start() + 1) + QueueCore.INFLIGHT) != null;
+    return folder.find() && tree.stat(path.substring(0, folder.start() + 1) + INFLIGHT) != null;
   }
 
   /**
@@ -87,9 +99,7 @@ public record QueueZnodes(ZnodeReader tree, String root) {
    * @return the path of the queue, or null
    */
   public static @Nullable String queueOfDeadLetter(String path) {
-    return path.matches("/.+/" + QueueCore.DEAD + "/[^/]+")
-        ? ZnodePath.parent(ZnodePath.parent(path))
-        : null;
+    return path.matches("/.+/" + DEAD + "/[^/]+") ? ZnodePath.parent(ZnodePath.parent(path)) : null;
   }
 
   /**
@@ -98,16 +108,15 @@ public record QueueZnodes(ZnodeReader tree, String root) {
    * @return the number of items in each state
    */
   public QueueSizes sizes() {
-    long ready =
-        tree.descendants(folder(QueueCore.READY)) - tree.childCount(folder(QueueCore.READY));
+    long ready = tree.descendants(folder(READY)) - tree.childCount(folder(READY));
     for (String priority : priorities().toList()) {
       ready -= tree.childCount(priority);
     }
     return new QueueSizes(
         Math.max(0, ready),
-        tree.childCount(folder(QueueCore.INFLIGHT)),
-        tree.childCount(folder(QueueCore.DELAYED)),
-        tree.childCount(folder(QueueCore.DEAD)));
+        tree.childCount(folder(INFLIGHT)),
+        tree.childCount(folder(DELAYED)),
+        tree.childCount(folder(DEAD)));
   }
 
   /**
@@ -119,8 +128,7 @@ public record QueueZnodes(ZnodeReader tree, String root) {
     return priorities()
         .flatMap(
             priority ->
-                Stream.concat(
-                    head(priority, Stream.of(QueueCore.FRONT)), head(priority, segments(priority))))
+                Stream.concat(head(priority, Stream.of(FRONT)), head(priority, segments(priority))))
         .min(Comparator.comparingLong(entry -> entry.item().sinceMillis()));
   }
 
@@ -131,7 +139,7 @@ public record QueueZnodes(ZnodeReader tree, String root) {
    * @return a lazy stream
    */
   public Stream<Entry> deadLetters(int max) {
-    return paths(folder(QueueCore.DEAD), "", max).flatMap(this::entry);
+    return paths(folder(DEAD), "", max).flatMap(this::entry);
   }
 
   /**
@@ -140,20 +148,20 @@ public record QueueZnodes(ZnodeReader tree, String root) {
    */
   private Stream<String> segments(String priority) {
     return Stream.iterate(
-            tree.page(priority, QueueCore.SEGMENT, SEGMENTS_PER_PAGE),
+            tree.page(priority, SEGMENT, SEGMENTS_PER_PAGE),
             page -> !page.isEmpty(),
             page ->
                 tree.page(
                     priority,
                     page.get(page.size() - 1),
                     Math.min(2 * page.size(), SEGMENTS_PER_PAGE_MAX)))
-        .flatMap(page -> QueueCore.segments(page).stream());
+        .flatMap(page -> segments(page).stream());
   }
 
   /** Returns the first item in some folders of a priority, if there is one. */
   private Stream<Entry> head(String priority, Stream<String> folders) {
     return folders
-        .flatMap(name -> paths(ZnodePath.child(priority, name), QueueCore.ITEM, HEAD_ITEMS))
+        .flatMap(name -> paths(ZnodePath.child(priority, name), ITEM, HEAD_ITEMS))
         .limit(2 * HEAD_ITEMS)
         .flatMap(this::entry)
         .findFirst()
@@ -172,7 +180,7 @@ public record QueueZnodes(ZnodeReader tree, String root) {
     return Stream.of(new Entry(path, item, Envelope.shortened(data.reason())));
   }
 
-  static Envelope envelope(String id, Znode znode) {
+  public static Envelope envelope(String id, Znode znode) {
     try {
       return Envelope.decode(Envelope.bytes(znode));
     } catch (IllegalArgumentException e) {
@@ -182,7 +190,7 @@ public record QueueZnodes(ZnodeReader tree, String root) {
 
   private Stream<String> priorities() {
     return IntStream.rangeClosed(0, Envelope.PRIORITY_MAX)
-        .mapToObj(priority -> folder(QueueCore.READY) + "/" + priority);
+        .mapToObj(priority -> folder(READY) + "/" + priority);
   }
 
   private Stream<String> paths(String parent, String afterName, int max) {
@@ -191,5 +199,14 @@ public record QueueZnodes(ZnodeReader tree, String root) {
 
   private String folder(String name) {
     return ZnodePath.child(root, name);
+  }
+
+  /** The segments among the folders of a priority, in the order of their numbers. */
+  public static List<String> segments(List<String> names) {
+    List<String> segments = new ArrayList<>(names);
+    segments.removeIf(name -> SequentialNames.number(SEGMENT, name) == null);
+    // A hundred items each: their numbers never wrap around, so the names are in the same order.
+    Collections.sort(segments);
+    return segments;
   }
 }

@@ -1,10 +1,13 @@
-package io.quorate.recipes.discovery;
+package io.quorate.recipes.discovery.internal;
 
-import static io.quorate.recipes.discovery.InstanceFields.JSON;
+import static io.quorate.recipes.discovery.internal.InstanceFields.JSON;
 import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
+import io.quorate.recipes.discovery.Health;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.internal.Numbers;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -24,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * both sides find each other's instances. Only {@code address} is required, and not even that in
  * data that Curator wrote. Unknown fields are skipped. A known field must have the right type.
  */
-final class InstancePayload {
+public final class InstancePayload {
+  public static final int WARM = 100;
+  public static final int PORT_MAX = 65_535;
+
   /** Callers read the data of thousands of instances at once. */
   static final int BYTES_MAX = 64 << 10;
 
@@ -37,7 +43,7 @@ final class InstancePayload {
   /**
    * @param registration identifies the {@link Registration} that writes this
    */
-  static byte[] encode(String service, Instance instance, String registration) {
+  public static byte[] encode(String service, Instance instance, String registration) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("name", service);
     fields.put("id", instance.id());
@@ -54,7 +60,7 @@ final class InstancePayload {
     fields.put("scheme", instance.scheme());
     fields.put("zone", instance.zone());
     fields.put("weight", instance.weight());
-    if (instance.warmth() < Instance.WARM) {
+    if (instance.warmth() < WARM) {
       fields.put("warmth", instance.warmth());
     }
     fields.put("health", instance.health().name());
@@ -74,7 +80,7 @@ final class InstancePayload {
   /**
    * @throws CodecException if these bytes are no instance
    */
-  static Instance decode(String id, byte @Nullable [] bytes) {
+  public static Instance decode(String id, byte @Nullable [] bytes) {
     return read(id, bytes).instance();
   }
 
@@ -96,7 +102,7 @@ final class InstancePayload {
   }
 
   /** Returns whether {@code registration} wrote these bytes. */
-  static boolean isOf(String registration, byte @Nullable [] bytes) {
+  public static boolean isOf(String registration, byte @Nullable [] bytes) {
     try {
       return bytes != null && registration.equals(InstanceFields.parse(bytes).registration);
     } catch (IOException | CodecException e) {
@@ -118,8 +124,8 @@ final class InstancePayload {
     int plainPort = requireNonNullElse(fields.port, -1);
     int sslPort = requireNonNullElse(fields.sslPort, -1);
     if (isChecked) {
-      Numbers.inRange("a port", requireNonNullElse(fields.port, 0), 0, Instance.PORT_MAX);
-      Numbers.inRange("an SSL port", requireNonNullElse(fields.sslPort, 0), 0, Instance.PORT_MAX);
+      Numbers.inRange("a port", requireNonNullElse(fields.port, 0), 0, PORT_MAX);
+      Numbers.inRange("an SSL port", requireNonNullElse(fields.sslPort, 0), 0, PORT_MAX);
     }
     boolean needsUri = address.isBlank() || !isPort(plainPort) || fields.scheme == null;
     InstanceUri uri = built != null && needsUri ? InstanceUri.parse(built) : null;
@@ -150,7 +156,7 @@ final class InstancePayload {
         requireNonNullElse(fields.draining, disabled),
         attributes,
         built,
-        requireNonNullElse(fields.warmth, Instance.WARM));
+        requireNonNullElse(fields.warmth, WARM));
   }
 
   private static int port(String scheme, int plainPort, int sslPort, @Nullable InstanceUri uri) {
@@ -167,7 +173,7 @@ final class InstancePayload {
   }
 
   private static boolean isPort(int number) {
-    return number > 0 && number <= Instance.PORT_MAX;
+    return number > 0 && number <= PORT_MAX;
   }
 
   private static Health health(String name) {

@@ -1,4 +1,4 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -8,7 +8,7 @@ import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.config.ConfigReader.Values;
+import io.quorate.recipes.config.internal.ConfigReader.Values;
 import io.quorate.recipes.internal.report.Report;
 import java.time.Duration;
 import java.util.Collection;

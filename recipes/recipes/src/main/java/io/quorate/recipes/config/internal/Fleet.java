@@ -1,9 +1,13 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.config.ReaderStatus;
+import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.config.Stages;
+import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Reports.Filed;
 import java.util.Comparator;
@@ -35,8 +39,8 @@ public final class Fleet {
           Codec.of(
               "a progress",
               JSON::encode,
-              bytes -> copy(JSON.decode(bytes), RolloutTexts::reason, true)));
-  static final Reports<Stages> POLICIES =
+              bytes -> copy(JSON.decode(bytes), RolloutTexts::reason, true, MARKS_MAX)));
+  public static final Reports<Stages> POLICIES =
       new Reports<>(Mirror.POLICIES, RolloutZnodes.json(Stages.class));
 
   private final ZnodeReader tree;
@@ -87,7 +91,7 @@ public final class Fleet {
                     || !find(places.candidates(root), it.value().id() + RolloutZnodes.ORDER)
                         .isEmpty())
         .sorted(Comparator.comparingLong(it -> it.stat().czxid()))
-        .map(it -> copy(it.value(), places::relative, true))
+        .map(it -> copy(it.value(), places::relative, true, MARKS_MAX))
         .toList();
   }
 
@@ -129,7 +133,7 @@ public final class Fleet {
   }
 
   /** Returns the paths of the orders of a rollout, also for its values outside the root. */
-  List<String> orders(String root, String id) {
+  public List<String> orders(String root, String id) {
     return Stream.concat(
             Stream.of(places.absolute(root)),
             around(PROGRESS, root).filter(it -> it.value().id().equals(id)).map(Filed::subject))
@@ -162,15 +166,16 @@ public final class Fleet {
    *
    * @param isOpen whether all of them may read the values, which the texts can quote
    */
-  static byte[] progressOf(RolloutStatus status, RolloutZnodes places, boolean isOpen) {
-    byte[] data = JSON.encode(copy(status, places::absolute, isOpen));
+  public static byte[] progressOf(RolloutStatus status, RolloutZnodes places, boolean isOpen) {
+    byte[] data = JSON.encode(copy(status, places::absolute, isOpen, MARKS_MAX));
     return status.phase() == RolloutStatus.Phase.ENDED && data.length > OUTCOME_BYTES_MAX
-        ? JSON.encode(copy(status.withoutMarks(), places::absolute, isOpen))
+        ? JSON.encode(copy(status, places::absolute, isOpen, 0))
         : data;
   }
 
   /** Returns a status of limited size without control characters. */
-  private static RolloutStatus copy(RolloutStatus it, UnaryOperator<String> path, boolean isOpen) {
+  private static RolloutStatus copy(
+      RolloutStatus it, UnaryOperator<String> path, boolean isOpen, int marksMax) {
     UnaryOperator<String> text = each -> isOpen ? RolloutTexts.clean(each, LINE_CHARS_MAX) : "";
     UnaryOperator<List<String>> texts = all -> isOpen ? all.stream().map(text).toList() : List.of();
     return new RolloutStatus(
@@ -184,7 +189,7 @@ public final class Fleet {
         text.apply(it.reason()),
         it.release(),
         it.processes().stream()
-            .limit(MARKS_MAX)
+            .limit(marksMax)
             .map(
                 mark ->
                     new RolloutStatus.Mark(

@@ -1,15 +1,21 @@
-package io.quorate.recipes.discovery;
+package io.quorate.recipes.discovery.internal;
 
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
-import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.Json;
+import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.Instances;
+import io.quorate.recipes.discovery.TrafficOverride;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.ZnodeReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -34,8 +40,11 @@ import org.jspecify.annotations.Nullable;
  * counts as absent.
  */
 public final class Roster {
+  public static final String OVERRIDES = ZnodePath.HIDDEN_PREFIX + "overrides";
+  public static final Codec<TrafficOverride> OVERRIDE_CODEC = Json.of(TrafficOverride.class);
+
   /** The folders of the missing instances and of the overrides are one level below the service. */
-  static final int LEVELS = 2;
+  public static final int LEVELS = 2;
 
   /** The longest DNS name, with its final dot. */
   private static final int HOST_CHARS_MAX = 254;
@@ -82,7 +91,7 @@ public final class Roster {
       if (override != null && !override.registration().equals(own.registration())) {
         override = null;
       }
-      Instance used = override == null ? own.instance() : override.applyTo(own.instance());
+      Instance used = override == null ? own.instance() : overridden(own.instance(), override);
       return new Instances.Entry(
           used, found.stat(), own.registration(), registered == null, override);
     }
@@ -93,7 +102,7 @@ public final class Roster {
    *
    * @param problem why the data is invalid; null if it is valid
    */
-  record Change(
+  public record Change(
       String id,
       Instances.@Nullable Entry was,
       Instances.@Nullable Entry now,
@@ -150,10 +159,7 @@ public final class Roster {
   private Roster(String path, boolean isBrief) {
     this.isBrief = isBrief;
     this.folders =
-        List.of(
-            path,
-            ZnodePath.child(path, ZnodePath.MISSING),
-            ZnodePath.child(path, TrafficOverride.FOLDER));
+        List.of(path, ZnodePath.child(path, ZnodePath.MISSING), ZnodePath.child(path, OVERRIDES));
   }
 
   /**
@@ -338,10 +344,10 @@ public final class Roster {
             invalid.add(id);
           }
         });
-    return new Instances(List.copyOf(entries), List.copyOf(invalid), zxid);
+    return new Instances(entries, List.copyOf(invalid), zxid);
   }
 
-  void setZxid(long newZxid) {
+  public void setZxid(long newZxid) {
     zxid = newZxid;
   }
 
@@ -351,7 +357,7 @@ public final class Roster {
    * @param znode null if it does not exist
    * @return null if the znode does not describe an instance
    */
-  @Nullable Change put(String at, @Nullable Znode znode) {
+  public @Nullable Change put(String at, @Nullable Znode znode) {
     int folder = folders.indexOf(ZnodePath.parent(at));
     String id = ZnodePath.name(at);
     return folder >= 0 && isListed(id) ? put(folder, id, znode) : null;
@@ -366,7 +372,7 @@ public final class Roster {
       try {
         decoded =
             folder == OVERRIDE
-                ? new Decoded(znode.stat(), null, TrafficOverride.CODEC.decode(data))
+                ? new Decoded(znode.stat(), null, OVERRIDE_CODEC.decode(data))
                 : new Decoded(znode.stat(), InstancePayload.read(id, data), null);
       } catch (CodecException e) {
         decoded = new Decoded(znode.stat(), null, null);
@@ -381,5 +387,10 @@ public final class Roster {
       slots.remove(id);
     }
     return new Change(id, was, slot.entry, problem);
+  }
+
+  private static Instance overridden(Instance own, TrafficOverride override) {
+    return own.draining(override.draining() || own.draining())
+        .weight(Objects.requireNonNullElse(override.weight(), own.weight()));
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Writes the sentences about rollouts, and cleans the texts of other clients. */
-final class RolloutTexts {
-  static final int NAME_CHARS_MAX = 100;
-  static final int KEYS_MAX = 20;
+public final class RolloutTexts {
+  public static final int NAME_CHARS_MAX = 100;
+  public static final int KEYS_MAX = 20;
   private static final int REASON_CHARS_MAX = 400;
   private static final int LISTED_MAX = 3;
   private static final String UNUSED =
@@ -22,28 +22,28 @@ final class RolloutTexts {
 
   private RolloutTexts() {}
 
-  static String clean(String text, int charsMax) {
+  public static String clean(String text, int charsMax) {
     String cut = text.length() > charsMax ? text.substring(0, charsMax - 3) + "..." : text;
     return UNPRINTABLE.matcher(cut).replaceAll(" ");
   }
 
-  static String name(String text) {
+  public static String name(String text) {
     return clean(text, NAME_CHARS_MAX);
   }
 
-  static String reason(String text) {
+  public static String reason(String text) {
     return clean(text, REASON_CHARS_MAX);
   }
 
-  static List<String> names(List<String> keys) {
+  public static List<String> names(List<String> keys) {
     return keys.stream().map(RolloutTexts::name).distinct().sorted().limit(KEYS_MAX).toList();
   }
 
-  static String of(Throwable failure) {
+  public static String of(Throwable failure) {
     return Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getSimpleName());
   }
 
-  static String of(Map<String, String> failingComponents) {
+  public static String of(Map<String, String> failingComponents) {
     return failingComponents.entrySet().stream()
         .map(
             it ->
@@ -54,31 +54,31 @@ final class RolloutTexts {
         .collect(Collectors.joining("; "));
   }
 
-  static String sentence(String text) {
+  public static String sentence(String text) {
     return Character.toUpperCase(text.charAt(0))
         + text.substring(1)
         + (text.endsWith(".") ? "" : ".");
   }
 
-  static String time(Duration time) {
+  public static String time(Duration time) {
     return time.toSeconds() > 0 ? time.toSeconds() + " s" : time.toMillis() + " ms";
   }
 
-  static String list(Collection<String> items) {
+  public static String list(Collection<String> items) {
     return items.stream().limit(LISTED_MAX).collect(Collectors.joining(", "))
         + (items.size() > LISTED_MAX ? " and " + (items.size() - LISTED_MAX) + " more" : "");
   }
 
-  static String namesOf(List<ReaderProcess> processes) {
+  public static String namesOf(List<ReaderProcess> processes) {
     return list(processes.stream().map(ReaderProcess::name).toList());
   }
 
-  static String busy(String rollout) {
+  public static String busy(String rollout) {
     return "the rollout " + name(rollout) + " is still running. Wait for it, or abort it";
   }
 
   /** Returns one reason for each application, such as "shop (2 of 3): too small". */
-  static String rejections(List<ReaderProcess> affected) {
+  public static String rejections(List<ReaderProcess> affected) {
     List<String> parts = new ArrayList<>();
     affected.stream()
         .collect(
@@ -100,7 +100,7 @@ final class RolloutTexts {
     return String.join("; and by ", parts);
   }
 
-  static List<String> accepted(List<ReaderProcess> affected, int round) {
+  public static List<String> accepted(List<ReaderProcess> affected, int round) {
     List<String> lines = new ArrayList<>();
     if (!affected.isEmpty()) {
       int decided = affected.size() - undecided(affected, round).size();
@@ -126,12 +126,12 @@ final class RolloutTexts {
     return affected.stream().filter(it -> !it.hasDecided(round)).toList();
   }
 
-  static String unchecked(List<ReaderProcess> affected, int round) {
+  public static String unchecked(List<ReaderProcess> affected, int round) {
     List<ReaderProcess> silent = undecided(affected, round);
     return silent.isEmpty() ? "" : " Unchecked: " + namesOf(silent) + " did not answer.";
   }
 
-  static String applied(List<ReaderProcess> affected, int round) {
+  public static String applied(List<ReaderProcess> affected, int round) {
     if (affected.isEmpty()) {
       return UNUSED;
     }
@@ -150,11 +150,11 @@ final class RolloutTexts {
         + (silent.isEmpty() ? "" : " No answer from " + namesOf(silent) + ".");
   }
 
-  static String dryRun(long affected) {
+  public static String dryRun(long affected) {
     return (affected == 0 ? UNUSED + " " : "") + "This was a dry run. Nothing was changed.";
   }
 
-  static String rolledBack(long spared) {
+  public static String rolledBack(long spared) {
     return spared == 0
         ? "Rolled back."
         : "Rolled back. The other "
@@ -166,7 +166,7 @@ final class RolloutTexts {
     return part + " of " + all + (all == 1 ? " process." : " processes.");
   }
 
-  static String refusalOfUnknown(ReportedKeys reported) {
+  public static String refusalOfUnknown(ReportedKeys reported) {
     List<String> keys = names(reported.unknown());
     boolean isCut = reported.mayLackConfirmations();
     return "No running process %s the new %s %s.%s"
@@ -177,7 +177,7 @@ final class RolloutTexts {
             isCut ? " A process can confirm only " + KEYS_MAX + " keys of one release." : "");
   }
 
-  static String refusalOfRename(List<String> newNames) {
+  public static String refusalOfRename(List<String> newNames) {
     return "The release deletes a value in use and adds %s, which no running process reads."
         .formatted(String.join(", ", names(newNames)));
   }

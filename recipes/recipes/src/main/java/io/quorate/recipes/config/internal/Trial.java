@@ -1,7 +1,7 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.config.ConfigReader.Values;
+import io.quorate.recipes.config.internal.ConfigReader.Values;
 import io.quorate.recipes.internal.Futures;
 import java.util.Collection;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import java.util.HashMap;
 import java.util.List;
@@ -11,15 +11,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Combines what the verdicts of several processes say about the keys of one release. */
-record ReportedKeys(List<Verdict> verdicts) {
+public record ReportedKeys(List<Verdict> verdicts) {
   private static final int PATH_CHARS_MAX = 70;
 
-  static ReportedKeys of(List<ReaderProcess> processes) {
+  public static ReportedKeys of(List<ReaderProcess> processes) {
     return new ReportedKeys(processes.stream().flatMap(ReaderProcess::verdicts).toList());
   }
 
   /** Returns the key for a field of a value. */
-  static String field(String name, String path) {
+  public static String field(String name, String path) {
     return RolloutTexts.clean(name, RolloutTexts.NAME_CHARS_MAX - in(path).length()) + in(path);
   }
 
@@ -32,12 +32,12 @@ record ReportedKeys(List<Verdict> verdicts) {
     return key.substring(Math.max(0, key.lastIndexOf(" in /")));
   }
 
-  List<String> needingRestart() {
+  public List<String> needingRestart() {
     return all(Verdict::restartKeys);
   }
 
   /** Returns the keys that no process has validated, including the unknown ones. */
-  List<String> unvalidated() {
+  public List<String> unvalidated() {
     Set<String> found = new TreeSet<>(all(Verdict::unvalidatedKeys));
     all(Verdict::validatedKeys).forEach(found::remove);
     found.addAll(unknown());
@@ -48,7 +48,7 @@ record ReportedKeys(List<Verdict> verdicts) {
    * Returns the new keys for which no process has a use. A reader of a value may use each of its
    * fields that it does not call unknown.
    */
-  List<String> unknown() {
+  public List<String> unknown() {
     Map<String, Integer> objections = new TreeMap<>();
     Map<String, Integer> users = new HashMap<>();
     for (Verdict verdict : verdicts) {

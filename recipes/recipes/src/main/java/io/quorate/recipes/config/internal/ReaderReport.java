@@ -1,9 +1,10 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.internal.report.Reports;
 import java.util.Collections;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param state the result of the newest stored values; null while they are being applied
  * @param rollout the id of the candidate in use, or empty
  */
-record ReaderReport(
+public record ReaderReport(
     String name,
     String application,
     Map<String, String> labels,
@@ -32,7 +33,7 @@ record ReaderReport(
     String rollout,
     List<Answer> answers) {
   private static final Codec<ReaderReport> JSON = RolloutZnodes.json(ReaderReport.class);
-  static final Reports<ReaderReport> ALL =
+  public static final Reports<ReaderReport> ALL =
       new Reports<>(Mirror.READERS, Codec.of("a report", ReaderReport::encode, JSON::decode));
 
   /**
@@ -45,7 +46,7 @@ record ReaderReport(
    * @param provisional whether the stored values that it has tested are, or may soon be, outdated
    * @param monitored whether it has a health check that passed before the candidate
    */
-  record Answer(
+  public record Answer(
       String proof,
       int via,
       int round,
@@ -53,14 +54,14 @@ record ReaderReport(
       String failure,
       boolean provisional,
       boolean monitored) {
-    Answer {
+    public Answer {
       Objects.requireNonNull(proof, "proof");
       Objects.requireNonNull(verdict, "verdict");
       failure = RolloutTexts.reason(failure);
     }
   }
 
-  ReaderReport {
+  public ReaderReport {
     name = RolloutTexts.name(name);
     application = RolloutTexts.name(application);
     rollout = RolloutTexts.name(rollout);
@@ -93,7 +94,7 @@ record ReaderReport(
     return keys.stream().map(key -> ConfigZnodes.pathOf(subject, key));
   }
 
-  boolean follows(String subject, String path) {
+  public boolean follows(String subject, String path) {
     return roots(subject)
         .anyMatch(root -> deep ? ZnodePath.isInSubtree(path, root) : path.equals(root));
   }

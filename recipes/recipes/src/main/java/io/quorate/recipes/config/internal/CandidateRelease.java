@@ -1,4 +1,4 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param isComplete whether each order still has its data
  * @param isIntact whether it is complete, and nobody has written one of its values
  */
-record CandidateRelease(
+public record CandidateRelease(
     String id,
     Instruction order,
     ZnodeStat stat,
@@ -38,7 +38,7 @@ record CandidateRelease(
    *
    * @param znodes values and the entries about them
    */
-  static Map<String, CandidateRelease> allIn(
+  public static Map<String, CandidateRelease> allIn(
       Map<String, Znode> znodes, Set<String> ignored, RolloutZnodes places) {
     Map<String, SortedMap<String, Znode>> orders = new TreeMap<>();
     znodes.forEach(
@@ -86,7 +86,7 @@ record CandidateRelease(
             id, decoded.get(0), stat, chosen, changes, isComplete, isComplete && !isOverwritten));
   }
 
-  long createdZxid() {
+  public long createdZxid() {
     return stat.czxid();
   }
 

@@ -1,6 +1,6 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
-import io.quorate.recipes.config.ReaderReport.Answer;
+import io.quorate.recipes.config.internal.ReaderReport.Answer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param reports the path of each reader's report; empty if the process has gone
  * @param isTrusted whether it can certainly read a changed value, even if it has not answered
  */
-record ReaderProcess(
+public record ReaderProcess(
     long session,
     String name,
     String application,
@@ -22,7 +22,7 @@ record ReaderProcess(
     boolean isTrusted) {
 
   /** Joins the readers of one session. */
-  ReaderProcess and(ReaderProcess other) {
+  public ReaderProcess and(ReaderProcess other) {
     return new ReaderProcess(
         session,
         name,
@@ -33,25 +33,25 @@ record ReaderProcess(
         isTrusted || other.isTrusted);
   }
 
-  ReaderProcess gone() {
+  public ReaderProcess gone() {
     return new ReaderProcess(session, name, application, labels, List.of(), answers, isTrusted);
   }
 
-  boolean isGone() {
+  public boolean isGone() {
     return reports.isEmpty();
   }
 
-  boolean hasAnswered(int round) {
+  public boolean hasAnswered(int round) {
     return !isGone()
         && answers.size() == reports.size()
         && answers.stream().allMatch(it -> it.round() >= round);
   }
 
-  boolean isProvisional() {
+  public boolean isProvisional() {
     return answers.stream().anyMatch(Answer::provisional);
   }
 
-  boolean hasDecided(int round) {
+  public boolean hasDecided(int round) {
     return rejection().isPresent() || (hasAnswered(round) && !isProvisional());
   }
 
@@ -60,38 +60,38 @@ record ReaderProcess(
   }
 
   /** A silent process counts as affected. */
-  boolean isAffected() {
+  public boolean isAffected() {
     return !hasAnswered(1) || verdicts().anyMatch(it -> it.kind() != Verdict.Kind.UNAFFECTED);
   }
 
-  boolean canTry() {
+  public boolean canTry() {
     return verdicts().anyMatch(it -> it.kind() == Verdict.Kind.ACCEPTED);
   }
 
-  boolean needsRestart() {
+  public boolean needsRestart() {
     return verdicts().anyMatch(it -> !it.restartKeys().isEmpty());
   }
 
-  Optional<String> rejection() {
+  public Optional<String> rejection() {
     return verdicts().filter(Verdict::rejects).map(Verdict::reason).findFirst();
   }
 
-  Optional<String> failure() {
+  public Optional<String> failure() {
     return answers.stream().map(Answer::failure).filter(it -> !it.isEmpty()).findFirst();
   }
 
   /** Tells apart applications, and the readers of different values of the release. */
-  String role() {
+  public String role() {
     return application + answers.stream().map(Answer::via).distinct().sorted().toList();
   }
 
-  boolean hasLabel(String label) {
+  public boolean hasLabel(String label) {
     return labels.entrySet().stream()
         .anyMatch(it -> label.equals(it.getKey() + "=" + it.getValue()));
   }
 
   /** Returns 0 for the processes in which a stage proves most. */
-  int weakness() {
+  public int weakness() {
     return (answers.stream().anyMatch(Answer::monitored) ? 0 : 2) + (needsRestart() ? 1 : 0);
   }
 }

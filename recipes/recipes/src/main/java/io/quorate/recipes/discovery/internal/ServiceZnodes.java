@@ -1,4 +1,4 @@
-package io.quorate.recipes.discovery;
+package io.quorate.recipes.discovery.internal;
 
 import io.quorate.client.CreateOptions;
 import io.quorate.client.Znode;
@@ -6,7 +6,10 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.CodecException;
-import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.internal.ZnodeReader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;

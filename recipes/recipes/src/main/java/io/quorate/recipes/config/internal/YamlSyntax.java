@@ -1,5 +1,6 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
+import io.quorate.recipes.config.DocumentSyntaxException;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
@@ -49,8 +50,7 @@ final class YamlSyntax extends SafeConstructor {
   static void check(String key, String text) {
     for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
       if (!StreamReader.isPrintable(text.codePointAt(i))) {
-        throw DocumentSyntaxException.at(
-            key, text, i, "Invalid YAML. Remove the control character.");
+        throw Documents.errorAt(key, text, i, "Invalid YAML. Remove the control character.");
       }
     }
     LoaderOptions options = new LoaderOptions();

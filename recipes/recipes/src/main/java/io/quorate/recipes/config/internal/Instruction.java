@@ -1,4 +1,4 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import io.quorate.client.Znode;
 import io.quorate.recipes.Codec;
@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param round rises whenever the driver wants fresh answers
  * @param chosen the sessions that shall use the candidate. Each reader is listed at one value only
  */
-record Instruction(
+public record Instruction(
     String nonce, int index, long base, boolean staged, Step step, int round, List<Long> chosen) {
-  static final Codec<Instruction> CODEC = RolloutZnodes.json(Instruction.class);
+  public static final Codec<Instruction> CODEC = RolloutZnodes.json(Instruction.class);
 
-  enum Step {
+  public enum Step {
     /** Check the candidate. */
     ASK,
     /** Use the candidate, if you are chosen. */
@@ -32,7 +32,7 @@ record Instruction(
     STORED
   }
 
-  Instruction {
+  public Instruction {
     Objects.requireNonNull(nonce, "nonce");
     Objects.requireNonNull(step, "step");
     chosen = List.copyOf(chosen);
@@ -43,12 +43,12 @@ record Instruction(
   }
 
   /** Returns the proof that a session has read the nonce. A copy is useless to other sessions. */
-  static String proof(String nonce, long session) {
+  public static String proof(String nonce, long session) {
     return RecipePaths.sha256(nonce + "/" + session).substring(0, 24);
   }
 
   /** Returns 0 for a znode that may be a folder, because folders come and go by themselves. */
-  static long versionOf(@Nullable Znode value) {
+  public static long versionOf(@Nullable Znode value) {
     return value == null || Parents.isUnwritten(value.stat()) ? 0 : value.stat().mzxid();
   }
 }

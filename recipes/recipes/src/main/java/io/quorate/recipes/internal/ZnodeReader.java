@@ -1,4 +1,4 @@
-package io.quorate.recipes;
+package io.quorate.recipes.internal;
 
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;

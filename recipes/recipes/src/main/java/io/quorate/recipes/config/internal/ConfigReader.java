@@ -1,4 +1,4 @@
-package io.quorate.recipes.config;
+package io.quorate.recipes.config.internal;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -7,6 +7,8 @@ import io.quorate.client.Znode;
 import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ZnodeChange;
+import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.ConfigTree;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.SubtreeFollower;
 import java.time.Duration;
@@ -124,7 +126,7 @@ public final class ConfigReader implements AutoCloseable {
 
   private @Nullable Delivery delivery;
 
-  /** Null for a {@link FollowedConfig}, which can also return to a default or a local copy. */
+  /** Null for a {@code FollowedConfig}, which can also return to a default or a local copy. */
   private @Nullable UndoFallback fallback;
 
   /** One call of {@link Application#apply}. */
@@ -142,7 +144,7 @@ public final class ConfigReader implements AutoCloseable {
     fallback = new UndoFallback(application, executor);
   }
 
-  ConfigReader(QuorateClient client, Application application, Executor executor) {
+  public ConfigReader(QuorateClient client, Application application, Executor executor) {
     this.client = client.spi().forRecipes();
     this.application = application;
     this.executor = executor;
@@ -268,7 +270,7 @@ public final class ConfigReader implements AutoCloseable {
   }
 
   /** Returns the rollout whose last stage observes the stored values. For the executor. */
-  @Nullable String observer() {
+  public @Nullable String observer() {
     for (Map.Entry<String, Trial> each : trials.entrySet()) {
       if (each.getValue().order().staged() && each.getValue().order().stored()) {
         return each.getKey();
@@ -435,6 +437,6 @@ public final class ConfigReader implements AutoCloseable {
     if (now != null && now.data() != null) {
       return now.stat().mzxid();
     }
-    return Releases.dataOf(change.was()) == null ? 0 : 1;
+    return Documents.dataOf(change.was()) == null ? 0 : 1;
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.recipes.discovery;
+package io.quorate.recipes.discovery.internal;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;

@@ -1,11 +1,12 @@
-package io.quorate.recipes.discovery;
+package io.quorate.recipes.discovery.internal;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Json;
-import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.report.Report;
 import io.quorate.recipes.internal.report.Reports;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
  * itself.
  */
 public final class Callers {
-  static final Reports<Confirmation> REPORTS =
+  public static final Reports<Confirmation> REPORTS =
       new Reports<>(Mirror.CALLERS, Json.of(Confirmation.class));
   private static final int REPORTS_TO_FIND_ONE = 8;
 
@@ -38,20 +39,20 @@ public final class Callers {
    * @param zxid it has seen all drains up to this transaction
    * @param busy the hash codes of the ids of draining instances at which it still has open picks
    */
-  record Confirmation(String name, long zxid, List<Integer> busy, long delayMillis) {
-    Confirmation {
+  public record Confirmation(String name, long zxid, List<Integer> busy, long delayMillis) {
+    public Confirmation {
       Objects.requireNonNull(name, "name");
       busy = List.copyOf(busy);
     }
 
-    boolean confirms(String id, long drainZxid) {
+    public boolean confirms(String id, long drainZxid) {
       return zxid >= drainZxid && !busy.contains(id.hashCode());
     }
   }
 
   private Callers() {}
 
-  static Report<Confirmation> report(
+  public static Report<Confirmation> report(
       QuorateClient client, String servicePath, Supplier<Confirmation> state) {
     return new Report<>(client, REPORTS, Mirror.absolute(client.namespace(), servicePath), state);
   }
