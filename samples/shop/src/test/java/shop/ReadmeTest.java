@@ -53,7 +53,7 @@ class ReadmeTest {
         void start(long token) { calls.add("elected"); }
         void stop() {}
         void resize(int max) { calls.add("max " + max); }
-        void send(java.net.URI uri) { calls.add(uri.toString()); }
+        String send(java.net.URI uri) { calls.add(uri.toString()); return "ok"; }
 
         public void lock(DataSource dataSource) throws Exception { %s quorate.close(); }
         %s

@@ -93,10 +93,8 @@ class StarterTest {
       limits.update(present -> new Limits(present.max() + 1, present.timeout()));
       assertThat(cache.get("limits")).contains(new Limits(1, Duration.ofSeconds(1)));
       pay.await(Duration.ofSeconds(20));
-      ensemble.await("an instance", () -> !pay.instances().available().isEmpty());
-      try (var pick = pay.pick()) {
-        assertThat(pick.instance().port()).isEqualTo(8080);
-      }
+      ensemble.await("an instance", () -> !pay.instances().preferred().isEmpty());
+      pay.run(instance -> assertThat(instance.port()).isEqualTo(8080));
     }
   }
 }

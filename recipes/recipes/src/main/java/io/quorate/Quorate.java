@@ -22,11 +22,14 @@ import io.quorate.recipes.config.Secrets;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.discovery.internal.ServiceNames;
+import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.group.Group;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.disk.CopyDirectory;
@@ -63,12 +66,17 @@ import java.util.function.Supplier;
  * methods that return a recipe send no request. They throw {@link IllegalArgumentException} if a
  * path or a name is invalid. All recipes follow the same {@linkplain io.quorate.recipes rules for
  * threads and failures}.
+ *
+ * <p>Set the options, such as {@link #keepLocalCopy}, before you create a configuration or a
+ * discovery. Later they throw {@link IllegalStateException}.
  */
 public final class Quorate implements AutoCloseable {
   private final QuorateClient client;
 
   /** The same client, with callbacks on threads of its own. */
   private final QuorateClient internal;
+
+  private final Setup setup = new Setup();
 
   private Quorate(QuorateClient client) {
     this.client = client;
@@ -98,7 +106,7 @@ public final class Quorate implements AutoCloseable {
 
   /**
    * Keeps configuration and service instances in files, so that the process can start while no
-   * server answers. Call it before you start a recipe. It applies to all users of the client.
+   * server answers. It applies to all users of the client.
    *
    * <p>After 2 s without an answer, each {@link Config}, {@link ConfigTree} and {@link Discovery}
    * starts with its file, and {@link #services} returns its last result. Data from the servers
@@ -110,32 +118,34 @@ public final class Quorate implements AutoCloseable {
    * @throws IllegalStateException if the client already uses another directory
    */
   public Quorate keepLocalCopy(Path directory) {
+    setup.allow("this Quorate", "keepLocalCopy");
     CopyDirectory.open(internal, directory);
     return this;
   }
 
   /**
-   * Sets the keys with which each {@link Config} and {@link ConfigTree} decrypts its values. Call
-   * it before you start them. It applies to all users of the client. Without a fitting key, an
-   * encrypted value is invalid.
+   * Sets the keys with which each {@link Config} and {@link ConfigTree} decrypts its values. It
+   * applies to all users of the client. Without a fitting key, an encrypted value is invalid.
    *
    * @param secrets the private keys
    * @return this
    */
   public Quorate decryptWith(Secrets secrets) {
+    setup.allow("this Quorate", "decryptWith");
     secrets.useFor(internal);
     return this;
   }
 
   /**
-   * Describes this process to the writers of its configuration. Call it before you start a {@link
-   * Config} or {@link ConfigTree}. The name of the process is that of its client.
+   * Describes this process to the writers of its configuration. The name of the process is that of
+   * its client.
    *
    * @param application the same in all processes of one application
    * @param labels at most 20. A stage such as {@code zone=a} chooses processes by them
    * @return this
    */
   public Quorate identify(String application, Map<String, String> labels) {
+    setup.allow("this Quorate", "identify");
     ThisProcess.of(internal).identify(application, labels);
     return this;
   }
@@ -148,6 +158,7 @@ public final class Quorate implements AutoCloseable {
    * @return this
    */
   public Quorate health(Supplier<CompletableFuture<Map<String, String>>> failures) {
+    setup.allow("this Quorate", "health");
     ThisProcess.of(internal).setHealth(failures);
     return this;
   }
@@ -245,7 +256,20 @@ public final class Quorate implements AutoCloseable {
    * @param codec converts the values
    */
   public <T> Config<T> config(String path, Codec<T> codec) {
+    setup.end();
     return new Config<>(internal, path, codec);
+  }
+
+  /**
+   * {@return a new configuration whose values have the {@linkplain Codec#of(Class) usual format} of
+   * their class}
+   *
+   * @param <T> the type of the values
+   * @param path the znode that stores the value
+   * @param type the class of the values
+   */
+  public <T> Config<T> config(String path, Class<T> type) {
+    return config(path, Codec.of(type));
   }
 
   /**
@@ -265,6 +289,7 @@ public final class Quorate implements AutoCloseable {
    * @param path the znode above the texts
    */
   public ConfigTree configTree(String path) {
+    setup.end();
     return new ConfigTree(internal, path);
   }
 
@@ -277,6 +302,18 @@ public final class Quorate implements AutoCloseable {
    */
   public <T> NearCache<T> nearCache(String path, Codec<T> codec) {
     return new NearCache<>(internal, path, codec);
+  }
+
+  /**
+   * {@return a new cache whose values have the {@linkplain Codec#of(Class) usual format} of their
+   * class}
+   *
+   * @param <T> the type of the values
+   * @param path the znode above the values
+   * @param type the class of the values
+   */
+  public <T> NearCache<T> nearCache(String path, Class<T> type) {
+    return nearCache(path, Codec.of(type));
   }
 
   /**
@@ -300,6 +337,18 @@ public final class Quorate implements AutoCloseable {
   }
 
   /**
+   * {@return a new work queue whose values have the {@linkplain Codec#of(Class) usual format} of
+   * their class}
+   *
+   * @param <T> the type of the values
+   * @param path the path of the queue
+   * @param type the class of the values
+   */
+  public <T> WorkQueue<T> queue(String path, Class<T> type) {
+    return queue(path, Codec.of(type));
+  }
+
+  /**
    * {@return a new registration, by which callers {@link #discover} an instance} Call {@code start}
    * to register.
    *
@@ -307,17 +356,39 @@ public final class Quorate implements AutoCloseable {
    * @param instance the address and the attributes to publish
    */
   public Registration register(String service, Instance instance) {
-    return new Registration(internal, service, instance);
+    return register(ServiceZnodes.ROOT, service, instance);
   }
 
   /**
-   * {@return a new discovery, which picks an instance for each request} Call {@code start} to load
+   * {@return a new registration below another znode than {@code /services}}
+   *
+   * @param root the znode above the services
+   * @param service the name of the service
+   * @param instance the address and the attributes to publish
+   */
+  public Registration register(String root, String service, Instance instance) {
+    return new Registration(internal, root, service, instance);
+  }
+
+  /**
+   * {@return a new discovery, which chooses an instance for each call} Call {@code start} to load
    * the instances.
    *
    * @param service the name of the service
    */
   public Discovery discover(String service) {
-    return new Discovery(internal, service);
+    return discover(ServiceZnodes.ROOT, service);
+  }
+
+  /**
+   * {@return a new discovery below another znode than {@code /services}}
+   *
+   * @param root the znode above the services
+   * @param service the name of the service
+   */
+  public Discovery discover(String root, String service) {
+    setup.end();
+    return new Discovery(internal, root, service);
   }
 
   /**
@@ -331,7 +402,8 @@ public final class Quorate implements AutoCloseable {
 
   /** {@return the result of {@link #services} as a future} */
   public CompletableFuture<List<String>> servicesAsync() {
-    return Discovery.services(internal);
+    setup.end();
+    return ServiceNames.list(internal, ServiceZnodes.ROOT);
   }
 
   /**
@@ -348,6 +420,19 @@ public final class Quorate implements AutoCloseable {
   }
 
   /**
+   * {@return a new persistent znode whose values have the {@linkplain Codec#of(Class) usual format}
+   * of their class}
+   *
+   * @param <T> the type of the values
+   * @param path the path of the znode
+   * @param type the class of the values
+   * @param value the first value
+   */
+  public <T> PersistentNode<T> persistentNode(String path, Class<T> type, T value) {
+    return persistentNode(path, Codec.of(type), value);
+  }
+
+  /**
    * {@return a new view of a group} Call {@code start} to load its members.
    *
    * @param <T> the type of the values
@@ -356,6 +441,18 @@ public final class Quorate implements AutoCloseable {
    */
   public <T> Group<T> group(String path, Codec<T> codec) {
     return new Group<>(internal, path, codec);
+  }
+
+  /**
+   * {@return a new view of a group whose values have the {@linkplain Codec#of(Class) usual format}
+   * of their class}
+   *
+   * @param <T> the type of the values
+   * @param path the path of the group
+   * @param type the class of the values
+   */
+  public <T> Group<T> group(String path, Class<T> type) {
+    return group(path, Codec.of(type));
   }
 
   /**
@@ -371,7 +468,18 @@ public final class Quorate implements AutoCloseable {
   }
 
   /**
-   * {@return a new participant in an election} Call {@code start} to take part.
+   * {@return a new participant in an election, whose id is the name of the client} Call {@code
+   * start} to take part.
+   *
+   * @param path the path of the election
+   */
+  public LeaderLatch leader(String path) {
+    return leader(path, client.clientName());
+  }
+
+  /**
+   * {@return a new participant in an election, with an id of your choice} Call {@code start} to
+   * take part.
    *
    * @param path the path of the election
    * @param id shown to the other participants; should be unique
@@ -430,6 +538,19 @@ public final class Quorate implements AutoCloseable {
    */
   public <T> DistributedValue<T> atomicValue(String path, Codec<T> codec, T initial) {
     return new DistributedValue<>(internal, path, codec, initial);
+  }
+
+  /**
+   * {@return a new atomic value whose values have the {@linkplain Codec#of(Class) usual format} of
+   * their class}
+   *
+   * @param <T> the type of the values
+   * @param path the znode that stores the value
+   * @param type the class of the values
+   * @param initial the value until the first change
+   */
+  public <T> DistributedValue<T> atomicValue(String path, Class<T> type, T initial) {
+    return atomicValue(path, Codec.of(type), initial);
   }
 
   /**

@@ -10,7 +10,7 @@ import io.grpc.Status;
 import io.grpc.SynchronizationContext;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.Pick;
+import io.quorate.recipes.discovery.internal.Pick;
 import java.net.HttpURLConnection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,9 +74,9 @@ final class DiscoveryBalancer extends LoadBalancer {
     resolution.onAccepted().run();
     keepOnly(resolution.backends());
     for (Resolver.Backend backend : resolution.backends()) {
-      connections.computeIfAbsent(backend, key -> new Connection(resolution.discovery(), backend));
+      connections.computeIfAbsent(backend, key -> new Connection(resolution.target(), backend));
     }
-    publish(resolution.discovery());
+    publish(resolution.target());
     return Status.OK;
   }
 
@@ -91,8 +92,8 @@ final class DiscoveryBalancer extends LoadBalancer {
     connections.keySet().retainAll(backends);
   }
 
-  private void publish(Discovery discovery) {
-    Picker picker = new Picker(discovery);
+  private void publish(SharedDiscovery target) {
+    Picker picker = new Picker(target);
     helper.updateBalancingState(picker.state(), picker);
   }
 
@@ -108,7 +109,7 @@ final class DiscoveryBalancer extends LoadBalancer {
   }
 
   private final class Connection {
-    private final Discovery discovery;
+    private final SharedDiscovery target;
     private final Resolver.Backend backend;
     private final Subchannel subchannel;
     private boolean isReady;
@@ -118,8 +119,8 @@ final class DiscoveryBalancer extends LoadBalancer {
     /** Stays during further attempts, so that calls do not wait for a dead instance. */
     private @Nullable Status failure;
 
-    Connection(Discovery discovery, Resolver.Backend backend) {
-      this.discovery = discovery;
+    Connection(SharedDiscovery target, Resolver.Backend backend) {
+      this.target = target;
       this.backend = backend;
       this.subchannel =
           helper.createSubchannel(
@@ -136,7 +137,7 @@ final class DiscoveryBalancer extends LoadBalancer {
               .schedule(
                   () -> {
                     isOverdue = true;
-                    publish(discovery);
+                    publish(target);
                   },
                   PATIENCE_MILLIS,
                   TimeUnit.MILLISECONDS,
@@ -146,6 +147,12 @@ final class DiscoveryBalancer extends LoadBalancer {
     private void stopTimer() {
       if (timer != null) {
         timer.cancel();
+      }
+    }
+
+    private void report(Consumer<Pick> outcome) {
+      try (Pick pick = target.balancer().track(backend.id()).orElse(null)) {
+        Optional.ofNullable(pick).ifPresent(outcome);
       }
     }
 
@@ -162,33 +169,27 @@ final class DiscoveryBalancer extends LoadBalancer {
         subchannel.requestConnection();
       } else if (info.getState() == ConnectivityState.TRANSIENT_FAILURE) {
         failure = info.getStatus();
-        discovery
-            .track(backend.id())
-            .ifPresent(
-                pick -> {
-                  pick.failed();
-                  pick.close();
-                });
+        report(Pick::failed);
         helper.refreshNameResolution();
       } else if (isReady && failure != null) {
         failure = null;
-        discovery.track(backend.id()).ifPresent(Pick::close); // A success ends the rest.
+        report(Pick::succeeded); // The new connection ends the rest.
       }
-      publish(discovery);
+      publish(target);
     }
   }
 
   /** Uses a copy of the states of the connections, by the ids of their instances. */
   private final class Picker extends SubchannelPicker {
-    private final Discovery discovery;
+    private final SharedDiscovery target;
     private final Map<String, Subchannel> ready = new HashMap<>();
     private final Set<String> notReady = new HashSet<>();
     private final Set<String> connecting = new HashSet<>();
     private final Set<String> awaited = new HashSet<>();
     private final Status failure;
 
-    Picker(Discovery discovery) {
-      this.discovery = discovery;
+    Picker(SharedDiscovery target) {
+      this.target = target;
       Status last = Status.UNAVAILABLE;
       for (Connection connection : connections.values()) {
         String id = connection.backend.id();
@@ -208,7 +209,9 @@ final class DiscoveryBalancer extends LoadBalancer {
       }
       this.failure =
           last.augmentDescription(
-              "No instance of " + discovery.path() + " matches the target and takes calls.");
+              "No instance of "
+                  + target.discovery().path()
+                  + " matches the target and takes calls.");
     }
 
     ConnectivityState state() {
@@ -222,7 +225,7 @@ final class DiscoveryBalancer extends LoadBalancer {
 
     @Override
     public PickResult pickSubchannel(PickSubchannelArgs call) {
-      String id = discovery.choose(notReady).map(Instance::id).orElse(null);
+      String id = target.balancer().choose(notReady).map(Instance::id).orElse(null);
       if (id == null) {
         return connecting.isEmpty() ? PickResult.withError(failure) : PickResult.withNoResult();
       }
@@ -233,7 +236,7 @@ final class DiscoveryBalancer extends LoadBalancer {
       }
       return isBetterOneConnecting(id)
           ? PickResult.withNoResult()
-          : PickResult.withSubchannel(subchannel, new Tracking(discovery, id));
+          : PickResult.withSubchannel(subchannel, new Tracking(target, id));
     }
 
     /** A reserve, such as an instance with weight 0, must not get calls by connecting first. */
@@ -241,45 +244,54 @@ final class DiscoveryBalancer extends LoadBalancer {
       if (awaited.isEmpty()) {
         return false;
       }
-      List<String> usable = discovery.usable().stream().map(Instance::id).toList();
+      List<String> usable = target.balancer().usable().stream().map(Instance::id).toList();
       return !usable.contains(id) && usable.stream().anyMatch(awaited::contains);
     }
   }
 
   /** Opens the pick only with the stream, because gRPC can discard a choice without notice. */
   private static final class Tracking extends ClientStreamTracer.Factory {
-    private final Discovery discovery;
+    private final SharedDiscovery target;
     private final String id;
 
-    Tracking(Discovery discovery, String id) {
-      this.discovery = discovery;
+    Tracking(SharedDiscovery target, String id) {
+      this.target = target;
       this.id = id;
     }
 
     @Override
     public ClientStreamTracer newClientStreamTracer(
         ClientStreamTracer.StreamInfo info, Metadata headers) {
-      Optional<Pick> pick = discovery.track(id);
+      Optional<Pick> pick = target.balancer().track(id);
       return new ClientStreamTracer() {
+        private volatile boolean isAnswered;
+
+        @Override
+        public void inboundTrailers(Metadata trailers) {
+          isAnswered = true;
+        }
+
         @Override
         public void inboundMessage(int number) {
           if (number == 0) {
-            pick.ifPresent(open -> open.answered(HttpURLConnection.HTTP_OK));
+            pick.ifPresent(Pick::succeeded);
           }
         }
 
         @Override
         public void streamClosed(Status status) {
-          pick.ifPresent(open -> close(open, status.getCode()));
+          pick.ifPresent(open -> close(open, status.getCode(), isAnswered));
         }
       };
     }
 
-    private static void close(Pick pick, Status.Code code) {
+    private static void close(Pick pick, Status.Code code, boolean isAnswered) {
       if (code == Status.Code.UNAVAILABLE) {
         pick.answered(HttpURLConnection.HTTP_UNAVAILABLE);
       } else if (code == Status.Code.DEADLINE_EXCEEDED) {
         pick.answered(HttpURLConnection.HTTP_GATEWAY_TIMEOUT);
+      } else if (isAnswered || code == Status.Code.OK) {
+        pick.succeeded();
       }
       pick.close();
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     .build();
  * }</pre>
  *
- * <p>The policy {@code quorate} chooses an instance as {@link Discovery#pick} does, and makes
+ * <p>The policy {@code quorate} chooses an instance as {@link Discovery#call} does, and makes
  * drains wait for open calls. Thread-safe.
  */
 public final class QuorateNameResolverProvider extends NameResolverProvider

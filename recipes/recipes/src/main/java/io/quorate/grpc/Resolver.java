@@ -7,9 +7,9 @@ import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
 import io.quorate.client.QuorateException;
-import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
+import io.quorate.recipes.discovery.internal.Balancer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
@@ -52,7 +52,7 @@ final class Resolver extends NameResolver {
    * @param backends includes those that get calls only if others fail
    * @param onAccepted tells the resolver that the calls of this channel are counted
    */
-  record Resolution(Discovery discovery, Set<Backend> backends, Runnable onAccepted) {}
+  record Resolution(SharedDiscovery target, Set<Backend> backends, Runnable onAccepted) {}
 
   private final SharedDiscovery target;
   private final Args args;
@@ -106,7 +106,7 @@ final class Resolver extends NameResolver {
   private synchronized void resolve() {
     isQueued.set(false);
     try {
-      ResolutionResult result = read(target.discovery());
+      ResolutionResult result = read();
       whileStarted(channel -> deliver(channel, result));
     } catch (QuorateException e) {
       whileStarted(
@@ -115,9 +115,10 @@ final class Resolver extends NameResolver {
     }
   }
 
-  private ResolutionResult read(Discovery discovery) {
+  private ResolutionResult read() {
+    var unused = target.discovery().instances(); // throws if nothing is loaded yet
     Set<Backend> backends = new HashSet<>();
-    var eligible = discovery.eligible();
+    var eligible = target.balancer().eligible();
     hosts
         .keySet()
         .retainAll(eligible.stream().map(it -> it.instance().host()).collect(Collectors.toSet()));
@@ -125,10 +126,10 @@ final class Resolver extends NameResolver {
       backends.add(
           new Backend(entry.instance().id(), entry.registration(), addressOf(entry.instance())));
     }
-    Resolution resolution = new Resolution(discovery, backends, () -> knowsPolicy = true);
+    Resolution resolution = new Resolution(target, backends, () -> knowsPolicy = true);
     return ResolutionResult.newBuilder()
         .setAddressesOrError(
-            StatusOr.fromValue(discovery.usable().stream().map(this::addressOf).toList()))
+            StatusOr.fromValue(target.balancer().usable().stream().map(this::addressOf).toList()))
         .setAttributes(Attributes.newBuilder().set(RESOLUTION, resolution).build())
         .build();
   }
@@ -152,7 +153,7 @@ final class Resolver extends NameResolver {
     var unused = channel.onResult2(result);
     if (!knowsPolicy) {
       knowsPolicy = true;
-      target.discovery().delayDrains(Discovery.UNCOUNTED_CALLS);
+      target.balancer().delayDrains(Balancer.UNCOUNTED_CALLS);
       LOG.warn(
           "A gRPC channel to {} ignores weights, and drains cannot wait for its calls. Set its load"
               + " balancing policy to 'quorate'.",

@@ -2,6 +2,7 @@ package io.quorate.grpc;
 
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.internal.Balancer;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -27,13 +28,17 @@ record SharedDiscovery(String service, Discovery discovery, Set<Resolver> resolv
         }
         String name = decode(parts[0]);
         String value = decode(parts[1]);
-        discovery = discovery.only(instance -> value.equals(instance.attributes().get(name)));
+        discovery.only(instance -> value.equals(instance.attributes().get(name)));
       }
     }
     Set<Resolver> resolvers = ConcurrentHashMap.newKeySet();
     discovery.onChange(instances -> resolvers.forEach(Resolver::refresh));
     discovery.onProblem(problem -> resolvers.forEach(Resolver::refresh));
     return new SharedDiscovery(service, discovery.start(), resolvers);
+  }
+
+  Balancer balancer() {
+    return discovery.unwrap(Balancer.class);
   }
 
   /** A plus sign stays, as in the version 1.2+7. */

@@ -100,4 +100,18 @@ public interface Codec<T> {
      */
     T decode(byte[] bytes) throws Exception;
   }
+
+  /**
+   * {@return the usual codec for a class} It is {@link #TEXT} for {@code String}, {@link #BYTES}
+   * for {@code byte[]}, and {@link Json#of} for any other class.
+   *
+   * @param <T> the type of the values
+   * @param type the class of the values
+   */
+  @SuppressWarnings("unchecked") // the class says what T is
+  static <T> Codec<T> of(Class<T> type) {
+    return type == String.class
+        ? (Codec<T>) TEXT
+        : type == byte[].class ? (Codec<T>) BYTES : Json.of(type);
+  }
 }

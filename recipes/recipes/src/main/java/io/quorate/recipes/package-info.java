@@ -2,10 +2,26 @@
  * What all recipes have in common: a {@link io.quorate.recipes.Grant} is something that a client
  * holds, and a {@link io.quorate.recipes.Codec} converts values to bytes.
  *
+ * <h2>Options</h2>
+ *
+ * <p>An option changes its recipe and returns the same object, so you can chain options in any
+ * order or call them one by one. After the start or the first use of the recipe, an option throws
+ * {@link java.lang.IllegalStateException}, and so does a second {@code start}.
+ *
+ * <ul>
+ *   <li>A repeated option replaces the earlier value. Listeners, checks and conditions add up.
+ *   <li>You can add {@code onChange}, {@code onProblem} and {@code onPresenceChange} at any time,
+ *       because they first receive the current state.
+ *   <li>A method such as {@code withPriority} or {@code withPermits} is no option. It returns a
+ *       view for single requests, and leaves the recipe unchanged.
+ *   <li>Arguments such as {@code Instance}, {@code Strategy} and {@code Stages} are immutable
+ *       values. Their methods return a new value.
+ * </ul>
+ *
  * <h2>Threads and failures</h2>
  *
  * <ul>
- *   <li>Recipes are thread-safe. If a recipe has a {@code start} method, set its options first.
+ *   <li>Recipes are thread-safe.
  *   <li>A method that declares {@link java.lang.InterruptedException} blocks. On a callback thread
  *       of the client it throws {@link java.lang.IllegalStateException} instead.
  *   <li>A method with the suffix {@code Async} does not block. Its future fails with the exceptions

@@ -194,7 +194,7 @@ class GrpcTest {
   void laterProvider_resolvesUntilItIsClosed() throws Exception {
     register(serve("a"));
     try (AutoCloseable later =
-        QuorateNameResolverProvider.register(name -> caller.discover(name).root("/other"))) {
+        QuorateNameResolverProvider.register(name -> caller.discover("/other", name))) {
       assertThatThrownBy(() -> call(channel(""))).hasMessageContaining("No instance of /other/");
     }
     assertThat(call(channel(""))).isEqualTo("a");

@@ -67,7 +67,10 @@ class ApiSignaturesTest {
 
     for (Class<?> type : api()) {
       for (Executable each : executables(type)) {
-        for (Class<?> thrown : each.getExceptionTypes()) {
+        for (Type declared : each.getGenericExceptionTypes()) {
+          if (!(declared instanceof Class<?> thrown)) {
+            continue; // the exception of the caller's own work
+          }
           boolean unchecked =
               RuntimeException.class.isAssignableFrom(thrown)
                   || Error.class.isAssignableFrom(thrown)
@@ -172,7 +175,7 @@ class ApiSignaturesTest {
   // -----------------------------------------------------------------------------
 
   /** The public classes of the client's own package and of all recipes. */
-  private static List<Class<?>> api() throws IOException, URISyntaxException {
+  static List<Class<?>> api() throws IOException, URISyntaxException {
     List<Class<?>> found = new ArrayList<>();
     collect(QuorateClient.class, name -> name.matches("io\\.quorate\\.client\\.[^.]+"), found);
     collect(Quorate.class, ApiSignaturesTest::isOfRecipes, found);
@@ -181,8 +184,7 @@ class ApiSignaturesTest {
 
   private static boolean isOfRecipes(String name) {
     return name.equals(Quorate.class.getName())
-        || (name.startsWith("io.quorate.recipes.")
-            && !name.startsWith("io.quorate.recipes.internal."));
+        || (name.startsWith("io.quorate.recipes.") && !name.contains(".internal."));
   }
 
   private static void collect(Class<?> anchor, Predicate<String> wanted, List<Class<?>> found)

@@ -103,7 +103,7 @@ class LeftoversTest {
       partitioner.start().await(LONG);
     }
     try (Registration one =
-        quorate.register("pay", Instance.at("127.0.0.1", 80)).root("/all/services").start()) {
+        quorate.register("/all/services", "pay", Instance.at("127.0.0.1", 80)).start()) {
       one.await(LONG);
     }
 
@@ -173,7 +173,7 @@ class LeftoversTest {
     try (Config<String> color =
         quorate.config("/shared/color", Codec.TEXT).initially("red").start()) {
       color.await(LONG);
-      assertThat(color.value()).isEqualTo("red");
+      assertThat(color.get()).isEqualTo("red");
       color.set("blue");
       color.update(before -> before + "ish");
     }

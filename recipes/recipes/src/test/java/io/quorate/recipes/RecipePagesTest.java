@@ -84,7 +84,8 @@ class RecipePagesTest {
       static Mail mail;
       static void send(Mail mail) throws IOException {}
       // ---- discovery
-      static void call(java.net.URI uri) throws IOException {}
+      static String charge(java.net.URI uri) throws IOException { return ""; }
+      static CompletableFuture<String> chargeAsync(java.net.URI uri) { return null; }
       // ---- barriers
       interface Migration { void run(); void abort(); }
       static Migration migration;

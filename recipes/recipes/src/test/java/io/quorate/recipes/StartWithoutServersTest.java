@@ -58,7 +58,7 @@ class StartWithoutServersTest {
     return quorate.config(path, Codec.TEXT).validate(text -> assertThat(text).containsOnlyDigits());
   }
 
-  private static <T extends LocalCopy<?>> T loaded(T copy) throws InterruptedException {
+  private static <T extends LocalCopy<?, ?>> T loaded(T copy) throws InterruptedException {
     copy.await(LONG);
     return copy;
   }
@@ -99,23 +99,23 @@ class StartWithoutServersTest {
       deleted.onChange(heard::add);
       ensemble.await("the saved value", () -> heard.contains("5"));
       assertThat(deleted.age()).isGreaterThan(outage);
-      assertThat(changed.value()).isEqualTo("5");
-      assertThat(loaded(number(third, "/invalid").start()).value()).isEqualTo("5");
-      assertThat(loaded(number(third, "/gone").initially("0").start()).value()).isEqualTo("0");
-      assertThat(tree.snapshot().values()).isEqualTo(Map.of("a", "1", "b", "2"));
+      assertThat(changed.get()).isEqualTo("5");
+      assertThat(loaded(number(third, "/invalid").start()).get()).isEqualTo("5");
+      assertThat(loaded(number(third, "/gone").initially("0").start()).get()).isEqualTo("0");
+      assertThat(tree.get().values()).isEqualTo(Map.of("a", "1", "b", "2"));
       Config<String> stricter =
           number(third, "/changed").validate(text -> assertThat(text).isEqualTo("6")).start();
       ensemble.await("the refusal of the copy", () -> stricter.problem().isPresent());
-      assertThatThrownBy(stricter::value).hasMessageContaining("in the local copy");
+      assertThatThrownBy(stricter::get).hasMessageContaining("in the local copy");
       CompletableFuture<String> update = updated.updateAsync(old -> old + "1");
 
       ensemble.restart(1);
       assertThatThrownBy(() -> get(update)).hasMessageContaining("does not exist");
       assertThat(loaded(stricter).problem()).isEmpty();
-      ensemble.await("the change", () -> changed.value().equals("6"));
+      ensemble.await("the change", () -> changed.get().equals("6"));
       ensemble.await("the initial value", () -> heard.contains("0"));
-      ensemble.await("the deleted key", () -> tree.value("b").isEmpty());
-      ensemble.await("the deleted tree", () -> emptied.snapshot().values().isEmpty());
+      ensemble.await("the deleted key", () -> tree.get("b").isEmpty());
+      ensemble.await("the deleted tree", () -> emptied.get().values().isEmpty());
     }
   }
 
@@ -157,11 +157,11 @@ class StartWithoutServersTest {
       assertThat(loaded(second.discover("scaled").start()).instances().entries()).isEmpty();
       Discovery pay = loaded(second.discover("pay").start());
       assertThat(pay.instances().entries()).hasSize(2).isEqualTo(saved);
-      assertThat(pay.usable()).extracting(Instance::id).containsExactly("missing");
+      assertThat(pay.instances().preferred()).extracting(Instance::id).containsExactly("missing");
 
       ensemble.restart(1);
       ensemble.await("the live instances", () -> pay.instances().missing().isEmpty());
-      assertThat(pay.usable()).extracting(Instance::id).containsExactly("drained");
+      assertThat(pay.instances().preferred()).extracting(Instance::id).containsExactly("drained");
     }
   }
 }

@@ -69,7 +69,9 @@ public class QuorateAutoConfiguration {
     return new BeanPostProcessor() {
       @Override
       public Object postProcessBeforeInitialization(Object bean, String name) {
-        if (bean instanceof Quorate quorate) {
+        if (bean instanceof Quorate given) {
+          // The options belong to the client. The bean refuses them if it has recipes already.
+          Quorate quorate = Quorate.on(given.client());
           if (ThisProcess.of(quorate.client()).application().isEmpty()) {
             quorate.identify(
                 environment.getProperty("spring.application.name", ""), labels(environment));
@@ -111,8 +113,9 @@ public class QuorateAutoConfiguration {
             .ifPresent(
                 health ->
                     recipes.stream()
-                        .filter(each -> ThisProcess.of(each.client()).health() == null)
-                        .forEach(each -> each.health(health::failures)));
+                        .map(each -> ThisProcess.of(each.client()))
+                        .filter(each -> each.health() == null)
+                        .forEach(each -> each.setHealth(health::failures)));
   }
 
   @Bean

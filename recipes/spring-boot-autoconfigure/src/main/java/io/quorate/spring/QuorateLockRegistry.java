@@ -10,6 +10,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -72,11 +73,14 @@ public final class QuorateLockRegistry implements LockRegistry {
     }
     return (Lock)
         Proxy.newProxyInstance(
-            ttlLock.getClassLoader(), new Class<?>[] {ttlLock}, new WithTtl(lock));
+            ttlLock.getClassLoader(),
+            new Class<?>[] {ttlLock},
+            new WithTtl(lock, () -> quorate.lock(lock.path())));
   }
 
   /** Implements the {@code DistributedLock} of Spring Integration 7, which version 6 lacks. */
-  private record WithTtl(DistributedLock lock) implements InvocationHandler {
+  private record WithTtl(DistributedLock lock, Supplier<DistributedLock> another)
+      implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments)
         throws Throwable {
@@ -106,7 +110,7 @@ public final class QuorateLockRegistry implements LockRegistry {
         throw new IllegalArgumentException(
             "Expected a positive TTL for %s, found %s.".formatted(lock, ttl));
       }
-      return lock.maxHold(ttl).asLock();
+      return another.get().maxHold(ttl).asLock();
     }
   }
 }

@@ -103,7 +103,7 @@ class SpringSecretsTest extends EnsembleFixture {
 
     try (ConfigTree tree = application.getBean(Quorate.class).configTree(path).start()) {
       tree.update(Map.of("a", key.encrypt("s")));
-      assertThat(tree.value("a")).contains("s");
+      assertThat(tree.get("a")).contains("s");
     }
   }
 

@@ -365,7 +365,7 @@ class RecipesTest extends ConsoleFixture {
   @Test
   void semaphore_hasItsOwnQueue_andAllLocksShareOne() throws InterruptedException {
     Quorate app = connect("app");
-    app.semaphore("/x", 2).permits(2).acquire();
+    app.semaphore("/x", 2).withPermits(2).acquire();
     app.lock("/x").acquire();
     assertRequests("/x", "holds 2 permits", "holds lock");
     assertThat(get("recipe?path=/x").at("/locks/0/waiters").asInt()).isZero();
@@ -378,7 +378,7 @@ class RecipesTest extends ConsoleFixture {
   @Test
   void queue_showsTheItemThatAConsumerGetsNext() throws InterruptedException {
     WorkQueue<String> queue = connect("app").queue("/q", TEXT);
-    queue.delay(Duration.ofHours(1)).put("later");
+    queue.withDelay(Duration.ofHours(1)).put("later");
     for (int i = 0; i < 3; i++) {
       queue.putAll(Collections.nCopies(100, "batch " + i));
     }
@@ -437,8 +437,8 @@ class RecipesTest extends ConsoleFixture {
     WorkQueue<String> queue = connect("app").queue("/q", TEXT).maxAttempts(1);
     queue.put("poison");
     Objects.requireNonNull(queue.poll(Duration.ofSeconds(30))).retry("no address");
-    queue.priority(1).put("oldest");
-    queue.priority(1).put("newer");
+    queue.withPriority(1).put("oldest");
+    queue.withPriority(1).put("newer");
     JsonNode shown = get("recipe?path=/q").at("/queues/0");
     assertThat(shown.path("ready").asInt()).isEqualTo(2);
     assertThat(shown.at("/oldest/preview").asText()).isEqualTo("oldest");

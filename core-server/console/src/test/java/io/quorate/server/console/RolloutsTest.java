@@ -149,7 +149,7 @@ class RolloutsTest extends ConsoleFixture {
       await("rollouts?", "/running/0/stage", "" + stage);
       await("rollouts?", "/running/0/phase", "WAITING");
       assertThat(decide("approve", id, stage - 1)).isEqualTo(409);
-      assertThat(fleet).filteredOn(it -> it.value().equals("20")).hasSize(stage);
+      assertThat(fleet).filteredOn(it -> it.get().equals("20")).hasSize(stage);
       assertThat(each(get("summary").path("findings"), "/view")).containsExactly("rollouts");
       assertThat(decide("approve", id, stage)).isEqualTo(200);
     }
@@ -190,7 +190,7 @@ class RolloutsTest extends ConsoleFixture {
       }
       await("ended?", "/0/rollout/id", id);
       assertThat(view("rollout?id=" + id).path("outcome").asText()).isEqualTo(end);
-      Await.until("the old value", () -> fleet.stream().allMatch(it -> it.value().equals("10")));
+      Await.until("the old value", () -> fleet.stream().allMatch(it -> it.get().equals("10")));
     }
     assertThat(get("ended?root=/other")).isEmpty();
   }

@@ -18,12 +18,14 @@ final class CachedLockJob implements Job {
   private final ClientContext context;
   private final RandomStream random;
   private final DistributedLock lock;
+  private final DistributedLock cached;
   private int finished;
 
   CachedLockJob(ClientContext context) {
     this.context = context;
     this.random = context.random("cached lock");
     this.lock = context.recipes().lock(CACHED_LOCK);
+    this.cached = context.recipes().lock(CACHED_LOCK).cached();
   }
 
   @Override
@@ -53,8 +55,7 @@ final class CachedLockJob implements Job {
     Duration timeout =
         isLast ? Duration.ofDays(1) : random.oneIn(8) ? Duration.ZERO : random.millis(50, 6_000);
     long wished = context.monitor().nowNanos();
-    CompletableFuture<Grant> asked =
-        (random.oneIn(12) ? lock : lock.cached()).acquireAsync(timeout);
+    CompletableFuture<Grant> asked = (random.oneIn(12) ? lock : cached).acquireAsync(timeout);
     context.then(
         asked,
         grant -> work(grant, wished, isLast ? () -> finished++ : this::next),

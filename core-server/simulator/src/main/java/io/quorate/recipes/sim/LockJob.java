@@ -124,7 +124,7 @@ final class LockJob implements Job {
   }
 
   private void permits(int count, Duration timeout) {
-    ask(POOL, new GrantWeight(count, PERMITS), pool.permits(count).acquireAsync(timeout));
+    ask(POOL, new GrantWeight(count, PERMITS), pool.withPermits(count).acquireAsync(timeout));
   }
 
   private void write(Duration timeout) {

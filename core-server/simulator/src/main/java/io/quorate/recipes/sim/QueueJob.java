@@ -84,9 +84,9 @@ final class QueueJob implements Job {
     }
     WorkQueue<String> target = queue;
     if (random.oneIn(5)) {
-      target = queue.delay(random.millis(1, 2_000));
+      target = queue.withDelay(random.millis(1, 2_000));
     } else if (random.oneIn(5)) {
-      target = queue.priority(random.below(10));
+      target = queue.withPriority(random.below(10));
     }
     note(Kind.PUTTING, items);
     context.then(

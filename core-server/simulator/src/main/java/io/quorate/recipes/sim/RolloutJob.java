@@ -90,9 +90,8 @@ final class RolloutJob implements Job {
   private void readTree() {
     ConfigTree tree = context.recipes().configTree(RolloutChecker.ROOT);
     Reader reader =
-        newReader(
-            RolloutChecker.KEYS, () -> RolloutChecker.valuesOf(tree::value), tree.awaitAsync());
-    tree.onChange(now -> use(reader, RolloutChecker.valuesOf(now::value)));
+        newReader(RolloutChecker.KEYS, () -> RolloutChecker.valuesOf(tree::get), tree.awaitAsync());
+    tree.onChange(now -> use(reader, RolloutChecker.valuesOf(now::get)));
     tree.validate(now -> validate(now.values().values())).health(() -> isHealthy(reader)).start();
   }
 
@@ -105,7 +104,7 @@ final class RolloutJob implements Job {
             .recipes()
             .config(RolloutChecker.ROOT + "/" + key, Codec.TEXT)
             .initially(RolloutChecker.MISSING);
-    Reader reader = newReader(List.of(key), () -> Map.of(key, config.value()), config.awaitAsync());
+    Reader reader = newReader(List.of(key), () -> Map.of(key, config.get()), config.awaitAsync());
     config.onChange(now -> use(reader, Map.of(key, now)));
     configs.put(
         key,

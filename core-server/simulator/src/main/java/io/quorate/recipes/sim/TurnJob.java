@@ -49,10 +49,10 @@ final class TurnJob implements Job {
     variants =
         List.of(
             plain,
-            plain.cached(),
-            plain.maxHold(Duration.ofMillis(800)),
-            plain.lockDelay(Duration.ofMillis(100)),
-            plain.cached().lockDelay(Duration.ofMillis(100)));
+            context.recipes().lock(LOCK).cached(),
+            context.recipes().lock(LOCK).maxHold(Duration.ofMillis(800)),
+            context.recipes().lock(LOCK).lockDelay(Duration.ofMillis(100)),
+            context.recipes().lock(LOCK).cached().lockDelay(Duration.ofMillis(100)));
     lock = new Crowd(context, LOCK);
     catalog = new Crowd(context, CATALOG);
     pool = new Crowd(context, POOL);
@@ -133,7 +133,7 @@ final class TurnJob implements Job {
       int count = 1 + random.below(PERMITS);
       var unused =
           pool.callAtRandom(
-              context.recipes().semaphore(POOL, PERMITS).permits(count),
+              context.recipes().semaphore(POOL, PERMITS).withPermits(count),
               new GrantWeight(count, PERMITS));
     }
   }

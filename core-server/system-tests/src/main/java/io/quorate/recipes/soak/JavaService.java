@@ -10,7 +10,8 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.Pick;
+import io.quorate.recipes.discovery.internal.Balancer;
+import io.quorate.recipes.discovery.internal.Pick;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -83,7 +84,7 @@ public final class JavaService {
           List.of(
               quorate.client().clientName() + "-" + grants, System.currentTimeMillis() / 1000)) {
         try (Grant grant = quorate.lock("/billing/locks", key).acquire(Duration.ofSeconds(1));
-            Pick pick = billing.pick()) {
+            Pick pick = billing.unwrap(Balancer.class).pick()) {
           pick.answered(grants.incrementAndGet() % 10 == 0 ? 503 : 200);
         } catch (QuorateException e) {
           System.out.println(e);
@@ -106,7 +107,7 @@ public final class JavaService {
                     + " "
                     + terms
                     + " "
-                    + limit.value()
+                    + limit.get()
                     + " "
                     + billing.instances().preferred().size());
         case "heap" -> {

@@ -55,7 +55,7 @@ final class ConfigJob implements Job {
                 PAIR,
                 now.zxid(),
                 0,
-                now.value("a").orElse("none") + "=" + now.value("b").orElse("none")));
+                now.get("a").orElse("none") + "=" + now.get("b").orElse("none")));
     this.loop = new Loop(context, "config", this::step);
   }
 
@@ -93,6 +93,6 @@ final class ConfigJob implements Job {
 
   @Override
   public List<Entry> report() {
-    return List.of(context.entry(Kind.SETTLED, COUNT, count.value().number(), ""));
+    return List.of(context.entry(Kind.SETTLED, COUNT, count.get().number(), ""));
   }
 }

@@ -72,7 +72,7 @@ final class LockJob implements Job {
                 wished);
         case 3, 4 -> {
           int count = 1 + dice.nextInt(2);
-          Grant permits = acquire(POOL, () -> pool.permits(count).acquire(TIMEOUT));
+          Grant permits = acquire(POOL, () -> pool.withPermits(count).acquire(TIMEOUT));
           work(POOL, new GrantWeight(count, PERMITS), permits, wished);
         }
         case 5 -> two(wished);

@@ -64,9 +64,9 @@ final class QueueJob implements Job {
     }
     WorkQueue<String> target = queue;
     if (dice.nextInt(10) == 0) {
-      target = queue.delay(Duration.ofMillis(1 + dice.nextInt(2000)));
+      target = queue.withDelay(Duration.ofMillis(1 + dice.nextInt(2000)));
     } else if (dice.nextInt(5) == 0) {
-      target = queue.priority(dice.nextInt(10));
+      target = queue.withPriority(dice.nextInt(10));
     }
     note(Kind.PUTTING, items);
     try {

@@ -18,9 +18,9 @@ record Weakness(
           ofCaller(
               new Mutant(
                   "no-retry",
-                  SOURCES + "Discovery.java",
-                  "endpoints.pickExcept(tried)",
-                  "tried.isEmpty() ? endpoints.pickExcept(tried) : Optional.empty()"));
+                  SOURCES + "Endpoints.java",
+                  "chooseExcept(ids).map(this::open)",
+                  "ids.isEmpty() ? chooseExcept(ids).map(this::open) : Optional.empty()"));
       case SICK -> ofInstances("quorate.registration.health-group=");
       case ROLLING_RESTART -> ofInstances("quorate.registration.drain-timeout=0s");
       case DRAIN ->

@@ -232,7 +232,7 @@ class OtherClientsTest {
           .extracting(Instance::uri)
           .containsExactlyInAnyOrder(
               URI.create("https://10.0.0.1:8080"), URI.create("http://10.0.0.2:80"));
-      ServiceInstance<Void> found = theirs.queryForInstance("card", ours.value().id());
+      ServiceInstance<Void> found = theirs.queryForInstance("card", ours.get().id());
       assertThat(found.getAddress()).isEqualTo("10.0.0.1");
       assertThat(found.getSslPort()).isEqualTo(8080);
       assertThat(found.buildUriSpec()).isEqualTo("https://10.0.0.1:8080");

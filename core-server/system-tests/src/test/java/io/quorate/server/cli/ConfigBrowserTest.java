@@ -179,7 +179,7 @@ class ConfigBrowserTest {
     browser.click("Publish");
 
     browser.awaitText("Applied: 1");
-    assertThat(basket.value()).isEqualTo(new Basket(2));
+    assertThat(basket.get()).isEqualTo(new Basket(2));
   }
 
   private static String stored(Quorate reader) throws InterruptedException {

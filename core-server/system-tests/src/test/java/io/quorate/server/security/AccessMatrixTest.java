@@ -336,7 +336,7 @@ class AccessMatrixTest {
     }
   }
 
-  private static void load(LocalCopy<?> copy, Duration maxWait) throws InterruptedException {
+  private static void load(LocalCopy<?, ?> copy, Duration maxWait) throws InterruptedException {
     try (copy) {
       copy.await(maxWait);
     }
@@ -410,7 +410,9 @@ class AccessMatrixTest {
         recipe(
             "queue",
             write((q, path, time) -> q.queue(path, Codec.TEXT).putAll(List.of(SECRET, SECRET))),
-            write((q, path, time) -> q.queue(path, Codec.TEXT).delay(Duration.ofHours(1)).put("")),
+            write(
+                (q, path, time) ->
+                    q.queue(path, Codec.TEXT).withDelay(Duration.ofHours(1)).put("")),
             read((q, path, time) -> q.queue(path, Codec.TEXT).sizes()),
             read((q, path, time) -> q.queue(path, Codec.TEXT).deadLetters())),
         recipe(

@@ -337,8 +337,7 @@ class ReportsTest {
   void onlyExposedServicesAppear_whateverTheirAcl() throws InterruptedException {
     register("secret", Instance.at("10.9.9.9", 80));
     Quorate.on(client)
-        .register("web", Instance.at("10.0.0.8", 80))
-        .root("/billing/services")
+        .register("/billing/services", "web", Instance.at("10.0.0.8", 80))
         .start()
         .awaitAsync()
         .join();

@@ -17,7 +17,6 @@ import io.quorate.data.internal.Addresses;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.CodecException;
-import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.DrainResult;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
@@ -26,6 +25,7 @@ import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.recipes.discovery.TrafficOverride;
 import io.quorate.recipes.discovery.internal.Roster;
+import io.quorate.recipes.discovery.internal.ServiceNames;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
@@ -199,7 +199,7 @@ final class ServiceEndpoints {
   CompletableFuture<Names> names(ApiRequest request, Parameters in) {
     String root = in.recipePath("root");
     return clients
-        .readLatest(request.user(), client -> Discovery.services(client, root))
+        .readLatest(request.user(), client -> ServiceNames.list(client, root))
         .thenApply(Names::new);
   }
 
@@ -214,7 +214,7 @@ final class ServiceEndpoints {
   }
 
   private static CompletableFuture<List<Targets>> targetsBelow(QuorateClient client, String root) {
-    return Discovery.services(client, root)
+    return ServiceNames.list(client, root)
         .thenCompose(
             names ->
                 Futures.all(

@@ -3,7 +3,7 @@ package io.quorate.server.http;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.Identity;
-import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.statemachine.StateView;
@@ -81,7 +81,7 @@ final class ServiceReaders {
                               client,
                               path,
                               "HTTP client " + Identity.authorOf(user.identities()),
-                              Discovery.UNCOUNTED_CALLS);
+                              Balancer.UNCOUNTED_CALLS);
                     }
                   });
     }

@@ -301,7 +301,7 @@ class DataTest extends HttpFixture {
 
     http.post("services/register", instance).ok();
     assertThat(events.next().at("/instances/0/uri").asText()).isEqualTo("http://[::1]:80");
-    Await.until("Java to see it", () -> discovery.instances().available().size() == 1);
+    Await.until("Java to see it", () -> discovery.instances().preferred().size() == 1);
     assertThat(
             http.post(
                     "services/register",

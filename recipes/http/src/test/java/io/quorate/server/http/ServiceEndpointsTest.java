@@ -11,8 +11,9 @@ import io.quorate.data.Acl;
 import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.Pick;
+import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
+import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.server.transport.Await;
 import java.time.Duration;
@@ -128,7 +129,7 @@ class ServiceEndpointsTest extends HttpFixture {
     caller.await(Duration.ofMillis(LONG_WAIT));
     Await.until("the report", () -> !called(shop.client()).isEmpty());
 
-    try (Pick call = caller.pick()) {
+    try (Pick call = caller.unwrap(Balancer.class).pick()) {
       assertThat(call.instance().id()).isEqualTo("a");
       Await.until(
           "the name of the busy caller",

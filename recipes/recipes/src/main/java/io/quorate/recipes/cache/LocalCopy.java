@@ -43,9 +43,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  *
+ * @param <S> the class of the recipe, which its options return
  * @param <C> the type of the changes that listeners receive
  */
-public abstract class LocalCopy<C> implements AutoCloseable {
+public abstract class LocalCopy<S extends LocalCopy<S, C>, C> implements AutoCloseable {
   /** The client that sends the requests. */
   protected final QuorateClient client;
 
@@ -126,9 +127,12 @@ public abstract class LocalCopy<C> implements AutoCloseable {
    * Adds a listener for problems.
    *
    * @param listener gets the present {@link #problem} and each new one
+   * @return this
    */
-  public void onProblem(Consumer<? super QuorateException> listener) {
+  @SuppressWarnings("unchecked") // each subclass names itself as S
+  public S onProblem(Consumer<? super QuorateException> listener) {
     problem.listen(listener);
+    return (S) this;
   }
 
   /**

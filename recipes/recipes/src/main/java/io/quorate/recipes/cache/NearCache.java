@@ -13,6 +13,7 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.Staleness;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
@@ -47,6 +48,7 @@ public final class NearCache<T> implements AutoCloseable {
   private final QuorateClient client;
   private final String root;
   private final Codec<T> codec;
+  private final Setup setup = new Setup();
   private final Staleness staleness;
 
   /** Runs the codec for events, because a slow listener would let answers overtake events. */
@@ -91,6 +93,7 @@ public final class NearCache<T> implements AutoCloseable {
    * @throws IllegalArgumentException if {@code size} is negative
    */
   public NearCache<T> maximumSize(long size) {
+    setup.allow(this, "maximumSize");
     entries.policy().eviction().orElseThrow().setMaximum(size);
     return this;
   }
@@ -101,6 +104,7 @@ public final class NearCache<T> implements AutoCloseable {
    * @return this
    */
   public NearCache<T> start() {
+    setup.start(this);
     staleness.start();
     synchronized (lock) {
       watchIfNeeded();

@@ -5,6 +5,7 @@ import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.Setup;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Do not change the arrays that it returns. The number of children in a stat can be outdated;
  * {@link #children} is right. {@link LocalCopy} has the rules for threads.
  */
-public final class TreeCache extends LocalCopy<TreeChange> {
+public final class TreeCache extends LocalCopy<TreeCache, TreeChange> {
+  private final Setup setup = new Setup();
   private int depth = Integer.MAX_VALUE;
 
   // ---- guarded by this
@@ -39,13 +41,14 @@ public final class TreeCache extends LocalCopy<TreeChange> {
   }
 
   /**
-   * Copies only so many levels below the path. Call this before {@link #start}.
+   * Copies only so many levels below the path.
    *
    * @param levels 0 for the znode at the path alone, 1 for its children as well
    * @return this
    * @throws IllegalArgumentException if {@code levels} is negative
    */
   public TreeCache depth(int levels) {
+    setup.allow(this, "depth");
     if (levels < 0) {
       throw new IllegalArgumentException("a depth is 0 or more, found " + levels);
     }
@@ -59,6 +62,7 @@ public final class TreeCache extends LocalCopy<TreeChange> {
    * @return this
    */
   public TreeCache start() {
+    setup.start(this);
     begin(depth);
     return this;
   }
@@ -111,9 +115,11 @@ public final class TreeCache extends LocalCopy<TreeChange> {
    * changes several times in quick succession, it may hear only of the last change.
    *
    * @param listener first gets each existing znode as created, and then each change
+   * @return this
    */
-  public void onChange(Consumer<? super TreeChange> listener) {
+  public TreeCache onChange(Consumer<? super TreeChange> listener) {
     addListener(listener);
+    return this;
   }
 
   @Override

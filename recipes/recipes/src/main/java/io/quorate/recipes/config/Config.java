@@ -32,13 +32,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A value in one znode that every process keeps in memory and follows.
  *
- * <p>If the stored value is corrupt or fails the check, {@link #value} does not change, and {@link
+ * <p>If the stored value is corrupt or fails the check, {@link #get} does not change, and {@link
  * #onProblem} reports an {@link InvalidValueException}.
  *
  * <p>Each write is a release, which {@link Releases} can list and roll back. A write fails with
@@ -47,16 +48,13 @@ import org.jspecify.annotations.Nullable;
  * <p>It decrypts {@link Secrets}. After that, a write fails with {@link IllegalStateException}
  * unless the new value is one encrypted string. See {@link #withoutDecryption}.
  *
- * <p>Set the options before {@link #start}. Later, all but {@link #health} throw {@link
- * IllegalStateException}.
- *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  *
  * @param <T> the type of the values
  */
-public final class Config<T> extends FollowedConfig<T> {
+public final class Config<T> extends FollowedConfig<Config<T>, T> implements Supplier<T> {
   private final Codec<T> codec;
-  private Consumer<? super T> check = value -> {};
+  private Consumer<T> check = value -> {};
   private @Nullable T initial;
   private boolean validates;
   private boolean decrypts = true;
@@ -91,7 +89,7 @@ public final class Config<T> extends FollowedConfig<T> {
    * @return this
    */
   public Config<T> initially(T initialValue) {
-    requireUnstarted("initially");
+    setup.allow(this, "initially");
     initial = Objects.requireNonNull(initialValue, "initialValue");
     value = initialValue;
     return this;
@@ -106,8 +104,8 @@ public final class Config<T> extends FollowedConfig<T> {
    * @return this
    */
   public Config<T> validate(Consumer<? super T> checking) {
-    requireUnstarted("validate");
-    check = Objects.requireNonNull(checking, "checking");
+    setup.allow(this, "validate");
+    check = check.andThen(checking);
     validates = true;
     return this;
   }
@@ -131,7 +129,7 @@ public final class Config<T> extends FollowedConfig<T> {
    * @return this
    */
   public Config<T> passive() {
-    requireUnstarted("passive");
+    setup.allow(this, "passive");
     reader.passive();
     return this;
   }
@@ -143,7 +141,7 @@ public final class Config<T> extends FollowedConfig<T> {
    * @return this
    */
   public Config<T> withoutDecryption() {
-    requireUnstarted("withoutDecryption");
+    setup.allow(this, "withoutDecryption");
     decrypts = false;
     return passive();
   }
@@ -155,6 +153,7 @@ public final class Config<T> extends FollowedConfig<T> {
    * @throws IllegalArgumentException if the initial value fails the check of {@link #validate}
    */
   public Config<T> start() {
+    setup.start(this);
     try {
       Optional.ofNullable(initial).ifPresent(check);
     } catch (RuntimeException | Error e) {
@@ -195,7 +194,8 @@ public final class Config<T> extends FollowedConfig<T> {
    *
    * @throws QuorateException if there is neither. The message says why
    */
-  public T value() {
+  @Override
+  public T get() {
     T over = overlay;
     T now = over == null ? value : over;
     if (now == null) {
@@ -209,9 +209,11 @@ public final class Config<T> extends FollowedConfig<T> {
    *
    * @param listener gets the loaded value, if any, and then each new valid value. After a deletion,
    *     it gets the initial value, if any
+   * @return this
    */
-  public void onChange(Consumer<? super T> listener) {
+  public Config<T> onChange(Consumer<? super T> listener) {
     addListener(listener);
+    return this;
   }
 
   @Override

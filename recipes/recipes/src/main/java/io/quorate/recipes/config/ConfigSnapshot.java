@@ -36,7 +36,7 @@ public record ConfigSnapshot(long zxid, SortedMap<String, String> values, Set<St
    *
    * @param key for example {@code db/url}
    */
-  public Optional<String> value(String key) {
+  public Optional<String> get(String key) {
     return Optional.ofNullable(values.get(key));
   }
 

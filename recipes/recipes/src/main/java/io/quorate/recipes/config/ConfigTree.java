@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,6 +25,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
-public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
+public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
+    implements Supplier<ConfigSnapshot> {
   private volatile @Nullable ConfigSnapshot snapshot;
 
   /**
@@ -75,14 +76,14 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
 
   /**
    * Checks the texts that are read, or proposed by a {@link Rollout}. If stored texts fail the
-   * check, all keys keep their old texts. Call this before {@link #start}.
+   * check, all keys keep their old texts.
    *
    * @param checking throws an exception if the texts are wrong. It must have no side effects, and
    *     can run on several threads at once
    * @return this
    */
   public ConfigTree validate(Consumer<? super ConfigSnapshot> checking) {
-    requireUnstarted("validate");
+    setup.allow(this, "validate");
     check = check.andThen(checking);
     isValidated = key -> true;
     return this;
@@ -96,7 +97,7 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
    * @return this
    */
   public ConfigTree validate(Class<? extends Record> type) {
-    requireUnstarted("validate");
+    setup.allow(this, "validate");
     check = check.andThen(texts -> texts.bind(type));
     isValidated = isValidated.or(key -> RecordBinding.binds(type, key));
     hasType = true;
@@ -122,19 +123,19 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
    * @return this
    */
   public ConfigTree passive() {
-    requireUnstarted("passive");
+    setup.allow(this, "passive");
     reader.passive();
     return this;
   }
 
   /**
    * Leaves encrypted values as they are, for a program that shows, copies or edits them. This
-   * implies {@link #passive}. Call it before {@link #start}.
+   * implies {@link #passive}.
    *
    * @return this
    */
   public ConfigTree withoutDecryption() {
-    requireUnstarted("withoutDecryption");
+    setup.allow(this, "withoutDecryption");
     decrypts = false;
     return passive();
   }
@@ -145,6 +146,7 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
    * @return this
    */
   public ConfigTree start() {
+    setup.start(this);
     keepOnDisk(() -> Optional.ofNullable(lastComplete), saved -> show(0, saved));
     follow();
     return this;
@@ -155,7 +157,8 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
    *
    * @throws UnavailableException if nothing is loaded yet
    */
-  public ConfigSnapshot snapshot() {
+  @Override
+  public ConfigSnapshot get() {
     ConfigSnapshot over = overlay;
     ConfigSnapshot now = over == null ? snapshot : over;
     if (now == null) {
@@ -170,18 +173,8 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
    * @param key for example {@code db/url}
    * @throws UnavailableException if nothing is loaded yet
    */
-  public Optional<String> value(String key) {
-    return snapshot().value(key);
-  }
-
-  /**
-   * {@return the texts as properties, see {@link ConfigSnapshot#properties}}
-   *
-   * @throws ConfigBindException if two keys give the same property
-   * @throws UnavailableException if nothing is loaded yet
-   */
-  public Properties properties() {
-    return snapshot().properties();
+  public Optional<String> get(String key) {
+    return get().get(key);
   }
 
   /**
@@ -193,21 +186,23 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
    * @throws UnavailableException if nothing is loaded yet
    */
   public <R extends Record> R bind(Class<R> type) {
-    return snapshot().bind(type);
+    return get().bind(type);
   }
 
   /**
    * Adds a listener for changes.
    *
    * @param listener gets all texts when they are loaded, and after each change
+   * @return this
    */
-  public void onChange(Consumer<? super ConfigSnapshot> listener) {
+  public ConfigTree onChange(Consumer<? super ConfigSnapshot> listener) {
     addListener(listener);
+    return this;
   }
 
   @Override
   protected @Nullable ConfigSnapshot present() {
-    return snapshot();
+    return get();
   }
 
   @Override
@@ -350,7 +345,7 @@ public final class ConfigTree extends FollowedConfig<ConfigSnapshot> {
       String key = entry.getKey();
       String text = entry.getValue();
       if (was != null && text.equals(stored.get(key))) {
-        was.value(key).ifPresent(entry::setValue);
+        was.get(key).ifPresent(entry::setValue);
       } else if (decrypts) {
         String at = ConfigZnodes.pathOf(path(), key);
         try {

@@ -14,6 +14,7 @@ import io.quorate.recipes.config.internal.UndoPoint;
 import io.quorate.recipes.config.internal.Verdict;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.Setup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +29,14 @@ import org.jspecify.annotations.Nullable;
  * Connects {@link Config} and {@link ConfigTree} to a {@link ConfigReader}. A candidate lies over
  * their stored value and never replaces it, so it cannot reach a file or a write.
  */
-abstract class FollowedConfig<C> extends LocalCopy<C> {
+abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCopy<S, C> {
   final ConfigReader reader;
 
   /** The candidate that is in use instead of the stored one. */
   volatile @Nullable C overlay;
 
-  private volatile boolean isStarted;
+  final Setup setup = new Setup();
+  private volatile Callable<Boolean> isHealthy = () -> true;
 
   // ---- confined to the executor
 
@@ -73,22 +75,15 @@ abstract class FollowedConfig<C> extends LocalCopy<C> {
     return path + ": " + problem().map(Throwable::getCause).map(RolloutTexts::of).orElse("invalid");
   }
 
-  /** An option that comes late would not apply to the values that are in use already. */
-  final void requireUnstarted(String option) {
-    if (isStarted) {
-      throw new IllegalStateException(
-          "Call %s() before start(). The reader of %s has already started."
-              .formatted(option, path()));
-    }
-  }
-
   final void follow() {
-    isStarted = true;
     begin(reader.follow(path())::age, reader::close);
   }
 
-  final void watchHealth(Callable<Boolean> isHealthy) {
-    Objects.requireNonNull(isHealthy, "isHealthy");
+  final void watchHealth(Callable<Boolean> added) {
+    setup.allow(this, "health");
+    Objects.requireNonNull(added, "isHealthy");
+    Callable<Boolean> earlier = isHealthy;
+    isHealthy = () -> earlier.call() && added.call();
     reader.health(
         () ->
             beside(

@@ -7,6 +7,7 @@ import io.quorate.recipes.config.RolloutMachine.Mode;
 import io.quorate.recipes.config.internal.Fleet;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -15,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -44,7 +44,7 @@ public final class Rollout {
   private final String id;
   private final CompletableFuture<RolloutStatus> result = new CompletableFuture<>();
   private final CompletableFuture<Void> aborted = new CompletableFuture<>();
-  private final AtomicBoolean started = new AtomicBoolean();
+  private final Setup setup = new Setup();
   private final Executor callbacks;
   private @Nullable Stages stages;
   private Duration deadline = Duration.ofSeconds(5);
@@ -86,6 +86,7 @@ public final class Rollout {
    * @return this
    */
   public Rollout stages(Stages wanted) {
+    setup.allow(this, "stages");
     stages = Objects.requireNonNull(wanted, "wanted");
     return this;
   }
@@ -97,6 +98,7 @@ public final class Rollout {
    * @return this
    */
   public Rollout deadline(Duration time) {
+    setup.allow(this, "deadline");
     if (time.isNegative() || time.isZero() || time.compareTo(Duration.ofHours(1)) > 0) {
       throw new IllegalArgumentException(
           "Expected a deadline above zero and up to one hour, found " + time + ".");
@@ -114,7 +116,13 @@ public final class Rollout {
    * @return this
    */
   public Rollout check(Function<RolloutStatus, CompletableFuture<?>> monitoring) {
-    check = Objects.requireNonNull(monitoring, "monitoring");
+    setup.allow(this, "check");
+    Objects.requireNonNull(monitoring, "monitoring");
+    var earlier = check;
+    check =
+        earlier == null
+            ? monitoring
+            : now -> earlier.apply(now).thenCompose(ok -> monitoring.apply(now));
     return this;
   }
 
@@ -126,6 +134,7 @@ public final class Rollout {
    * @return this
    */
   public Rollout allowUnknownKeys() {
+    setup.allow(this, "allowUnknownKeys");
     allowsUnknownKeys = true;
     return this;
   }
@@ -137,6 +146,7 @@ public final class Rollout {
    * @return this
    */
   public Rollout force() {
+    setup.allow(this, "force");
     forced = true;
     return this;
   }
@@ -147,6 +157,7 @@ public final class Rollout {
    * @return this
    */
   public Rollout dryRun() {
+    setup.allow(this, "dryRun");
     dryRun = true;
     return this;
   }
@@ -157,25 +168,25 @@ public final class Rollout {
    * @param added gets each new status, and the last one before {@link #await} returns
    * @return this
    */
-  public Rollout onProgress(Consumer<RolloutStatus> added) {
+  public Rollout onProgress(Consumer<? super RolloutStatus> added) {
+    setup.allow(this, "onProgress");
     listener = listener.andThen(added);
     return this;
   }
 
   /**
-   * Begins in the background. Further calls have no effect.
+   * Begins in the background.
    *
    * @return this
    */
   public Rollout start() {
-    if (!started.getAndSet(true)) {
-      Futures.then(
-          Futures.call(() -> draft.plan(client))
-              .thenCompose(plan -> stagesFor(plan).thenCompose(all -> drive(plan, all))),
-          callbacks,
-          result::complete,
-          result::completeExceptionally);
-    }
+    setup.start(this);
+    Futures.then(
+        Futures.call(() -> draft.plan(client))
+            .thenCompose(plan -> stagesFor(plan).thenCompose(all -> drive(plan, all))),
+        callbacks,
+        result::complete,
+        result::completeExceptionally);
     return this;
   }
 
@@ -243,11 +254,16 @@ public final class Rollout {
    * @throws InterruptedException if the thread is interrupted while it waits. The rollout goes on
    */
   public RolloutStatus await() throws InterruptedException {
-    return Waits.forAnswer(client, "rollout " + id, this::awaitAsync);
+    return Waits.forAnswer(client, toString(), this::awaitAsync);
   }
 
   /** {@return the result of {@link #await} as a future} */
   public CompletableFuture<RolloutStatus> awaitAsync() {
     return result.copy();
+  }
+
+  @Override
+  public String toString() {
+    return "rollout " + id;
   }
 }

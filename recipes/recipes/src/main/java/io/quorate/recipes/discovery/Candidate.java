@@ -5,6 +5,6 @@ public interface Candidate {
   /** {@return the instance} */
   Instance instance();
 
-  /** {@return the number of its open picks} */
+  /** {@return the number of its open calls} */
   int outstanding();
 }

@@ -1,54 +1,58 @@
 package io.quorate.recipes.discovery;
 
-import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.Call;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.InvalidValueException;
+import io.quorate.recipes.Task;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
+import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
+import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.recipes.discovery.internal.Roster;
-import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.disk.CopyDirectory;
-import io.quorate.recipes.internal.disk.CopyFile;
 import io.quorate.recipes.internal.report.Report;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the instances of a service in memory, and picks one for each request.
+ * Keeps the instances of a service in memory, and chooses one for each call.
+ *
+ * <pre>{@code
+ * Receipt receipt = pay.call(instance -> charge(instance.uri(), invoice));
+ * }</pre>
  *
  * <p>It reports this process as a caller, and confirms a {@linkplain Registration#drain drain} when
- * the listeners have returned and the picks of that instance are closed.
+ * the listeners have returned and the calls to that instance have ended.
  *
  * <p>An instance with invalid data is left out, and {@link #onProblem} reports it.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
-public final class Discovery extends LocalCopy<Long> {
-  /** The time that a drain allows for requests that nobody counts, see {@link #delayDrains}. */
-  public static final Duration UNCOUNTED_CALLS = Duration.ofSeconds(2);
+public final class Discovery extends LocalCopy<Discovery, Long> {
 
   private final String service;
-  private final Strategy strategy;
-  private final Predicate<? super Instance> wanted;
-  private final Endpoints endpoints;
+  private final Setup setup = new Setup();
+  private final Balancing endpoints;
   private final SavedZnodes saved = new SavedZnodes();
   private final Report<Callers.Confirmation> report;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -75,112 +79,109 @@ public final class Discovery extends LocalCopy<Long> {
    * Use {@code Quorate.discover}.
    *
    * @param client the client that sends the requests
+   * @param root the znode above the services
    * @param service the name of the service
    */
-  public Discovery(QuorateClient client, String service) {
-    this(
-        client,
-        ServiceZnodes.ROOT,
-        Roster.validName(service, "name of a service"),
-        Strategy.weighted(),
-        instance -> true);
-  }
-
-  private Discovery(
-      QuorateClient client,
-      String root,
-      String service,
-      Strategy strategy,
-      Predicate<? super Instance> wanted) {
+  public Discovery(QuorateClient client, String root, String service) {
     super(
         client,
         "discovery",
-        ZnodePath.child(RecipePaths.valid(root, "the services"), service),
+        ZnodePath.child(
+            RecipePaths.valid(root, "the services"),
+            Roster.validName(service, "name of a service")),
         (earlier, later) -> later);
     this.service = service;
-    this.strategy = strategy;
-    this.wanted = wanted;
     this.roster = new Roster(path());
     this.report = Callers.report(client, path(), this::confirmation);
-    this.endpoints =
-        new Endpoints(
-            () -> snapshot().entries(),
-            strategy,
-            wanted,
-            client.spi()::nanoTime,
-            client.spi()::nextLong,
-            report::changed);
+    this.endpoints = new Balancing();
+  }
+
+  /** The endpoints, with the steps that need the state of this discovery. */
+  private final class Balancing extends Endpoints implements Balancer {
+    Balancing() {
+      super(
+          () -> snapshot().entries(),
+          client.spi()::nanoTime,
+          client.spi()::nextLong,
+          report::changed);
+    }
+
+    @Override
+    public Pick pick() {
+      if (isClosed() || !isReady()) {
+        throw new NoInstanceException(
+            service,
+            isClosed() ? "the discovery is closed" : String.valueOf(notReady().getMessage()));
+      }
+      return pick(service);
+    }
+
+    @Override
+    public void delayDrains(Duration delay) {
+      if (!delay.equals(drainDelay)) {
+        drainDelay = delay;
+        reportIfLoaded();
+      }
+    }
+
+    @Override
+    public synchronized void setReporting(boolean on) {
+      if (on != reporting) {
+        reporting = on;
+        report.setEnabled(on);
+        reportIfLoaded();
+      }
+    }
   }
 
   /**
-   * {@return a new discovery with another strategy} It is not started.
+   * Sets how this discovery chooses an instance.
    *
    * @param choice the strategy; {@link Strategy#weighted} by default
+   * @return this
    */
   public Discovery strategy(Strategy choice) {
-    return new Discovery(client, ZnodePath.parent(path()), service, choice, wanted)
-        .delayDrains(drainDelay)
-        .reporting(reporting);
+    setup.allow(this, "strategy");
+    endpoints.use(choice);
+    return this;
   }
 
   /**
-   * {@return a new discovery that looks below another znode} It is not started.
-   *
-   * @param root the znode above the services; {@code /services} by default
-   * @throws IllegalArgumentException if the path is invalid
-   */
-  public Discovery root(String root) {
-    return new Discovery(client, root, service, strategy, wanted)
-        .delayDrains(drainDelay)
-        .reporting(reporting);
-  }
-
-  /**
-   * {@return a new discovery that picks only some instances} It is not started. {@link
-   * Strategy#prefer} falls back to the others, and this method does not.
+   * Restricts the calls to some instances. {@link Strategy#prefer} falls back to the others, and
+   * this method does not.
    *
    * @param condition for example a test of the attribute {@code version}; must not wait. Earlier
    *     conditions still apply.
+   * @return this
    */
   public Discovery only(Predicate<? super Instance> condition) {
-    return new Discovery(
-            client,
-            ZnodePath.parent(path()),
-            service,
-            strategy,
-            instance -> wanted.test(instance) && condition.test(instance))
-        .delayDrains(drainDelay)
-        .reporting(reporting);
+    setup.allow(this, "only");
+    endpoints.only(condition);
+    return this;
   }
 
   /**
-   * Makes each drain wait for requests that this process sends without a {@link Pick}. You can call
-   * this at any time.
+   * Makes each drain wait for requests that this process sends without {@link #call}, for example
+   * to an address from {@link #instances}.
    *
    * @param delay the time that such a request needs; zero by default
    * @return this
    */
   public Discovery delayDrains(Duration delay) {
-    if (!Numbers.notNegative("the delay", delay).equals(drainDelay)) {
-      drainDelay = delay;
-      reportIfLoaded();
-    }
+    setup.allow(this, "delayDrains");
+    endpoints.delayDrains(Numbers.notNegative("the delay", delay));
     return this;
   }
 
   /**
-   * Sets whether this process appears as a caller. Turn it off if you only watch the instances.
-   * Drains then do not wait for this process. You can call this at any time.
+   * Only watches the instances. This process does not appear as a caller, so drains do not wait for
+   * it.
    *
-   * @param on true by default
    * @return this
    */
-  public synchronized Discovery reporting(boolean on) {
-    if (on != reporting) {
-      reporting = on;
-      report.setEnabled(on);
-      reportIfLoaded();
-    }
+  public Discovery passive() {
+    setup.allow(this, "passive");
+    endpoints.setReporting(false);
     return this;
   }
 
@@ -199,6 +200,7 @@ public final class Discovery extends LocalCopy<Long> {
    * @return this
    */
   public Discovery start() {
+    setup.start(this);
     isSaved = CopyDirectory.of(client).isPresent();
     keepOnDisk(() -> Optional.of(saved.entries()), entries -> apply(0, saved.restore(entries)));
     begin(Roster.LEVELS);
@@ -206,73 +208,107 @@ public final class Discovery extends LocalCopy<Long> {
   }
 
   /**
-   * Picks an instance for a request. Does not wait.
+   * Chooses an instance, and runs your call to it. A drain of the instance waits for the call.
    *
-   * <p>It leaves out the instances that have failed lately. The strategy chooses among the {@link
-   * Instances#preferred} ones of the rest. If all have failed, it picks the one with the oldest
-   * failure.
+   * <p>If the work throws an exception, later calls avoid the instance for 5 to 10 s, and for up to
+   * a minute after repeated failures. So throw if the instance is at fault, also for an answer such
+   * as HTTP 503, and return any other answer. An interrupt counts as neither failure nor success.
+   * The work is never repeated, because the instance may have run the request.
    *
-   * @return the pick; close it after the request
-   * @throws NoInstanceException if there is none, or nothing is loaded yet
+   * <p>The strategy chooses among the {@link Instances#preferred} instances that have not failed
+   * lately. If all have failed, the call goes to the one with the oldest failure.
+   *
+   * @param <T> the type of the result
+   * @param <E> the checked exception of the work
+   * @param work runs once, on the calling thread
+   * @return the result of the work
+   * @throws E if the work throws it
+   * @throws NoInstanceException if there is no instance, or nothing is loaded yet. The work has not
+   *     run
+   * @throws InterruptedException if the work throws it
    */
-  public Pick pick() {
-    if (isClosed() || !isReady()) {
-      throw new NoInstanceException(
-          service,
-          isClosed() ? "the discovery is closed" : String.valueOf(notReady().getMessage()));
+  public <T, E extends Exception> T call(Call<? super Instance, ? extends T, E> work)
+      throws E, InterruptedException {
+    Pick pick = endpoints.pick();
+    try {
+      T result = work.call(pick.instance());
+      pick.succeeded();
+      return result;
+    } catch (Exception e) {
+      blame(pick, e);
+      throw e;
+    } finally {
+      pick.close();
     }
-    return endpoints.pick(service);
   }
 
   /**
-   * Picks an instance for a retry, like {@link #pick}.
+   * Runs work without a result, like {@link #call}.
    *
-   * @param tried the ids of the instances that this request has tried
-   * @return empty if no other instance takes requests
+   * @param <E> the checked exception of the work
+   * @param work runs once, on the calling thread
+   * @throws E if the work throws it
+   * @throws InterruptedException if the work throws it
    */
-  public Optional<Pick> pickExcept(Set<String> tried) {
-    return isClosed() ? Optional.empty() : endpoints.pickExcept(tried);
+  public <E extends Exception> void run(Task<? super Instance, E> work)
+      throws E, InterruptedException {
+    call(
+        instance -> {
+          work.run(instance);
+          return true;
+        });
   }
 
   /**
-   * {@return the instances that {@link #pick} could return now} This is for another load balancer,
-   * which should {@link #track} its requests. The list also changes without a call of a listener,
-   * when an instance fails or has rested.
-   */
-  public List<Instance> usable() {
-    return isClosed() ? List.of() : endpoints.usable();
-  }
-
-  /**
-   * {@return the instances that can get requests, also those that do only if others fail} This is
-   * for a client that connects in advance.
+   * Starts asynchronous work, like {@link #call}. The call ends when the future of the work
+   * completes, even if you cancel the result before that.
    *
-   * @throws UnavailableException if nothing is loaded yet
+   * @param <T> the type of the result
+   * @param work starts the work on the calling thread. Put a timeout on its future, so that an
+   *     instance that hangs counts as failed
+   * @return a future of the work's result, which fails as {@link #call} does
    */
-  public List<Instances.Entry> eligible() {
-    requireReady();
-    return isClosed() ? List.of() : endpoints.eligible();
+  public <T> CompletableFuture<T> callAsync(
+      Function<? super Instance, ? extends CompletionStage<T>> work) {
+    // The copy keeps a cancellation away from the stage that closes the pick.
+    return Futures.call(() -> observe(endpoints.pick(), work)).copy();
+  }
+
+  private static <T> CompletableFuture<T> observe(
+      Pick pick, Function<? super Instance, ? extends CompletionStage<T>> work) {
+    return CompletableFuture.completedFuture(pick.instance())
+        .<T>thenCompose(work)
+        .whenComplete(
+            (result, failure) -> {
+              if (failure == null) {
+                pick.succeeded();
+              } else {
+                blame(pick, Futures.unwrap(failure));
+              }
+              pick.close();
+            });
+  }
+
+  /** Reports a failure, unless the caller itself has ended the work. */
+  private static void blame(Pick pick, Throwable failure) {
+    if (!(failure instanceof InterruptedException
+        || failure instanceof CancellationException
+        || failure instanceof Error
+        || Thread.currentThread().isInterrupted())) {
+      pick.failed();
+    }
   }
 
   /**
-   * Chooses an instance like {@link #pickExcept}, but counts no request. Call {@link #track} if you
-   * send one.
+   * {@return an internal interface of this discovery} It is for Quorate's own adapters to Spring
+   * and gRPC. Applications use {@link #call}.
    *
-   * @param except the ids of the instances to leave out
-   * @return empty if no other instance takes requests
+   * @param <T> the interface
+   * @param type the class of the interface
+   * @throws ClassCastException if there is no such interface
    */
-  public Optional<Instance> choose(Set<String> except) {
-    return isClosed() ? Optional.empty() : endpoints.choose(except);
-  }
-
-  /**
-   * Counts a request to an instance that another load balancer has chosen.
-   *
-   * @param id the id of the instance
-   * @return empty if the instance takes no requests any more
-   */
-  public Optional<Pick> track(String id) {
-    return isClosed() ? Optional.empty() : endpoints.track(id);
+  public <T> T unwrap(Class<T> type) {
+    return type.cast(endpoints);
   }
 
   /**
@@ -296,29 +332,17 @@ public final class Discovery extends LocalCopy<Long> {
     return snapshot;
   }
 
-  /** {@return the ids of the instances that are not picked because they have failed lately} */
-  public List<String> resting() {
-    return endpoints.resting();
-  }
-
-  /**
-   * {@return the number of open picks of an instance}
-   *
-   * @param id the id of the instance
-   */
-  public int outstanding(String id) {
-    return endpoints.outstanding(id);
-  }
-
   /**
    * Adds a listener for changes.
    *
    * @param listener gets all instances when they are loaded, and after each change
+   * @return this
    */
-  public void onChange(Consumer<? super Instances> listener) {
+  public Discovery onChange(Consumer<? super Instances> listener) {
     Listener added = new Listener(listener);
     listeners.add(added);
     addListener(added);
+    return this;
   }
 
   private final class Listener implements Consumer<Long> {
@@ -437,75 +461,11 @@ public final class Discovery extends LocalCopy<Long> {
     }
   }
 
-  /** Stops the updates and the picks. Drains no longer wait for this process. */
+  /** Stops the updates, and refuses new calls. Drains no longer wait for this process. */
   @Override
   public void close() {
     super.close();
+    endpoints.only(instance -> false);
     report.close();
-  }
-
-  /**
-   * {@return a future of the services that have a registered or missing instance} Use {@code
-   * Quorate.servicesAsync}.
-   *
-   * @param client the client that sends the requests
-   */
-  public static CompletableFuture<List<String>> services(QuorateClient client) {
-    return services(client, ServiceZnodes.ROOT);
-  }
-
-  /**
-   * Lists the services that have instances below another root.
-   *
-   * @param client the client that reads
-   * @param root see {@link #root}
-   * @return a future of the names, in their order
-   */
-  public static CompletableFuture<List<String>> services(QuorateClient client, String root) {
-    CompletableFuture<List<String>> live = listServices(client, root);
-    CopyFile file =
-        CopyDirectory.of(client).map(directory -> directory.file("services " + root)).orElse(null);
-    if (file == null) {
-      return live;
-    }
-    return file.fallBack(
-        live.thenApply(
-            names -> {
-              Map<String, String> entries =
-                  names.stream().collect(Collectors.toMap(name -> name, name -> ""));
-              file.save(() -> Optional.of(new CopyFile.Content(entries, Duration.ZERO)));
-              return names;
-            }),
-        saved -> List.copyOf(saved.entries().keySet()));
-  }
-
-  private static CompletableFuture<List<String>> listServices(QuorateClient client, String root) {
-    return children(client, root)
-        .thenCompose(
-            services ->
-                Futures.all(
-                    services.stream().map(service -> ifUsed(client, root, service)).toList()))
-        .thenApply(used -> used.stream().flatMap(Optional::stream).toList());
-  }
-
-  /** A service that this client may not read can have instances. */
-  private static CompletableFuture<Optional<String>> ifUsed(
-      QuorateClient client, String root, String service) {
-    String path = ZnodePath.child(root, service);
-    return Futures.orIf(
-        OperationException.class,
-        children(client, path)
-            .thenCompose(
-                ids ->
-                    ids.isEmpty()
-                        ? children(client, ZnodePath.child(path, ZnodePath.MISSING))
-                        : CompletableFuture.completedFuture(ids))
-            .thenApply(instances -> Optional.of(service).filter(used -> !instances.isEmpty())),
-        Optional.of(service));
-  }
-
-  private static CompletableFuture<List<String>> children(QuorateClient client, String path) {
-    return Futures.names(client.childrenAsync(path))
-        .thenApply(names -> names.stream().filter(Roster::isListed).toList());
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.report.Reports.Filed;
@@ -144,7 +145,7 @@ final class Drain {
   /** Returns the time for the calls that nobody counts. */
   private Duration delay(List<Callers.Confirmation> all) {
     // A service without any report probably has callers that cannot report.
-    long guessed = hadReports || minimum != null ? 0 : Discovery.UNCOUNTED_CALLS.toMillis();
+    long guessed = hadReports || minimum != null ? 0 : Balancer.UNCOUNTED_CALLS.toMillis();
     long millis =
         all.stream().mapToLong(Callers.Confirmation::delayMillis).reduce(guessed, Math::max);
     return Duration.ofMillis(millis);

@@ -1,5 +1,6 @@
 package io.quorate.recipes.discovery;
 
+import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.recipes.internal.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * time tries it, and a success ends the row. If all instances rest, they take turns, because the
  * failures may be the caller's own.
  *
- * <p>Thread-safe. The lock of this object guards everything, also in {@link Pick}.
+ * <p>Thread-safe. The lock of this object guards everything, also in {@link OpenPick}.
  */
-final class Endpoints {
+class Endpoints {
   static final Duration REST_FIRST = Duration.ofSeconds(10);
   static final Duration REST_LONGEST = Duration.ofMinutes(1);
 
@@ -73,8 +74,6 @@ final class Endpoints {
     }
   }
 
-  private final Strategy.Chooser chooser;
-  private final Predicate<? super Instance> wanted;
   private final LongSupplier clock;
   private final LongSupplier dice;
   private final Runnable onDrained;
@@ -86,6 +85,8 @@ final class Endpoints {
   /** Removed instances with open picks. These count again if the instance returns. */
   private final Map<String, Endpoint> removed = new HashMap<>();
 
+  private Strategy.Chooser chooser;
+  private Predicate<Instance> wanted = instance -> true;
   private long failureCount;
 
   /** The candidates for a first attempt; null after a change. */
@@ -96,24 +97,30 @@ final class Endpoints {
 
   /**
    * @param entries returns all instances in the order of their ids; runs under the lock
-   * @param wanted other instances are never picked
    * @param clock monotonic nanoseconds
    * @param dice random bits
    * @param onDrained runs under the lock when the last pick of a draining instance is closed
    */
   Endpoints(
       Supplier<List<Instances.Entry>> entries,
-      Strategy strategy,
-      Predicate<? super Instance> wanted,
       LongSupplier clock,
       LongSupplier dice,
       Runnable onDrained) {
-    this.chooser = strategy.chooser(dice);
+    this.chooser = Strategy.weighted().chooser(dice);
     this.entries = entries;
-    this.wanted = wanted;
     this.clock = clock;
     this.dice = dice;
     this.onDrained = onDrained;
+  }
+
+  synchronized void use(Strategy strategy) {
+    chooser = strategy.chooser(dice);
+  }
+
+  /** Excludes the instances that do not fulfil a condition. */
+  synchronized void only(Predicate<? super Instance> condition) {
+    wanted = wanted.and(condition);
+    usable = null;
   }
 
   private Stream<Endpoint> all() {
@@ -164,15 +171,15 @@ final class Endpoints {
         service, counts.isEmpty() ? "it has none" : String.join(", ", parts));
   }
 
-  synchronized Optional<Pick> pickExcept(Set<String> ids) {
+  public synchronized Optional<Pick> pickExcept(Set<String> ids) {
     return chooseExcept(ids).map(this::open);
   }
 
-  synchronized Optional<Instance> choose(Set<String> except) {
+  public synchronized Optional<Instance> choose(Set<String> except) {
     return chooseExcept(except).map(Endpoint::instance);
   }
 
-  synchronized List<Instances.Entry> eligible() {
+  public synchronized List<Instances.Entry> eligible() {
     return all().filter(this::takesRequests).map(each -> each.entry).toList();
   }
 
@@ -190,14 +197,14 @@ final class Endpoints {
     return Optional.of(endpoint);
   }
 
-  synchronized Optional<Pick> track(String id) {
+  public synchronized Optional<Pick> track(String id) {
     return Optional.ofNullable(known.get(id))
         .or(() -> all().filter(each -> each.instance().id().equals(id)).findFirst())
         .filter(this::takesRequests)
         .map(this::open);
   }
 
-  synchronized List<Instance> usable() {
+  public synchronized List<Instance> usable() {
     return candidates().stream().map(Candidate::instance).toList();
   }
 
@@ -208,7 +215,7 @@ final class Endpoints {
       endpoint.tries++;
       usable = null;
     }
-    return new Pick(this, endpoint, isTry);
+    return new OpenPick(this, endpoint, isTry);
   }
 
   private List<Candidate> candidates() {
@@ -257,7 +264,7 @@ final class Endpoints {
    *
    * @param isRefusal whether the instance has answered that it is unavailable
    */
-  synchronized void failed(Pick pick, boolean isRefusal) {
+  synchronized void failed(OpenPick pick, boolean isRefusal) {
     if (pick.failed || pick.closed) {
       return;
     }
@@ -278,7 +285,7 @@ final class Endpoints {
   }
 
   /** The first answer ends a try, because a stream can stay open for hours. */
-  synchronized void succeeded(Pick pick) {
+  synchronized void succeeded(OpenPick pick) {
     if (!pick.failed && !pick.closed && (pick.isTry || pick.endpoint.failures == 0)) {
       if (pick.isTry) {
         usable = null;
@@ -287,11 +294,10 @@ final class Endpoints {
     }
   }
 
-  synchronized void closed(Pick pick) {
+  synchronized void closed(OpenPick pick) {
     if (pick.closed) {
       return;
     }
-    succeeded(pick);
     pick.closed = true;
     Endpoint endpoint = pick.endpoint;
     endpoint.outstanding--;

@@ -90,14 +90,6 @@ public final class Instances {
   }
 
   /**
-   * {@return the registered instances that take requests} Send requests to the {@link #preferred}
-   * ones.
-   */
-  public List<Instance> available() {
-    return list.stream().filter(Instance::isAvailable).toList();
-  }
-
-  /**
    * {@return the instances that should get requests now} None of them is draining or {@link
    * Health#DOWN}. Of the others, the list includes:
    *

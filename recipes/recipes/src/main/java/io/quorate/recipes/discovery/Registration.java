@@ -16,6 +16,7 @@ import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.internal.CurrentProblem;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -39,45 +40,36 @@ public final class Registration extends PersistentNode<Instance> {
   /** Each step of a warm-up adds so many percent. */
   private static final int WARMTH_STEP = 10;
 
-  private record Times(
-      Duration keepIfMissing,
-      Duration warmUp,
-      Duration drainTimeout,
-      @Nullable Duration minDrainTime) {}
-
   private final QuorateClient client;
-  private final Times times;
-  private final CreateOptions options;
-  private final String service;
   private final String token;
+  private final Setup setup = new Setup();
+  private volatile Duration keepIfMissing = KEEP_IF_MISSING;
+  private volatile Duration warmUp = Duration.ZERO;
+  private volatile Duration drainTimeout = Duration.ofSeconds(DRAIN_TIMEOUT_SECONDS);
+  private volatile @Nullable Duration minDrainTime;
 
   /**
    * Use {@code Quorate.register}.
    *
    * @param client the client that sends the requests
+   * @param root the znode above the services
    * @param service the name of the service
    * @param instance the address and the attributes to publish
    */
-  public Registration(QuorateClient client, String service, Instance instance) {
+  public Registration(QuorateClient client, String root, String service, Instance instance) {
     this(
         client,
-        ServiceZnodes.ROOT,
+        RecipePaths.valid(root, "the services"),
         Roster.validName(service, "name of a service"),
         instance,
-        "%016x%016x".formatted(client.spi().nextLong(), client.spi().nextLong()),
-        new Times(KEEP_IF_MISSING, Duration.ZERO, Duration.ofSeconds(DRAIN_TIMEOUT_SECONDS), null));
+        "%016x%016x".formatted(client.spi().nextLong(), client.spi().nextLong()));
   }
 
   /**
    * @param token by which it recognizes its own znodes
    */
   private Registration(
-      QuorateClient client,
-      String root,
-      String service,
-      Instance instance,
-      String token,
-      Times times) {
+      QuorateClient client, String root, String service, Instance instance, String token) {
     super(
         client,
         ZnodePath.child(ZnodePath.child(root, service), instance.id()),
@@ -85,10 +77,7 @@ public final class Registration extends PersistentNode<Instance> {
         instance,
         "discovery");
     this.client = client;
-    this.service = service;
     this.token = token;
-    this.times = times;
-    this.options = ServiceZnodes.createOptions(times.keepIfMissing());
     Roster.validName(instance.id(), "id of an instance");
   }
 
@@ -109,72 +98,64 @@ public final class Registration extends PersistentNode<Instance> {
   }
 
   /**
-   * {@return a new registration below another znode} It is not started.
-   *
-   * @param path the znode above the services; {@code /services} by default
-   * @throws IllegalArgumentException if the path is invalid
-   */
-  public Registration root(String path) {
-    return new Registration(
-        client, RecipePaths.valid(path, "the services"), service, value(), token, times);
-  }
-
-  /**
-   * {@return a new registration that stays {@linkplain Instances#missing missing} for another time}
-   * It is not started.
+   * Sets how long the instance stays {@linkplain Instances#missing missing}.
    *
    * @param time how long callers may use the instance after its session has expired; 10 minutes by
    *     default. Choose less than the time after which another service can get its address
+   * @return this
    * @throws IllegalArgumentException if the time is negative
    */
   public Registration keepIfMissing(Duration time) {
-    Numbers.notNegative("keepIfMissing", time);
-    return with(new Times(time, times.warmUp(), times.drainTimeout(), times.minDrainTime()));
+    setup.allow(this, "keepIfMissing");
+    keepIfMissing = Numbers.notNegative("keepIfMissing", time);
+    return this;
   }
 
   /**
-   * {@return a new registration that gains its weight gradually} It is not started. It begins with
-   * 10%, and the time counts while the instance takes requests.
+   * Lets the instance gain its weight gradually. It begins with 10%, and the time counts while the
+   * instance takes requests.
    *
    * @param time the time until it has its whole weight; zero by default
+   * @return this
    * @throws IllegalArgumentException if the time is negative
    */
   public Registration warmUp(Duration time) {
-    Numbers.notNegative("warmUp", time);
-    return with(new Times(times.keepIfMissing(), time, times.drainTimeout(), times.minDrainTime()));
+    setup.allow(this, "warmUp");
+    warmUp = Numbers.notNegative("warmUp", time);
+    return this;
   }
 
   /**
-   * {@return a new registration with another timeout for {@link #drain}} It is not started.
+   * Limits how long {@link #drain} waits.
    *
    * @param time the longest wait for the callers; 10 s by default
+   * @return this
    * @throws IllegalArgumentException if the time is negative
    */
   public Registration drainTimeout(Duration time) {
-    Numbers.notNegative("drainTimeout", time);
-    return with(new Times(times.keepIfMissing(), times.warmUp(), time, times.minDrainTime()));
+    setup.allow(this, "drainTimeout");
+    drainTimeout = Numbers.notNegative("drainTimeout", time);
+    return this;
   }
 
   /**
-   * {@return a new registration whose {@link #drain} also waits for callers that cannot report} It
-   * is not started. Such callers use Curator, or lack the permission.
+   * Makes {@link #drain} also wait for callers that cannot report. Such callers use Curator, or
+   * lack the permission.
    *
    * @param time the shortest wait. By default it is 2 s if no caller reports, and otherwise zero
+   * @return this
    * @throws IllegalArgumentException if the time is negative
    */
   public Registration minDrainTime(Duration time) {
-    Numbers.notNegative("minDrainTime", time);
-    return with(new Times(times.keepIfMissing(), times.warmUp(), times.drainTimeout(), time));
-  }
-
-  private Registration with(Times next) {
-    return new Registration(
-        client, ZnodePath.parent(ZnodePath.parent(path())), service, value(), token, next);
+    setup.allow(this, "minDrainTime");
+    minDrainTime = Numbers.notNegative("minDrainTime", time);
+    return this;
   }
 
   @Override
   public Registration start() {
-    if (!times.warmUp().isZero()) {
+    setup.start(this);
+    if (!warmUp.isZero()) {
       warm(WARMTH_STEP);
     }
     super.start();
@@ -184,12 +165,12 @@ public final class Registration extends PersistentNode<Instance> {
   /** The instance itself takes the steps, so that no reader needs a clock. */
   private void warm(int percent) {
     CompletableFuture<Void> written =
-        value().warmth() == percent
+        get().warmth() == percent
             ? awaitAsync()
             : updateAsync(instance -> instance.warmth(percent));
     if (percent < InstancePayload.WARM) {
-      Duration step = times.warmUp().dividedBy(InstancePayload.WARM / WARMTH_STEP - 1);
-      Runnable next = () -> warm(percent + (value().isAvailable() ? WARMTH_STEP : 0));
+      Duration step = warmUp.dividedBy(InstancePayload.WARM / WARMTH_STEP - 1);
+      Runnable next = () -> warm(percent + (get().isAvailable() ? WARMTH_STEP : 0));
       var unused = written.thenRun(() -> client.spi().schedule(step, next));
     }
   }
@@ -207,7 +188,7 @@ public final class Registration extends PersistentNode<Instance> {
   }
 
   /**
-   * Asks for no new requests, and waits until each caller has seen that and closed its picks. The
+   * Asks for no new requests, and waits until each caller has seen that and ended its calls. The
    * instance can then stop without a failed request.
    *
    * <p>The call first waits and fails like {@link #update}. Then it waits for the callers, at most
@@ -239,9 +220,7 @@ public final class Registration extends PersistentNode<Instance> {
     return written
         .whenComplete((done, failure) -> timer.close())
         .thenCompose(
-            done ->
-                new Drain(client, path(), times.drainTimeout(), times.minDrainTime())
-                    .await(storedZxid()));
+            done -> new Drain(client, path(), drainTimeout, minDrainTime).await(storedZxid()));
   }
 
   /**
@@ -266,7 +245,7 @@ public final class Registration extends PersistentNode<Instance> {
     var unused =
         closed
             .thenCompose(done -> deleteIfOwn(path()))
-            .thenCompose(done -> deleteIfOwn(ZnodePath.child(folder, value().id())));
+            .thenCompose(done -> deleteIfOwn(ZnodePath.child(folder, get().id())));
     return closed;
   }
 
@@ -287,13 +266,13 @@ public final class Registration extends PersistentNode<Instance> {
 
   @Override
   protected CreateOptions createOptions() {
-    return options;
+    return ServiceZnodes.createOptions(keepIfMissing);
   }
 
   @Override
   protected boolean isDamaged(Znode found) {
     try {
-      InstancePayload.decode(value().id(), found.data());
+      InstancePayload.decode(get().id(), found.data());
       return false;
     } catch (CodecException e) {
       return true;

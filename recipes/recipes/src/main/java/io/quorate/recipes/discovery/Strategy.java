@@ -56,7 +56,7 @@ public interface Strategy {
     return WeightedChooser::new;
   }
 
-  /** {@return a strategy that picks the instance with the fewest open picks per weight} */
+  /** {@return a strategy that picks the instance with the fewest open calls per weight} */
   static Strategy leastOutstanding() {
     // The load with one more request. It is infinite for weight 0, where the requests alone decide.
     Comparator<Candidate> byLoad =

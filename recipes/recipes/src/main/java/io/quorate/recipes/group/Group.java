@@ -11,6 +11,7 @@ import io.quorate.recipes.CodecException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.Waits;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the values
  */
-public final class Group<T> extends LocalCopy<MembersChange<T>> {
+public final class Group<T> extends LocalCopy<Group<T>, MembersChange<T>> {
+  private final Setup setup = new Setup();
   private final Codec<T> codec;
   private volatile Members<T> stored = new Members<>(List.of(), 0);
 
@@ -43,7 +46,11 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
   private final Set<Long> ownSessions = ConcurrentHashMap.newKeySet();
 
   private volatile Subscription losses = () -> {};
-  private @Nullable PersistentNode<T> self;
+  private volatile @Nullable PersistentNode<T> self;
+
+  /** For the znode of a later {@link #join}. */
+  private final List<Consumer<? super QuorateException>> problemListeners =
+      new CopyOnWriteArrayList<>();
 
   /** What the listeners know; confined to the executor. */
   private @Nullable Members<T> told;
@@ -66,8 +73,7 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
 
   /**
    * Joins the group from {@link #start} to {@link #close}, also after lost sessions. While another
-   * member has the id, {@link #problem} is a {@link ZnodeTakenException}. Call this before the
-   * start.
+   * member has the id, {@link #problem} is a {@link ZnodeTakenException}.
    *
    * @param id the name of the znode
    * @param value shown to the others; {@link #set} changes it
@@ -75,8 +81,10 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
    * @throws IllegalArgumentException if the id is invalid, or the encoded value exceeds 1 MiB
    */
   public Group<T> join(String id, T value) {
+    setup.allow(this, "join");
     String node = ZnodePath.child(path(), RecipePaths.validName(id, "id of a member"));
     self = new PersistentNode<>(client, node, codec, value, "group");
+    problemListeners.forEach(self::onProblem);
     return this;
   }
 
@@ -86,6 +94,7 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
    * @return this
    */
   public Group<T> start() {
+    setup.start(this);
     losses = client.onSessionLost(loss -> execute(() -> sessionLost(loss.sessionId())));
     begin(1);
     if (self != null) {
@@ -126,11 +135,12 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
   }
 
   @Override
-  public void onProblem(Consumer<? super QuorateException> listener) {
-    super.onProblem(listener);
+  public Group<T> onProblem(Consumer<? super QuorateException> listener) {
+    problemListeners.add(listener);
     if (self != null) {
       self.onProblem(listener);
     }
+    return super.onProblem(listener);
   }
 
   /** Completes when the members are loaded, and this process has joined if it should. */
@@ -170,9 +180,11 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
    * Adds a listener that hears when members join, leave or change their value.
    *
    * @param listener first gets all present members as joined, and then each change
+   * @return this
    */
-  public void onChange(Consumer<? super MembersChange<T>> listener) {
+  public Group<T> onChange(Consumer<? super MembersChange<T>> listener) {
     addListener(listener);
+    return this;
   }
 
   @Override

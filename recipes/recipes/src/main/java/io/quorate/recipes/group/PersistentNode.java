@@ -23,6 +23,7 @@ import io.quorate.recipes.internal.CurrentProblem;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.Ephemeral;
 import io.quorate.recipes.internal.lock.Removal;
@@ -71,6 +72,7 @@ public class PersistentNode<T> implements AutoCloseable {
   private final AtomicReference<Wanted<T>> wanted;
   private final Executor executor;
   private final Backoff pause;
+  private final Setup setup = new Setup();
   private final Presence presence;
   private final CurrentProblem problem;
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
@@ -155,6 +157,7 @@ public class PersistentNode<T> implements AutoCloseable {
    * @return this
    */
   public PersistentNode<T> start() {
+    setup.start(this);
     executor.execute(
         () -> {
           if (end != null) {
@@ -175,7 +178,7 @@ public class PersistentNode<T> implements AutoCloseable {
   }
 
   /** {@return the newest value, also if it is not stored yet} */
-  public T value() {
+  public T get() {
     return now().value();
   }
 

@@ -23,6 +23,7 @@ import io.quorate.recipes.internal.ListenerChain;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.Ephemeral;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
@@ -62,7 +63,7 @@ import org.jspecify.annotations.Nullable;
 // The session that creates the znode of an item owns it. Division only decides which member tries
 // first. For a while, members may see different things. That costs time, but an item never gets two
 // owners.
-public final class SetPartitioner extends LocalCopy<ItemOwners> {
+public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> {
   private static final String MEMBER = "member-";
   private static final String ITEM = "item-";
 
@@ -93,10 +94,9 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   private final RecipeMeters meters;
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
-  // Set before the start.
+  private final Setup setup = new Setup();
   private volatile Duration handOver = Duration.ofSeconds(10);
   private volatile Duration rebalanceAfter = Duration.ofMillis(500);
-  private volatile boolean started;
 
   /** By name, until the listeners have dealt with their end. */
   private final ConcurrentSkipListMap<String, OwnedItem> items = new ConcurrentSkipListMap<>();
@@ -161,10 +161,9 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
    *
    * @param listener gets each item that this member owns from now on
    * @return this
-   * @throws IllegalStateException if this member has been started or closed
    */
   public SetPartitioner onTaken(Consumer<? super OwnedItem> listener) {
-    requireNotStarted();
+    setup.allow(this, "onTaken");
     onTaken.add(listener);
     return this;
   }
@@ -176,10 +175,9 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
    * @param listener gets each item that this member no longer owns, after {@code onTaken} has
    *     returned
    * @return this
-   * @throws IllegalStateException if this member has been started or closed
    */
   public SetPartitioner onGivenUp(Consumer<? super OwnedItem> listener) {
-    requireNotStarted();
+    setup.allow(this, "onGivenUp");
     onGivenUp.add(listener);
     return this;
   }
@@ -190,10 +188,9 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
    * @param atMost zero or more; 10 s by default
    * @return this
    * @throws IllegalArgumentException if the time is negative
-   * @throws IllegalStateException if this member has been started or closed
    */
   public SetPartitioner handOver(Duration atMost) {
-    requireNotStarted();
+    setup.allow(this, "handOver");
     handOver = Numbers.notNegative("the hand-over time", atMost);
     return this;
   }
@@ -205,29 +202,20 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
    * @param calm zero or more; 0.5 s by default
    * @return this
    * @throws IllegalArgumentException if the time is negative
-   * @throws IllegalStateException if this member has been started or closed
    */
   public SetPartitioner rebalanceAfter(Duration calm) {
-    requireNotStarted();
+    setup.allow(this, "rebalanceAfter");
     rebalanceAfter = Numbers.notNegative("the time until items move", calm);
     return this;
-  }
-
-  private void requireNotStarted() {
-    if (started) {
-      throw new IllegalStateException(this + " has been started or closed");
-    }
   }
 
   /**
    * Takes part. Does not wait, also if no server is there yet.
    *
    * @return this
-   * @throws IllegalStateException if this member has been started or closed
    */
   public SetPartitioner start() {
-    requireNotStarted();
-    started = true;
+    setup.start(this);
     membership.onPresenceChange(present -> executor.execute(this::step));
     membership.onProblem(failure -> executor.execute(this::step)).start();
     Futures.then(membership.gone(), executor, gone -> leave(), failure -> {});
@@ -275,9 +263,10 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   }
 
   @Override
-  public void onProblem(Consumer<? super QuorateException> listener) {
+  public SetPartitioner onProblem(Consumer<? super QuorateException> listener) {
     super.onProblem(listener);
     membership.onProblem(listener);
+    return this;
   }
 
   /**
@@ -313,7 +302,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
    */
   @Override
   public CompletableFuture<Void> awaitAsync() {
-    if (!started) {
+    if (!setup.hasEnded()) {
       throw new IllegalStateException(this + " has not been started");
     }
     CompletableFuture<Void> divided = new CompletableFuture<>();
@@ -336,7 +325,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
    * @return a future that completes when the ensemble has confirmed it
    */
   public CompletableFuture<Void> closeAsync() {
-    started = true;
+    setup.end();
     executor.execute(this::leave);
     return left.copy();
   }

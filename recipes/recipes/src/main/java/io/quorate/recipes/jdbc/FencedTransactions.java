@@ -4,6 +4,7 @@ import io.github.resilience4j.retry.Retry;
 import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.Retries;
+import io.quorate.recipes.internal.Setup;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -48,13 +49,12 @@ public final class FencedTransactions {
   private static final Duration IDLE_TIMEOUT_MAX = Duration.ofDays(24);
 
   private final DataSource dataSource;
-  private final Duration idleTimeout;
-  private final AtomicBoolean verified;
+  private final Setup setup = new Setup();
+  private final AtomicBoolean verified = new AtomicBoolean();
+  private volatile Duration idleTimeout = IDLE_TIMEOUT;
 
-  private FencedTransactions(DataSource dataSource, Duration idleTimeout, AtomicBoolean verified) {
+  private FencedTransactions(DataSource dataSource) {
     this.dataSource = Objects.requireNonNull(dataSource, "dataSource");
-    this.idleTimeout = idleTimeout;
-    this.verified = verified;
   }
 
   /**
@@ -63,7 +63,7 @@ public final class FencedTransactions {
    * @param dataSource must not return a connection that belongs to an open transaction
    */
   public static FencedTransactions on(DataSource dataSource) {
-    return new FencedTransactions(dataSource, IDLE_TIMEOUT, new AtomicBoolean());
+    return new FencedTransactions(dataSource);
   }
 
   /**
@@ -75,16 +75,18 @@ public final class FencedTransactions {
    * and H2 have no such limit.
    *
    * @param atMost at least 1 ms. Values above 24 days count as 24 days
-   * @return a new object with this limit
+   * @return this
    * @throws IllegalArgumentException if the limit is below 1 ms
    */
   public FencedTransactions idleTimeout(Duration atMost) {
+    setup.allow("this FencedTransactions", "idleTimeout");
     Duration limit = atMost.compareTo(IDLE_TIMEOUT_MAX) > 0 ? IDLE_TIMEOUT_MAX : atMost;
     if (limit.toMillis() < 1) {
       throw new IllegalArgumentException(
           "expected an idle timeout of at least 1 ms, found " + atMost);
     }
-    return new FencedTransactions(dataSource, limit, verified);
+    idleTimeout = limit;
+    return this;
   }
 
   /**
@@ -283,6 +285,7 @@ public final class FencedTransactions {
   }
 
   private void check(FenceTable table, Grant grant) throws SQLException {
+    setup.end();
     if (!verified.get()) {
       verify(table);
     }

@@ -14,6 +14,7 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ListenerChain;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipeMeters;
+import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.AcquireRequest;
 import io.quorate.recipes.internal.lock.LocalQueues;
@@ -74,11 +75,10 @@ public final class LeaderLatch implements AutoCloseable {
   private final Backoff pause;
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
-  // Set before the start.
   private volatile Duration handOver = Duration.ofSeconds(10);
   private volatile Duration lockDelay = Duration.ZERO;
   private volatile @Nullable Function<Term, TaskRun> whileLeading;
-  private volatile boolean started;
+  private final Setup setup = new Setup();
   private volatile Subscription jvmAlive = () -> {};
 
   private volatile @Nullable Tenure tenure;
@@ -119,10 +119,9 @@ public final class LeaderLatch implements AutoCloseable {
    *
    * @param listener gets each new term
    * @return this
-   * @throws IllegalStateException if this participant has been started or closed
    */
   public LeaderLatch onElected(Consumer<? super Term> listener) {
-    requireNotStarted();
+    setup.allow(this, "onElected");
     onElected.add(listener);
     return this;
   }
@@ -133,10 +132,9 @@ public final class LeaderLatch implements AutoCloseable {
    *
    * @param listener gets each term that has ended, after {@code onElected} has returned
    * @return this
-   * @throws IllegalStateException if this participant has been started or closed
    */
   public LeaderLatch onDeposed(Consumer<? super Term> listener) {
-    requireNotStarted();
+    setup.allow(this, "onDeposed");
     onDeposed.add(listener);
     return this;
   }
@@ -148,10 +146,9 @@ public final class LeaderLatch implements AutoCloseable {
    * @param atMost zero or more; 10 s by default
    * @return this
    * @throws IllegalArgumentException if the time is negative
-   * @throws IllegalStateException if this participant has been started or closed
    */
   public LeaderLatch handOver(Duration atMost) {
-    requireNotStarted();
+    setup.allow(this, "handOver");
     handOver = Numbers.notNegative("the hand-over time", atMost);
     return this;
   }
@@ -164,10 +161,9 @@ public final class LeaderLatch implements AutoCloseable {
    *     for it
    * @return this
    * @throws IllegalArgumentException if the time is negative
-   * @throws IllegalStateException if this participant has been started or closed
    */
   public LeaderLatch lockDelay(Duration delay) {
-    requireNotStarted();
+    setup.allow(this, "lockDelay");
     lockDelay = Numbers.notNegative("the lock delay", delay);
     return this;
   }
@@ -182,31 +178,22 @@ public final class LeaderLatch implements AutoCloseable {
    * @param task interrupted when the term ends. Unless the leadership was lost, the next leader
    *     waits until it has returned, even beyond the time of {@link #handOver}
    * @return this
-   * @throws IllegalStateException if this participant has been started or closed
    */
   public LeaderLatch whileLeading(Executor executor, LeaderTask task) {
-    requireNotStarted();
+    setup.allow(this, "whileLeading");
     Objects.requireNonNull(executor, "executor");
     Objects.requireNonNull(task, "task");
     whileLeading = term -> TaskRun.start(executor, task, term);
     return this;
   }
 
-  private void requireNotStarted() {
-    if (started) {
-      throw new IllegalStateException(this + " has been started or closed");
-    }
-  }
-
   /**
    * Joins the election. Does not wait, also if no server is there yet.
    *
    * @return this
-   * @throws IllegalStateException if this participant has been started or closed
    */
   public LeaderLatch start() {
-    requireNotStarted();
-    started = true;
+    setup.start(this);
     if (whileLeading != null) {
       jvmAlive = client.spi().keepJvmAlive("quorate-stands for " + path);
     }
@@ -284,7 +271,7 @@ public final class LeaderLatch implements AutoCloseable {
    * @throws IllegalStateException if this participant is not started
    */
   public CompletableFuture<Term> awaitAsync() {
-    if (!started) {
+    if (!setup.hasEnded()) {
       throw new IllegalStateException(this + " has not been started");
     }
     CompletableFuture<Term> elected = new CompletableFuture<>();
@@ -395,7 +382,7 @@ public final class LeaderLatch implements AutoCloseable {
    * @return a future that completes when the ensemble has confirmed it
    */
   public CompletableFuture<Void> closeAsync() {
-    started = true;
+    setup.end();
     executor.execute(() -> leave(new IllegalStateException(this + " is closed")));
     return left.copy();
   }

@@ -4,7 +4,9 @@ import io.micrometer.observation.ObservationRegistry;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.recipes.Call;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.Task;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Waits;
@@ -248,16 +250,18 @@ public abstract class Acquirable<G extends AutoCloseable> {
    * Acquires this, calls {@code work} and releases it.
    *
    * @param <T> the type of the result
+   * @param <E> the checked exception of the work
    * @param timeout the longest wait for the grant; with zero or less, the request does not queue
    * @param work runs on the calling thread
    * @return the result of the work
+   * @throws E if the work throws it
    * @throws GrantLostException if it was lost before the work returned. Another process may have
    *     had it at the same time
    * @throws WaitTimeoutException if it was not acquired in time. The work has not run
    * @throws InterruptedException if the thread is interrupted while it waits
    */
-  public final <T> T call(Duration timeout, Call<? super G, ? extends T> work)
-      throws InterruptedException {
+  public final <T, E extends Exception> T call(
+      Duration timeout, Call<? super G, ? extends T, E> work) throws E, InterruptedException {
     G acquired = acquire(timeout);
     try (Subscription scope = scope(acquired)) {
       T result = work.call(acquired);
@@ -277,13 +281,16 @@ public abstract class Acquirable<G extends AutoCloseable> {
   /**
    * Acquires this, runs work without a result and releases it.
    *
+   * @param <E> the checked exception of the work
    * @param timeout the longest wait for the grant; with zero or less, the request does not queue
    * @param work runs on the calling thread
+   * @throws E if the work throws it
    * @throws WaitTimeoutException if it was not acquired in time. The work has not run
    * @throws GrantLostException if it was lost before the work returned
    * @throws InterruptedException if the thread is interrupted while it waits
    */
-  public final void run(Duration timeout, Task<? super G> work) throws InterruptedException {
+  public final <E extends Exception> void run(Duration timeout, Task<? super G, E> work)
+      throws E, InterruptedException {
     call(
         timeout,
         acquired -> {
@@ -356,39 +363,5 @@ public abstract class Acquirable<G extends AutoCloseable> {
 
   private static GrantLostException lost(Object acquired) {
     return new GrantLostException(acquired + " was lost while the work ran", "", 0, 0, 0);
-  }
-
-  /**
-   * Work with a result.
-   *
-   * @param <G> what the owner gets
-   * @param <T> the type of the result
-   */
-  @FunctionalInterface
-  public interface Call<G, T> {
-    /**
-     * Does the work.
-     *
-     * @param acquired held during the call
-     * @return the result for the caller
-     * @throws InterruptedException if the work is interrupted
-     */
-    T call(G acquired) throws InterruptedException;
-  }
-
-  /**
-   * Work without a result.
-   *
-   * @param <G> what the owner gets
-   */
-  @FunctionalInterface
-  public interface Task<G> {
-    /**
-     * Does the work.
-     *
-     * @param acquired held during the call
-     * @throws InterruptedException if the work is interrupted
-     */
-    void run(G acquired) throws InterruptedException;
   }
 }

@@ -5,6 +5,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.RecipeMeters;
+import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.internal.lock.LockOptions;
@@ -31,8 +32,9 @@ import java.util.concurrent.locks.Lock;
  * <p>{@link Acquirable} has the rules for threads and failures.
  */
 public final class DistributedLock extends Acquirable<Grant> {
-  private final LockOptions options;
-  final Duration minHold;
+  private final Setup setup = new Setup();
+  private volatile LockOptions options;
+  volatile Duration minHold = Duration.ZERO;
   private final RecipeMeters meters;
 
   private final Lock jdkLock = new JdkLock(this);
@@ -44,75 +46,73 @@ public final class DistributedLock extends Acquirable<Grant> {
    * @param path the path of the lock
    */
   public DistributedLock(QuorateClient client, String path) {
-    this(
-        client,
-        new LockOptions(
-            RequestNames.validPath(path, "a lock"), Duration.ZERO, Duration.ZERO, false),
-        Duration.ZERO);
-  }
-
-  private DistributedLock(QuorateClient client, LockOptions options, Duration minHold) {
-    super(client, "exclusive", List.of(options.path()));
-    if (options.cached() && !options.maxHold().isZero()) {
-      throw new IllegalStateException(
-          "The cached lock "
-              + options.path()
-              + " cannot have maxHold, because the servers do not see its grants."
-              + " Remove one of the options.");
-    }
-    this.options = options;
-    this.minHold = minHold;
+    super(client, "exclusive", List.of(RequestNames.validPath(path, "a lock")));
+    this.options = new LockOptions(path, Duration.ZERO, Duration.ZERO, false);
     this.meters = new RecipeMeters(client.spi().meters(), "lock");
   }
 
-  private DistributedLock with(Duration maxHold, Duration lockDelay, boolean cached) {
-    return new DistributedLock(
-        client, new LockOptions(path(), maxHold, lockDelay, cached), minHold);
+  private DistributedLock set(Duration maxHold, Duration lockDelay, boolean cached) {
+    if (cached && !maxHold.isZero()) {
+      throw new IllegalStateException(
+          "The cached lock "
+              + path()
+              + " cannot have maxHold, because the servers do not see its grants."
+              + " Remove one of the options.");
+    }
+    options = new LockOptions(path(), maxHold, lockDelay, cached);
+    return this;
   }
 
   /**
-   * {@return this lock with a limit for how long an owner can have it} After that time, by the
-   * servers' clocks, the lock is lost and the next request gets it. The time counts from the start
-   * of the turn, which is at most 1% of it before the grant.
+   * Limits how long an owner can hold the lock. After that time, by the servers' clocks, the lock
+   * is lost and the next request gets it. The time counts from the start of the turn, which is at
+   * most 1% of it before the grant.
    *
    * @param longest from 1 ms to 365 days, or zero for no limit
+   * @return this
    * @throws IllegalArgumentException if the time is out of range
    * @throws IllegalStateException if this lock is {@link #cached}
    */
   public DistributedLock maxHold(Duration longest) {
-    return with(limited("maxHold", longest), options.lockDelay(), options.cached());
+    setup.allow(this, "maxHold");
+    return set(limited("maxHold", longest), options.lockDelay(), options.cached());
   }
 
   /**
-   * {@return this lock with a minimum time for which each grant keeps it taken} Nobody gets the
-   * lock before that time, even after a release or a crash. Use it for a scheduled job that must
-   * not run again on a host whose clock is behind.
+   * Keeps the lock taken for a minimum time after each grant. Nobody gets the lock before that
+   * time, even after a release or a crash. Use it for a scheduled job that must not run again on a
+   * host whose clock is behind.
    *
    * @param shortest from 1 ms to 365 days, counted from the grant, or zero for none
+   * @return this
    * @throws IllegalArgumentException if the time is out of range
    */
   public DistributedLock minHold(Duration shortest) {
-    return new DistributedLock(client, options, limited("minHold", shortest));
+    setup.allow(this, "minHold");
+    minHold = limited("minHold", shortest);
+    return this;
   }
 
   /**
-   * {@return this lock with a pause after an owner that did not release it, so that late writes of
-   * this owner can arrive first} During the pause, nobody gets the lock.
+   * Adds a pause after an owner that did not release the lock, so that its late writes can arrive
+   * first. During the pause, nobody gets the lock.
    *
    * <p>The delay belongs to the owner. Every waiter of Quorate honours it, with or without this
    * option.
    *
    * @param delay from 1 ms to 365 days, as the servers measure it, or zero for none
+   * @return this
    * @throws IllegalArgumentException if the time is out of range
    */
   public DistributedLock lockDelay(Duration delay) {
-    return with(options.maxHold(), limited("lockDelay", delay), options.cached());
+    setup.allow(this, "lockDelay");
+    return set(options.maxHold(), limited("lockDelay", delay), options.cached());
   }
 
   /**
-   * {@return this lock, which the client keeps after a release until another client asks for it}
-   * Acquiring it again usually waits for no server. Use it for a lock that one process takes far
-   * more often than all others. The other clients need no option.
+   * Lets the client keep the lock after a release, until another client asks for it. Acquiring it
+   * again usually waits for no server. Use it for a lock that one process takes far more often than
+   * all others. The other clients need no option.
    *
    * <p>The client also releases an idle lock after a minute, when it loses its connection, and when
    * it has more than 1,000 idle locks. If the process dies or is paused, an idle lock blocks other
@@ -121,10 +121,12 @@ public final class DistributedLock extends Acquirable<Grant> {
    * <p>Each grant has its own fencing token. The client reserves tokens in the background, with at
    * most about one write for each. All objects of one client for this path share the cache.
    *
+   * @return this
    * @throws IllegalStateException if this lock has {@link #maxHold}
    */
   public DistributedLock cached() {
-    return with(options.maxHold(), options.lockDelay(), true);
+    setup.allow(this, "cached");
+    return set(options.maxHold(), options.lockDelay(), true);
   }
 
   static Duration limited(String what, Duration duration) {
@@ -154,6 +156,7 @@ public final class DistributedLock extends Acquirable<Grant> {
 
   @Override
   CompletableFuture<Grant> begin(Duration timeout) {
+    setup.end();
     var request = LocalQueues.inCohort(client, options, meters, timeout);
     return Waits.converted(
         minHold.isZero() ? request : MinimumHold.of(request, minHold), grant -> grant);

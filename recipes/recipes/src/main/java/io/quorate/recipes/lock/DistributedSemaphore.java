@@ -10,6 +10,7 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipeMeters;
+import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.AcquireRequest;
 import io.quorate.recipes.internal.lock.LocalQueues;
@@ -28,9 +29,9 @@ import java.util.function.Function;
 /**
  * Limits how many permits the processes that share a path can hold at once.
  *
- * <p>A request gets one permit, or with {@link #permits} several at once. Requests are served in
- * order: smaller ones do not overtake a large one. Several owners hold permits at the same time, so
- * a store must not record their tokens.
+ * <p>A request gets one permit, or with {@link #withPermits} several at once. Requests are served
+ * in order: smaller ones do not overtake a large one. Several owners hold permits at the same time,
+ * so a store must not record their tokens.
  *
  * <p>The znode stores the limit. The first use of a semaphore with another limit throws {@link
  * CountMismatchException}, and so does a request for more permits than the limit. Afterwards this
@@ -44,8 +45,8 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
 
   private final String path;
   private final int limit;
-  private final int permits;
-  private final Duration maxHold;
+  private final Setup setup = new Setup();
+  private volatile Duration maxHold = Duration.ZERO;
   private final RecipeMeters meters;
 
   /** The limit that the znode should store; 0 after the first successful check. */
@@ -59,51 +60,46 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
    * @param limit the number of permits
    */
   public DistributedSemaphore(QuorateClient client, String path, int limit) {
-    this(
-        client,
-        RequestNames.validPath(path, "a semaphore"),
-        Numbers.inRange("the limit of a semaphore", limit, 1, LIMIT_MAX),
-        1,
-        Duration.ZERO,
-        new AtomicInteger(limit));
-  }
-
-  private DistributedSemaphore(
-      QuorateClient client,
-      String path,
-      int limit,
-      int permits,
-      Duration maxHold,
-      AtomicInteger expected) {
-    super(client, "semaphore", List.of(path));
+    super(client, "semaphore", List.of(RequestNames.validPath(path, "a semaphore")));
     this.path = path;
-    this.limit = limit;
-    this.permits = permits;
-    this.maxHold = maxHold;
-    this.expected = expected;
+    this.limit = Numbers.inRange("the limit of a semaphore", limit, 1, LIMIT_MAX);
+    this.expected = new AtomicInteger(limit);
     this.meters = new RecipeMeters(client.spi().meters(), "semaphore");
   }
 
   /**
-   * {@return this semaphore for requests that get several permits at once, or none}
+   * {@return a view whose requests get several permits at once, or none} Requests through this
+   * object still get one permit.
    *
    * @param count the permits of each request, 1 to {@link #LIMIT_MAX}
    * @throws IllegalArgumentException if {@code count} is out of range
    */
-  public DistributedSemaphore permits(int count) {
+  public Acquirable<Grant> withPermits(int count) {
     Numbers.inRange("the number of permits", count, 1, LIMIT_MAX);
-    return new DistributedSemaphore(client, path, limit, count, maxHold, expected);
+    return new Acquirable<>(client, "semaphore", List.of(path)) {
+      @Override
+      CompletableFuture<Grant> begin(Duration timeout) {
+        return request(count, timeout);
+      }
+
+      @Override
+      public String toString() {
+        return DistributedSemaphore.this.toString();
+      }
+    };
   }
 
   /**
-   * {@return this semaphore with a time limit, as in {@link DistributedLock#maxHold}}
+   * Limits how long an owner can hold its permits, as in {@link DistributedLock#maxHold}.
    *
    * @param longest from 1 ms to 365 days, or zero for no limit
+   * @return this
    * @throws IllegalArgumentException if the time is out of range
    */
   public DistributedSemaphore maxHold(Duration longest) {
-    return new DistributedSemaphore(
-        client, path, limit, permits, DistributedLock.limited("maxHold", longest), expected);
+    setup.allow(this, "maxHold");
+    maxHold = DistributedLock.limited("maxHold", longest);
+    return this;
   }
 
   /** {@return the path of the semaphore} */
@@ -113,6 +109,11 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
 
   @Override
   CompletableFuture<Grant> begin(Duration timeout) {
+    return request(1, timeout);
+  }
+
+  private CompletableFuture<Grant> request(int permits, Duration timeout) {
+    setup.end();
     PermitPolicy policy = new PermitPolicy(path, permits, expected.get());
     AcquireRequest request =
         new AcquireRequest(

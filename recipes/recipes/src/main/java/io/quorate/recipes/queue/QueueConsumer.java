@@ -7,6 +7,7 @@ import io.quorate.client.OperationException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.Waits;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class QueueConsumer implements AutoCloseable {
   private final Executor executor;
   private final ItemHandler<Object> handler;
   private final AtomicInteger running = new AtomicInteger();
-  private final AtomicBoolean started = new AtomicBoolean();
+  private final Setup setup = new Setup();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile int concurrency = 1;
 
@@ -56,13 +57,14 @@ public final class QueueConsumer implements AutoCloseable {
   }
 
   /**
-   * Sets how many handlers can run at the same time. Call it before the start.
+   * Sets how many handlers can run at the same time.
    *
    * @param handlers 1 or more; 1 by default
    * @return this
    * @throws IllegalArgumentException if {@code handlers} is below 1
    */
   public QueueConsumer concurrency(int handlers) {
+    setup.allow(this, "concurrency");
     QueueSettings.require(handlers >= 1, "1 handler or more", handlers);
     concurrency = handlers;
     return this;
@@ -75,10 +77,8 @@ public final class QueueConsumer implements AutoCloseable {
    * @throws IllegalStateException if this consumer was started before
    */
   public QueueConsumer start() {
-    if (started.getAndSet(true)) {
-      throw new IllegalStateException(
-          "this consumer of queue " + core.root + " was started before");
-    }
+    setup.start(this);
+    core.settings.setup.end();
     Subscription alive = core.client.spi().keepJvmAlive("quorate-consumes " + core.root);
     var unused = ended.whenComplete((done, never) -> alive.close());
     core.executor.execute(
@@ -104,7 +104,7 @@ public final class QueueConsumer implements AutoCloseable {
    * @param listener gets the present {@link #problem} and each new one
    * @return this
    */
-  public QueueConsumer onProblem(Consumer<QuorateException> listener) {
+  public QueueConsumer onProblem(Consumer<? super QuorateException> listener) {
     core.problem.listen(listener);
     return this;
   }
@@ -239,5 +239,10 @@ public final class QueueConsumer implements AutoCloseable {
           endIfIdle();
         });
     return ended.copy();
+  }
+
+  @Override
+  public String toString() {
+    return "a consumer of queue " + core.root;
   }
 }

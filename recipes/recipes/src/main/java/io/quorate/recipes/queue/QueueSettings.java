@@ -1,26 +1,17 @@
 package io.quorate.recipes.queue;
 
+import io.quorate.recipes.internal.Setup;
 import java.time.Duration;
 
-/** The options of a queue, see {@link WorkQueue}. They do not change once a queue has them. */
+/** The options of a queue, see {@link WorkQueue}. They do not change after its first use. */
 final class QueueSettings {
-  Duration visibility = Duration.ofSeconds(30);
-  Duration maxHold = Duration.ofMinutes(10);
-  int maxAttempts = 10;
-  long capacity;
-  Duration backoff = Duration.ofSeconds(1);
-  Duration maxBackoff = Duration.ofMinutes(5);
-
-  QueueSettings copy() {
-    QueueSettings copy = new QueueSettings();
-    copy.visibility = visibility;
-    copy.maxHold = maxHold;
-    copy.maxAttempts = maxAttempts;
-    copy.capacity = capacity;
-    copy.backoff = backoff;
-    copy.maxBackoff = maxBackoff;
-    return copy;
-  }
+  final Setup setup = new Setup();
+  volatile Duration visibility = Duration.ofSeconds(30);
+  volatile Duration maxHold = Duration.ofMinutes(10);
+  volatile int maxAttempts = 10;
+  volatile long capacity;
+  volatile Duration backoff = Duration.ofSeconds(1);
+  volatile Duration maxBackoff = Duration.ofMinutes(5);
 
   static void require(boolean condition, String expected, Object found) {
     if (!condition) {

@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Items of one priority are taken in the order in which they were put. Items that are delivered
  * again go first.
  *
- * <p>Each option returns a new queue object, and throws {@link IllegalArgumentException} for a
- * value out of range. All clients of a queue should use the same options, except for {@link
- * #priority} and {@link #delay}.
+ * <p>An option throws {@link IllegalArgumentException} for a value out of range. All clients of a
+ * queue should use the same options.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  *
@@ -84,94 +82,100 @@ public final class WorkQueue<T> {
   // ---- options
 
   /**
-   * {@return this queue with another time for which an item belongs to its taker} The taker can
-   * extend it.
+   * Sets how long an item belongs to its taker. The taker can extend it.
    *
    * @param visibility at least 100 ms, as the servers measure it; 30 s by default
+   * @return this
    */
   public WorkQueue<T> visibility(Duration visibility) {
     QueueSettings.require(
         visibility.toMillis() >= 100, "a visibility of 100 ms or more", visibility);
-    return with(settings -> settings.visibility = visibility);
+    settings("visibility").visibility = visibility;
+    return this;
   }
 
   /**
-   * {@return this queue with another limit for how long a consumer extends an item} If the handler
-   * hangs, another consumer gets the item after this time and the visibility.
+   * Limits how long a consumer extends an item. If the handler hangs, another consumer gets the
+   * item after this time and the visibility.
    *
    * @param maxHold zero or more; 10 minutes by default
+   * @return this
    */
   public WorkQueue<T> maxHold(Duration maxHold) {
     Numbers.notNegative("maxHold", maxHold);
-    return with(settings -> settings.maxHold = maxHold);
+    settings("maxHold").maxHold = maxHold;
+    return this;
   }
 
   /**
-   * {@return this queue with another limit for failed attempts}
+   * Limits the failed attempts of an item.
    *
    * @param attempts an item becomes a dead letter after so many; at least 1, and 10 by default
+   * @return this
    */
   public WorkQueue<T> maxAttempts(int attempts) {
     QueueSettings.require(attempts >= 1, "1 attempt or more", attempts);
-    return with(settings -> settings.maxAttempts = attempts);
+    settings("maxAttempts").maxAttempts = attempts;
+    return this;
   }
 
   /**
-   * {@return this queue with a limit for the items that were never taken}
+   * Limits the number of items that were never taken.
    *
    * @param items the limit, delayed items included; the default 0 means no limit
+   * @return this
    */
   public WorkQueue<T> capacity(long items) {
     QueueSettings.require(items >= 0, "a capacity of 0 or more", items);
-    return with(settings -> settings.capacity = items);
+    settings("capacity").capacity = items;
+    return this;
   }
 
   /**
-   * {@return this queue with another pause before a failed item is delivered again} The pause
-   * doubles with each attempt.
+   * Sets the pause before a failed item is delivered again. The pause doubles with each attempt.
    *
    * @param first the first pause, at least 2 ms; 1 s by default
    * @param longest the longest pause, at least {@code first}; 5 minutes by default
+   * @return this
    */
   public WorkQueue<T> backoff(Duration first, Duration longest) {
     QueueSettings.require(first.toMillis() >= 2, "a backoff of 2 ms or more", first);
     QueueSettings.require(longest.compareTo(first) >= 0, "at least " + first, longest);
-    return with(
-        settings -> {
-          settings.backoff = first;
-          settings.maxBackoff = longest;
-        });
+    QueueSettings settings = settings("backoff");
+    settings.backoff = first;
+    settings.maxBackoff = longest;
+    return this;
   }
 
-  private WorkQueue<T> with(Consumer<QueueSettings> change) {
-    QueueSettings settings = core.settings.copy();
-    change.accept(settings);
-    QueueCore other = new QueueCore(core.callers, core.root, settings);
-    return new WorkQueue<>(other, codec, null, priority, delay);
+  private QueueSettings settings(String option) {
+    core.settings.setup.allow(this, option);
+    return core.settings;
   }
+
+  // ---- put
 
   /**
-   * {@return this queue with another priority for the items that it puts}
+   * {@return a view of this queue that puts items with another priority} This object keeps its
+   * priority, and both share their options.
    *
    * @param value 0 to 9, where higher ones go first; 4 by default
    */
-  public WorkQueue<T> priority(int value) {
+  public WorkQueue<T> withPriority(int value) {
     QueueSettings.require(
         value >= 0 && value <= Envelope.PRIORITY_MAX, "a priority of 0 to 9", value);
     return new WorkQueue<>(core, codec, dispatcher, value, delay);
   }
 
   /**
-   * {@return this queue with a time for which the items that it puts stay hidden}
+   * {@return a view of this queue that puts delayed items} This object keeps its delay, and both
+   * share their options.
    *
-   * @param value zero or more, as the servers measure it; zero by default
+   * @param value how long the items stay hidden, as the servers measure it; zero by default
    */
-  public WorkQueue<T> delay(Duration value) {
+  public WorkQueue<T> withDelay(Duration value) {
     Numbers.notNegative("the delay", value);
     return new WorkQueue<>(core, codec, dispatcher, priority, value);
   }
-
-  // ---- put
 
   /**
    * Puts an item.
@@ -222,6 +226,7 @@ public final class WorkQueue<T> {
         !values.isEmpty() && values.size() <= BATCH_MAX,
         "1 to " + BATCH_MAX + " items",
         values.size());
+    core.settings.setup.end();
     long capacity = core.settings.capacity;
     List<Envelope> items = new ArrayList<>();
     List<Op> rooms = new ArrayList<>();
@@ -303,6 +308,7 @@ public final class WorkQueue<T> {
    */
   @SuppressWarnings("unchecked") // the dispatcher decodes with the codec of this queue
   public CompletableFuture<@Nullable Item<T>> pollAsync(Duration timeout) {
+    core.settings.setup.end();
     CompletableFuture<@Nullable Item<?>> taken =
         dispatcher.take(Objects.requireNonNull(timeout, "timeout"));
     return Waits.forCaller(

@@ -66,7 +66,7 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
       tree.update(Map.of("a", "2"));
 
       assertThat(take(values)).isEqualTo("2");
-      assertThat(take(snapshots).value("a")).contains("2");
+      assertThat(take(snapshots).get("a")).contains("2");
     }
   }
 
@@ -83,9 +83,9 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
         ensemble.expireSession(reader.sessionId());
         writing.set("2");
         await("age", () -> config.age().compareTo(SESSION) > 0);
-        assertThat(config.value()).isEqualTo("1");
+        assertThat(config.get()).isEqualTo("1");
       }
-      await("the next value", () -> config.value().equals("2"));
+      await("the next value", () -> config.get().equals("2"));
     }
   }
 
@@ -219,7 +219,7 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
       }
     }
     for (Config<String> config : configs) {
-      await("the change", () -> config.value().equals("new"));
+      await("the change", () -> config.get().equals("new"));
     }
     assertThat(reader.sessionId()).isEqualTo(session);
     assertThat(reads(registry) - before).isLessThanOrEqualTo(2L * handles);
@@ -247,7 +247,7 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
       Releases releases = Quorate.on(inside).releases("/");
       releases.undo(releases.newest()).publish();
       tree.await(LONG);
-      await("the tree", () -> tree.value("wert").equals(Optional.of("1")));
+      await("the tree", () -> tree.get("wert").equals(Optional.of("1")));
       await("the cache", () -> cache.get(path.substring(1)).equals(Optional.of("1")));
     }
   }

@@ -27,6 +27,6 @@ class ConfigSnapshotTest {
         .isInstanceOf(ConfigBindException.class)
         .hasMessage(
             "config key 'db.url': expected one key for this property, found 'db.url' and 'db/url'");
-    assertThat(picture.value("db/url")).hasValue("x");
+    assertThat(picture.get("db/url")).hasValue("x");
   }
 }

@@ -91,7 +91,7 @@ class ConfigTrapsTest extends EnsembleFixture {
           get(writes.get(i - 1));
         }
       }
-      await("the last value", () -> config.value().max() == last);
+      await("the last value", () -> config.get().max() == last);
       slow.countDown();
 
       await("the last value to be told", () -> told.contains(last));
@@ -126,7 +126,7 @@ class ConfigTrapsTest extends EnsembleFixture {
           .isInstanceOf(InvalidValueException.class)
           .hasMessageContaining("does not exist");
       defaulted.await(LONG);
-      assertThat(defaulted.value()).isEqualTo(Limits.DEFAULT);
+      assertThat(defaulted.get()).isEqualTo(Limits.DEFAULT);
       assertThat(defaulted.problem()).isEmpty();
       ensemble.advance(Duration.ofMinutes(2)); // read again, but reported only once
       createParent(writer);
@@ -147,7 +147,7 @@ class ConfigTrapsTest extends EnsembleFixture {
           .isInstanceOf(WaitTimeoutException.class)
           .hasMessageContaining("does not exist")
           .hasMessageContaining(path);
-      assertThatThrownBy(config::value).isInstanceOf(InvalidValueException.class);
+      assertThatThrownBy(config::get).isInstanceOf(InvalidValueException.class);
     }
   }
 
@@ -199,7 +199,7 @@ class ConfigTrapsTest extends EnsembleFixture {
             .isInstanceOfSatisfying(
                 InvalidValueException.class,
                 problem -> assertThat(problem.zxid()).isEqualTo(mzxid));
-        assertThat(config.value().max()).isEqualTo(1);
+        assertThat(config.get().max()).isEqualTo(1);
       }
       writer.set(path, json(-5));
 
@@ -207,7 +207,7 @@ class ConfigTrapsTest extends EnsembleFixture {
           .isInstanceOf(InvalidValueException.class)
           .hasCauseInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("0 or more, found -5");
-      assertThat(config.value().max()).isEqualTo(1);
+      assertThat(config.get().max()).isEqualTo(1);
       writer.set(path, json(2));
 
       assertThat(take(values).max()).isEqualTo(2);
@@ -263,7 +263,7 @@ class ConfigTrapsTest extends EnsembleFixture {
           writer.set(path, json(++value));
         }
         int last = value;
-        await("value " + last, () -> config.value().max() == last);
+        await("value " + last, () -> config.get().max() == last);
         ensemble.heal();
         ensemble.awaitServing();
       }
@@ -286,7 +286,7 @@ class ConfigTrapsTest extends EnsembleFixture {
                     .clientName("reader")
                     .sessionTimeout(SESSION)));
     try (Config<Limits> config = limits(reader).start()) {
-      await("the value", () -> config.value().max() == 1);
+      await("the value", () -> config.get().max() == 1);
       long readNanos = reader.spi().nanoTime();
       await("a contact after the read", () -> reader.spi().lastContactNanos() > readNanos);
       long contactNanos = reader.spi().lastContactNanos();
@@ -298,7 +298,7 @@ class ConfigTrapsTest extends EnsembleFixture {
       assertThat(reader.spi().nanoTime() - age.toNanos())
           .as("known to be current at the last contact, although that session is over")
           .isGreaterThanOrEqualTo(contactNanos);
-      assertThat(config.value().max()).isEqualTo(1);
+      assertThat(config.get().max()).isEqualTo(1);
       ensemble.heal();
       await("a fresh value", () -> config.age().compareTo(SESSION) < 0);
     }
@@ -320,12 +320,12 @@ class ConfigTrapsTest extends EnsembleFixture {
     createParent(writer);
     writer.create(path, json(1));
     try (Config<Limits> config = limits(reader).start()) {
-      await("the first value", () -> config.value().max() == 1);
+      await("the first value", () -> config.get().max() == 1);
 
       ensemble.expireSession(reader);
       writer.set(path, json(2));
 
-      await("the newest", () -> config.value().max() == 2);
+      await("the newest", () -> config.get().max() == 2);
     }
   }
 
@@ -362,7 +362,7 @@ class ConfigTrapsTest extends EnsembleFixture {
 
     assertThat(values).isEmpty();
     assertThat(ownValues).isEmpty();
-    assertThat(own.value().max()).isEqualTo(1);
+    assertThat(own.get().max()).isEqualTo(1);
   }
 
   @Test
@@ -379,10 +379,10 @@ class ConfigTrapsTest extends EnsembleFixture {
 
       ensemble.advance(Duration.ofMinutes(2));
       assertThat(take(problems)).isInstanceOf(NoAuthException.class);
-      assertThat(config.value().max()).isEqualTo(1);
+      assertThat(config.get().max()).isEqualTo(1);
       writer.set(path, json(2));
       writer.setAcl(path, Acl.OPEN);
-      await("the value to come back", () -> config.value().max() == 2);
+      await("the value to come back", () -> config.get().max() == 2);
       assertThat(config.problem()).isEmpty();
     }
   }
@@ -404,7 +404,7 @@ class ConfigTrapsTest extends EnsembleFixture {
 
       await("the end of the value", () -> !problems.isEmpty());
       reader.create(path, json(2));
-      await("the next value", () -> config.value().max() == 2);
+      await("the next value", () -> config.get().max() == 2);
       assertThat(problems).singleElement().isInstanceOf(InvalidValueException.class);
     }
   }
@@ -422,7 +422,7 @@ class ConfigTrapsTest extends EnsembleFixture {
       createParent(writer);
       writer.create(path, json(2));
 
-      await("the new value", () -> config.value().max() == 2);
+      await("the new value", () -> config.get().max() == 2);
     }
   }
 
@@ -441,7 +441,7 @@ class ConfigTrapsTest extends EnsembleFixture {
       assertThatThrownBy(() -> config.await(Duration.ofMillis(200)))
           .isInstanceOf(UnavailableException.class)
           .hasMessageContaining("to be loaded");
-      assertThat(config.value()).isEqualTo(Limits.DEFAULT);
+      assertThat(config.get()).isEqualTo(Limits.DEFAULT);
     }
   }
 
@@ -543,12 +543,12 @@ class ConfigTrapsTest extends EnsembleFixture {
       chains.add(increments(config, each));
       chains.add(increments(config, each));
     }
-    await("some updates", () -> configs.get(0).value().max() > 20);
+    await("some updates", () -> configs.get(0).get().max() > 20);
     ensemble.killLeader();
     get(CompletableFuture.allOf(chains.toArray(CompletableFuture[]::new)));
 
     for (Config<Limits> config : configs) {
-      await("the sum", () -> config.value().max() == each * chains.size());
+      await("the sum", () -> config.get().max() == each * chains.size());
     }
     assertThat(configs.get(0).version()).isEqualTo((long) each * chains.size());
     configs.forEach(Config::close);
@@ -581,10 +581,10 @@ class ConfigTrapsTest extends EnsembleFixture {
 
       writing.set(new Limits(2));
 
-      await("the value of the other", () -> config.value().max() == 2);
+      await("the value of the other", () -> config.get().max() == 2);
       slow.countDown();
       assertThat(get(update)).isEqualTo(new Limits(20));
-      assertThat(config.value().max()).isEqualTo(20);
+      assertThat(config.get().max()).isEqualTo(20);
     }
   }
 
@@ -592,9 +592,9 @@ class ConfigTrapsTest extends EnsembleFixture {
   void writtenValue_isReadAtOnce_andParentsAreCreated() throws InterruptedException {
     try (Config<Limits> config = limits(client("a")).start()) {
       assertThat(config.update(l -> l.withMax(l.max() + 1))).isEqualTo(new Limits(11));
-      assertThat(config.value().max()).isEqualTo(11);
+      assertThat(config.get().max()).isEqualTo(11);
       assertThat(config.set(new Limits(5))).isEqualTo(1);
-      assertThat(config.value().max()).isEqualTo(5);
+      assertThat(config.get().max()).isEqualTo(5);
     }
   }
 
@@ -637,7 +637,7 @@ class ConfigTrapsTest extends EnsembleFixture {
           .isInstanceOf(InvalidValueException.class)
           .hasMessageContaining("13");
       config.set(new Limits(2));
-      assertThat(config.value().max()).isEqualTo(2);
+      assertThat(config.get().max()).isEqualTo(2);
     }
   }
 

@@ -39,11 +39,11 @@ class ConfigTreeKeysTest extends EnsembleFixture {
 
   private void assertKeys(Map<String, String> expected) throws InterruptedException {
     long zxid = client.set(path + "/.hidden", X).mzxid();
-    await("the last write", () -> tree.snapshot().zxid() >= zxid);
-    assertThat(tree.snapshot().values()).as("running").isEqualTo(expected);
+    await("the last write", () -> tree.get().zxid() >= zxid);
+    assertThat(tree.get().values()).as("running").isEqualTo(expected);
     try (ConfigTree fresh = Quorate.on(client).configTree(path).start()) {
       fresh.await(LONG);
-      assertThat(fresh.snapshot().values()).as("new").isEqualTo(expected);
+      assertThat(fresh.get().values()).as("new").isEqualTo(expected);
     }
   }
 
@@ -134,7 +134,7 @@ class ConfigTreeKeysTest extends EnsembleFixture {
     client.create(path + "/.binary", latin1);
     tree.update(Map.of("c", "3"));
 
-    assertThat(tree.snapshot().values()).isEqualTo(Map.of("a", "1", "c", "3"));
+    assertThat(tree.get().values()).isEqualTo(Map.of("a", "1", "c", "3"));
     assertThat(tree.problem()).containsInstanceOf(InvalidValueException.class);
     client.delete(path + "/b");
     tree.update(Map.of("a", "2"));

@@ -50,14 +50,14 @@ class ConfigTreeTest extends EnsembleFixture {
     try (ConfigTree tree = tree(client)) {
       tree.update(Map.of("db/url", "x", "db/user", "y", "name", "z"));
 
-      assertThat(tree.snapshot().values())
+      assertThat(tree.get().values())
           .containsExactlyEntriesOf(
               new TreeMap<>(Map.of("db/url", "x", "db/user", "y", "name", "z")));
-      assertThat(tree.properties()).containsEntry("db.url", "x").hasSize(3);
+      assertThat(tree.get().properties()).containsEntry("db.url", "x").hasSize(3);
       client.delete(path + "/db/user");
-      await("the deletion", () -> tree.value("db/user").isEmpty());
+      await("the deletion", () -> tree.get("db/user").isEmpty());
       tree.update(Map.of("name", "w"));
-      assertThat(tree.snapshot().values())
+      assertThat(tree.get().values())
           .containsExactlyEntriesOf(new TreeMap<>(Map.of("db/url", "x", "name", "w")));
     }
   }
@@ -80,13 +80,13 @@ class ConfigTreeTest extends EnsembleFixture {
           get(writes.get(writes.size() - 1));
         }
       }
-      await("the last", () -> tree.value("other").orElseThrow().equals("" + last));
+      await("the last", () -> tree.get("other").orElseThrow().equals("" + last));
 
-      await("the last to be told", () -> seen.contains(tree.snapshot()));
+      await("the last to be told", () -> seen.contains(tree.get()));
       assertThat(seen).hasSizeGreaterThan(3);
       assertThat(seen)
           .allSatisfy(
-              each -> assertThat(each.value("a")).as(each.toString()).isEqualTo(each.value("b/c")));
+              each -> assertThat(each.get("a")).as(each.toString()).isEqualTo(each.get("b/c")));
       assertThat(seen).extracting(ConfigSnapshot::zxid).isSorted();
     }
   }
@@ -105,9 +105,9 @@ class ConfigTreeTest extends EnsembleFixture {
       get(running);
       writer.create(path + "/end", "v".getBytes(UTF_8));
 
-      await("the end", () -> tree.value("end").isPresent());
+      await("the end", () -> tree.get("end").isPresent());
       List<String> names = writer.children(path).names();
-      assertThat(tree.snapshot().values().keySet()).containsExactlyElementsOf(names);
+      assertThat(tree.get().values().keySet()).containsExactlyElementsOf(names);
     }
   }
 
@@ -133,10 +133,10 @@ class ConfigTreeTest extends EnsembleFixture {
         get(each);
       }
       writer.create(path + "/end", "v".getBytes(UTF_8));
-      await("the end", () -> tree.value("end").isPresent());
+      await("the end", () -> tree.get("end").isPresent());
       for (int i = 0; i < WRITERS; i++) {
         String folder = i + "/";
-        assertThat(tree.snapshot().values().keySet().stream().filter(it -> it.startsWith(folder)))
+        assertThat(tree.get().values().keySet().stream().filter(it -> it.startsWith(folder)))
             .containsExactlyElementsOf(
                 writer.children(path + "/" + i).names().stream()
                     .map(name -> folder + name)
@@ -162,8 +162,8 @@ class ConfigTreeTest extends EnsembleFixture {
         get(CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)));
         long end = writer.get(path).stat().pzxid();
 
-        await("a picture of the end", () -> tree.snapshot().zxid() >= end);
-        assertThat(tree.snapshot().values()).isEmpty();
+        await("a picture of the end", () -> tree.get().zxid() >= end);
+        assertThat(tree.get().values()).isEmpty();
       }
     }
   }
@@ -189,7 +189,7 @@ class ConfigTreeTest extends EnsembleFixture {
         ConfigTree writing = tree(writer)) {
       writing.update(Map.of("a", "1", "b", "2"));
       tree.await(LONG);
-      await("both", () -> tree.snapshot().values().size() == 2);
+      await("both", () -> tree.get().values().size() == 2);
 
       try (Subscription frozen = ensemble.freeze(reader)) {
         assertThat(frozen).isNotNull();
@@ -197,8 +197,7 @@ class ConfigTreeTest extends EnsembleFixture {
         writing.update(Map.of("a", "1", "c", "3"));
       }
 
-      await(
-          "the new incarnation", () -> tree.snapshot().values().keySet().equals(Set.of("a", "c")));
+      await("the new incarnation", () -> tree.get().values().keySet().equals(Set.of("a", "c")));
     }
   }
 
@@ -208,15 +207,15 @@ class ConfigTreeTest extends EnsembleFixture {
     try (ConfigTree tree = tree(reader);
         ConfigTree writing = tree(client("writer"))) {
       tree.await(LONG);
-      assertThat(tree.snapshot().values()).isEmpty();
+      assertThat(tree.get().values()).isEmpty();
       writing.update(Map.of("a", "1"));
-      await("a", () -> tree.value("a").isPresent());
+      await("a", () -> tree.get("a").isPresent());
       assertThat(tree.problem()).isEmpty();
 
       ensemble.expireSession(reader);
       writing.update(Map.of("a", "2"));
 
-      await("a = 2", () -> tree.value("a").equals(Optional.of("2")));
+      await("a = 2", () -> tree.get("a").equals(Optional.of("2")));
       assertThat(tree.age()).isLessThan(LONG);
     }
   }
@@ -236,11 +235,11 @@ class ConfigTreeTest extends EnsembleFixture {
           .isInstanceOfSatisfying(
               NoAuthException.class, it -> assertThat(it.path()).isEqualTo(path + "/a"));
       writer.set(path + "/b", "2".getBytes(UTF_8));
-      await("b", () -> tree.value("b").equals(Optional.of("2")));
-      assertThat(tree.value("a")).contains("1");
+      await("b", () -> tree.get("b").equals(Optional.of("2")));
+      assertThat(tree.get("a")).contains("1");
       writer.set(path + "/a", "2".getBytes(UTF_8));
       writer.setAcl(path + "/a", Acl.OPEN);
-      await("a", () -> tree.value("a").equals(Optional.of("2")));
+      await("a", () -> tree.get("a").equals(Optional.of("2")));
     }
   }
 
@@ -261,13 +260,13 @@ class ConfigTreeTest extends EnsembleFixture {
     QuorateClient reader = client("reader");
     try (ConfigTree tree = tree(reader)) {
       tree.await(LONG);
-      assertThat(tree.snapshot().values()).hasSize(keys);
+      assertThat(tree.get().values()).hasSize(keys);
 
       ensemble.expireSession(reader);
       writer.set(path + "/k00042", "changed".getBytes(UTF_8));
 
-      await("the change", () -> tree.value("k00042").equals(Optional.of("changed")));
-      assertThat(tree.snapshot().values()).hasSize(keys);
+      await("the change", () -> tree.get("k00042").equals(Optional.of("changed")));
+      assertThat(tree.get().values()).hasSize(keys);
     }
   }
 
@@ -291,7 +290,7 @@ class ConfigTreeTest extends EnsembleFixture {
       other.update(Map.of("a", "1"));
     }
     assertThat(seen).isEmpty();
-    assertThat(own.snapshot().values()).isEmpty();
+    assertThat(own.get().values()).isEmpty();
   }
 
   @Test

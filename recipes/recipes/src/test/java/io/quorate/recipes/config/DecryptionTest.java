@@ -45,12 +45,12 @@ class DecryptionTest extends EnsembleFixture {
         .hasMessageContaining("plain text");
     try (Config<Database> config = config(quorate).start()) {
       config.await(LONG);
-      assertThatThrownBy(() -> config.set(config.value())).hasMessageContaining("plain text");
-      assertThatThrownBy(() -> config(quorate).set(config.value()))
+      assertThatThrownBy(() -> config.set(config.get())).hasMessageContaining("plain text");
+      assertThatThrownBy(() -> config(quorate).set(config.get()))
           .hasMessageContaining("plain text");
       assertThat(raw.update(old -> new Database(old.password(), 2)).password())
           .isEqualTo(stored.password());
-      await("the change", () -> config.value().equals(new Database("hunter2", 2)));
+      await("the change", () -> config.get().equals(new Database("hunter2", 2)));
     }
   }
 
@@ -61,10 +61,10 @@ class DecryptionTest extends EnsembleFixture {
     try (Config<String> config = keyless.config(path + "/a", Codec.TEXT).start();
         ConfigTree tree = keyless.configTree(path).start()) {
       await("the problems", () -> config.problem().isPresent() && tree.problem().isPresent());
-      assertThatThrownBy(config::value)
+      assertThatThrownBy(config::get)
           .isInstanceOf(InvalidValueException.class)
           .hasMessageContaining("no key");
-      assertThatThrownBy(tree::snapshot)
+      assertThatThrownBy(tree::get)
           .isInstanceOf(InvalidValueException.class)
           .hasMessageContaining("no key");
     }
@@ -74,8 +74,7 @@ class DecryptionTest extends EnsembleFixture {
   void tree_keepsAllKeys_whileOneCannotBeDecrypted() throws Exception {
     try (ConfigTree tree = quorate.configTree(path).start()) {
       tree.update(Map.of("password", key.encrypt("one"), "pool", "1"));
-      assertThatThrownBy(() -> tree.update(tree.snapshot().values()))
-          .hasMessageContaining("plain text");
+      assertThatThrownBy(() -> tree.update(tree.get().values())).hasMessageContaining("plain text");
       tree.update(Map.of("password", TestKey.in(directory, "other").encrypt("two"), "pool", "2"));
       assertThat(tree.problem()).containsInstanceOf(InvalidValueException.class);
       assertThat(tree.bind(Database.class)).isEqualTo(new Database("one", 1));
@@ -103,8 +102,8 @@ class DecryptionTest extends EnsembleFixture {
         ConfigTree tree = alone.configTree(path).start()) {
       config.await(LONG);
       tree.await(LONG);
-      assertThat(config.value()).isEqualTo("s");
-      assertThat(tree.value("a")).contains("s");
+      assertThat(config.get()).isEqualTo("s");
+      assertThat(tree.get("a")).contains("s");
     }
   }
 }

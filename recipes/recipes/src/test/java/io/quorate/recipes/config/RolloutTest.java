@@ -99,7 +99,7 @@ class RolloutTest extends EnsembleFixture {
             throw new IllegalStateException("unlucky");
           }
         });
-    config.health(() -> config.value() != 0).start();
+    config.health(() -> config.get() != 0).start();
     awaitReport(name, 1);
     return new App(client, config, heard);
   }
@@ -118,7 +118,7 @@ class RolloutTest extends EnsembleFixture {
   private void awaitValue(App app, int value) {
     await(
         "the value " + value,
-        () -> app.config.value() == value && app.heard.get(app.heard.size() - 1) == value);
+        () -> app.config.get() == value && app.heard.get(app.heard.size() - 1) == value);
   }
 
   private static RolloutStatus end(Rollout rollout, Outcome expected) {
@@ -202,7 +202,7 @@ class RolloutTest extends EnsembleFixture {
     App late = app("late");
     put("unrelated", "x").publish();
 
-    assertThat(List.of(a.config.value(), late.config.value())).containsExactly(2, 1);
+    assertThat(List.of(a.config.get(), late.config.get())).containsExactly(2, 1);
     assertThat(stored()).isEqualTo("1");
     assertThat(releases.rollouts()).map(RolloutStatus::id).containsExactly(rollout.id());
     assertThatThrownBy(() -> releases.approve(rollout.id(), 2))
@@ -244,7 +244,7 @@ class RolloutTest extends EnsembleFixture {
 
     assertThat(a.config.update(old -> old + 1)).isEqualTo(2);
 
-    assertThat(a.config.value()).isEqualTo(2);
+    assertThat(a.config.get()).isEqualTo(2);
     assertThat(end(rollout, Outcome.ROLLED_BACK).reason()).contains("another writer");
   }
 
@@ -526,7 +526,7 @@ class RolloutTest extends EnsembleFixture {
 
     end(pool("2"), Outcome.RELEASED);
 
-    assertThat(config.value()).isEqualTo("2");
+    assertThat(config.get()).isEqualTo("2");
     free.complete(null);
     end(slow, Outcome.CHECKED);
   }
@@ -639,7 +639,7 @@ class RolloutTest extends EnsembleFixture {
     releases.approve(rollout.id(), 1);
 
     end(rollout, Outcome.RELEASED);
-    assertThat(a.config.value()).isEqualTo(9);
+    assertThat(a.config.get()).isEqualTo(9);
   }
 
   @Test
@@ -674,18 +674,18 @@ class RolloutTest extends EnsembleFixture {
       Config<String> config = late.config(path + "/pool", Codec.TEXT);
       try {
         config.start().await(LONG);
-        assertThat(config.value()).isEqualTo("1");
+        assertThat(config.get()).isEqualTo("1");
       } finally {
         ensemble.restart(follower);
       }
-      await("the stored value", () -> config.value().equals("2"));
+      await("the stored value", () -> config.get().equals("2"));
       passes.complete(true);
       assertThat(rollout.await().outcome()).isEqualTo(Outcome.RELEASED);
 
       releases.draft().delete("pool").publish();
 
       await("the deletion", () -> config.problem().isPresent());
-      assertThat(config.value()).isEqualTo("2");
+      assertThat(config.get()).isEqualTo("2");
     }
   }
 
@@ -818,7 +818,7 @@ class RolloutTest extends EnsembleFixture {
       ConfigTree tree = quorate.configTree(path).start();
       awaitReport("a", 2);
       waiting(pool("untested"));
-      assertThat(tree.value("pool")).contains(config.value()).contains("untested");
+      assertThat(tree.get("pool")).contains(config.get()).contains("untested");
     }
 
     try (Stream<Path> files = Files.walk(directory)) {

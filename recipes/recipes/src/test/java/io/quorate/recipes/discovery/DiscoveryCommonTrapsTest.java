@@ -178,7 +178,7 @@ class DiscoveryCommonTrapsTest {
     discovery.onChange(late::add);
     discovery.close();
     get(registered.closeAsync());
-    assertThatThrownBy(discovery::pick).isInstanceOf(NoInstanceException.class);
+    assertThatThrownBy(() -> discovery.call(Instance::id)).isInstanceOf(NoInstanceException.class);
     assertThat(late).as("after the close").isEmpty();
 
     Registration withClient = fixture.register(client, service, instance("b"));
@@ -196,17 +196,17 @@ class DiscoveryCommonTrapsTest {
   void c14_parentsDeletedWhileIdle_areMadeAgain() throws InterruptedException {
     QuorateClient client = fixture.client("a");
     String root = "/apps/" + service;
-    Discovery discovery = fixture.keep(Quorate.on(client).discover("s").root(root).start());
+    Discovery discovery = fixture.keep(Quorate.on(client).discover(root, "s").start());
     discovery.await(LONG);
     Registration first =
-        fixture.keep(Quorate.on(client).register("s", instance("a")).root(root).start());
+        fixture.keep(Quorate.on(client).register(root, "s", instance("a")).start());
     first.await(LONG);
     fixture.awaitIds(discovery, "a");
     get(first.closeAsync());
     client.delete(root + "/s");
     client.delete(root);
 
-    fixture.keep(Quorate.on(client).register("s", instance("b")).root(root).start()).await(LONG);
+    fixture.keep(Quorate.on(client).register(root, "s", instance("b")).start()).await(LONG);
 
     fixture.awaitIds(discovery, "b");
   }
@@ -235,7 +235,7 @@ class DiscoveryCommonTrapsTest {
         .isInstanceOfSatisfying(
             NoAuthException.class, it -> assertThat(it.path()).isEqualTo("/services/" + service));
     assertThatThrownBy(discovery::instances).isInstanceOf(NoAuthException.class);
-    assertThatThrownBy(discovery::pick).hasMessageContaining("not permitted");
+    assertThatThrownBy(() -> discovery.call(Instance::id)).hasMessageContaining("not permitted");
     assertThat(requests).isLessThan(30 + 40 * seconds);
     me.close();
   }

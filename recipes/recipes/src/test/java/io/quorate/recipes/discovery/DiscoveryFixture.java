@@ -57,6 +57,11 @@ final class DiscoveryFixture implements AutoCloseable {
     return discovery;
   }
 
+  /** Returns the id of the instance that gets a call. */
+  static String called(Discovery discovery) throws InterruptedException {
+    return discovery.call(Instance::id);
+  }
+
   static List<String> ids(Discovery discovery) {
     return discovery.instances().list().stream().map(Instance::id).toList();
   }

@@ -409,9 +409,7 @@ class DiscoveryTrapsTest {
     assertThat(discovery.instances().find("newer").orElseThrow().health())
         .isEqualTo(Health.DEGRADED);
     assertThat(discovery.instances().find("older").orElseThrow().weight()).isEqualTo(1);
-    try (Pick pick = discovery.pick()) {
-      assertThat(pick.instance().isAvailable()).isTrue();
-    }
+    assertThat(discovery.call(Instance::isAvailable)).isTrue();
 
     // A new reader cannot know the last valid data, and all readers must agree.
     writer.set(path("older"), "]".getBytes(UTF_8));
@@ -485,9 +483,7 @@ class DiscoveryTrapsTest {
     fixture.ensemble.await("an age beyond the bound", () -> discovery.age().compareTo(bound) > 0);
 
     assertThat(ids(discovery)).containsExactly("a");
-    try (Pick pick = discovery.pick()) {
-      assertThat(pick.instance().id()).isEqualTo("a");
-    }
+    assertThat(DiscoveryFixture.called(discovery)).isEqualTo("a");
 
     fixture.register(registrant, service, instance("b"));
     fixture.ensemble.heal();
@@ -522,7 +518,7 @@ class DiscoveryTrapsTest {
         .hasMessageContaining("200 ms");
     assertThatThrownBy(discovery::instances).isInstanceOf(UnavailableException.class);
     assertThat(discovery.age()).isGreaterThanOrEqualTo(SHORT);
-    assertThatThrownBy(discovery::pick)
+    assertThatThrownBy(() -> discovery.call(Instance::id))
         .isInstanceOf(NoInstanceException.class)
         .hasMessageContaining("not loaded yet");
     CompletableFuture<Void> gone = me.closeAsync();
@@ -586,7 +582,7 @@ class DiscoveryTrapsTest {
       throws InterruptedException {
     QuorateClient client = fixture.client("client");
     Discovery discovery = fixture.discover(client, service);
-    assertThatThrownBy(discovery::pick)
+    assertThatThrownBy(() -> discovery.call(Instance::id))
         .isInstanceOf(NoInstanceException.class)
         .hasMessageContaining("it has none");
 
@@ -598,22 +594,16 @@ class DiscoveryTrapsTest {
     fixture.ensemble.await(
         "a to drain", () -> discovery.instances().find("a").orElseThrow().draining());
     for (int i = 0; i < 10; i++) {
-      try (Pick pick = discovery.pick()) {
-        assertThat(pick.instance().id()).isEqualTo("b");
-      }
+      assertThat(DiscoveryFixture.called(discovery)).isEqualTo("b");
     }
     get(b.updateAsync(it -> it.health(Health.DOWN)));
-    fixture.ensemble.await("b to be down", () -> discovery.instances().available().isEmpty());
-    assertThatThrownBy(discovery::pick)
+    fixture.ensemble.await("b to be down", () -> discovery.instances().preferred().isEmpty());
+    assertThatThrownBy(() -> discovery.call(Instance::id))
         .isInstanceOf(NoInstanceException.class)
         .hasMessageContaining("1 draining, 1 DOWN");
     get(a.resumeAsync());
-    fixture.ensemble.await("a to be back", () -> !discovery.instances().available().isEmpty());
-    try (Pick pick = discovery.pick()) {
-      assertThat(pick.instance().id()).isEqualTo("a");
-      assertThat(discovery.outstanding("a")).isEqualTo(1);
-    }
-    assertThat(discovery.outstanding("a")).isZero();
+    fixture.ensemble.await("a to be back", () -> !discovery.instances().preferred().isEmpty());
+    assertThat(DiscoveryFixture.called(discovery)).isEqualTo("a");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.discovery.internal.Pick;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,13 +30,8 @@ class EndpointsTest {
 
   private Endpoints endpoints(Strategy strategy, Instance... instances) {
     Endpoints endpoints =
-        new Endpoints(
-            () -> List.copyOf(entries.values()),
-            strategy,
-            any -> true,
-            () -> now,
-            random::nextLong,
-            () -> {});
+        new Endpoints(() -> List.copyOf(entries.values()), () -> now, random::nextLong, () -> {});
+    endpoints.use(strategy);
     replace(endpoints, 1, instances);
     return endpoints;
   }
@@ -69,6 +65,7 @@ class EndpointsTest {
 
   private static String pickAndClose(Endpoints endpoints) {
     try (Pick pick = endpoints.pick("s")) {
+      pick.succeeded();
       return pick.instance().id();
     }
   }
@@ -306,10 +303,24 @@ class EndpointsTest {
     Pick probe = endpoints.pick("s");
     assertThat(probe.instance().id()).isEqualTo("a");
     assertThat(counts(endpoints, 5)).as("while it is tried").containsOnlyKeys("b");
+    probe.succeeded();
     probe.close();
 
     assertThat(endpoints.resting()).isEmpty();
     assertThat(counts(endpoints, 4)).containsOnlyKeys("a", "b");
+  }
+
+  @Test
+  void tryWithoutAnOutcome_isNoSuccess() {
+    Endpoints endpoints = endpoints(Strategy.random(), instance("a"));
+    fail(endpoints);
+    pass(REST);
+
+    endpoints.pick("s").close();
+
+    try (Pick next = endpoints.pick("s")) {
+      assertThat(endpoints.resting()).as("the next pick is a trial again").containsExactly("a");
+    }
   }
 
   @Test

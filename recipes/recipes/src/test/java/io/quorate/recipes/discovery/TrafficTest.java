@@ -10,7 +10,10 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.Mirror;
+import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
+import io.quorate.recipes.discovery.internal.Pick;
+import io.quorate.recipes.discovery.internal.ServiceNames;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.RemoteTree;
 import java.time.Duration;
@@ -30,8 +33,7 @@ class TrafficTest extends EnsembleFixture {
 
   private Registration instance(QuorateClient client, String id) {
     return Quorate.on(client)
-        .register("pay", Instance.at("h", 1).id(id))
-        .root(path)
+        .register(path, "pay", Instance.at("h", 1).id(id))
         .drainTimeout(LONG.multipliedBy(9));
   }
 
@@ -41,7 +43,7 @@ class TrafficTest extends EnsembleFixture {
   }
 
   private Discovery caller(QuorateClient client) throws InterruptedException {
-    Discovery discovery = Quorate.on(client).discover("pay").root(path).start();
+    Discovery discovery = Quorate.on(client).discover(path, "pay").start();
     discovery.await(LONG);
     ensemble.await(
         "the report",
@@ -57,6 +59,10 @@ class TrafficTest extends EnsembleFixture {
     return frozen;
   }
 
+  private static Balancer balancer(Discovery discovery) {
+    return discovery.unwrap(Balancer.class);
+  }
+
   @Test
   void instancesWithoutContact_getTheCallsOfOldAndNewCallers_untilTheyLeave() throws Exception {
     QuorateClient host = client("host");
@@ -70,16 +76,16 @@ class TrafficTest extends EnsembleFixture {
     try (Subscription cut = cutOff(host)) {
       ensemble.await("the expiry", () -> old.instances().list().isEmpty());
       QuorateClient late = client("late");
-      assertThat(old.usable()).extracting(Instance::id).containsExactly("a", "b");
-      assertThat(caller(late).usable()).isEqualTo(old.usable());
-      assertThat(get(Discovery.services(late, path))).containsExactly("pay");
+      assertThat(balancer(old).usable()).extracting(Instance::id).containsExactly("a", "b");
+      assertThat(balancer(caller(late)).usable()).isEqualTo(balancer(old).usable());
+      assertThat(get(ServiceNames.list(late, path))).containsExactly("pay");
     }
     ensemble.await("their return", () -> old.instances().list().size() == 3);
     assertThat(sizes).doesNotContain(0);
 
     host.close();
     ensemble.await("their departure", () -> old.instances().list().isEmpty());
-    assertThatThrownBy(old::pick).hasMessageContaining("it has none");
+    assertThatThrownBy(() -> old.call(Instance::id)).hasMessageContaining("it has none");
   }
 
   @Test
@@ -105,22 +111,22 @@ class TrafficTest extends EnsembleFixture {
       assertThat(
               get(traffic.awaitCallers("a", get(traffic.drain("a", "bad disk")), LONG)).confirmed())
           .isOne();
-      assertThat(discovery.usable()).isEmpty();
+      assertThat(balancer(discovery).usable()).isEmpty();
     }
     first.update(it -> it.zone("east"));
-    awaitOnly(discovery, first.value().draining(true).weight(5));
+    awaitOnly(discovery, first.get().draining(true).weight(5));
     assertThat(discovery.instances().entries().get(0).override())
         .extracting("author", "reason")
         .containsExactly("ann", "bad disk");
 
     get(traffic.resume("a", ""));
-    awaitOnly(discovery, first.value().weight(5));
+    awaitOnly(discovery, first.get().weight(5));
     get(traffic.weight("a", null, ""));
-    awaitOnly(discovery, first.value());
+    awaitOnly(discovery, first.get());
 
     get(traffic.drain("a", "restart"));
     first.close();
-    awaitOnly(discovery, started(instance(host, "a")).value());
+    awaitOnly(discovery, started(instance(host, "a")).get());
     assertThatThrownBy(() -> traffic.drain("typo", "").join())
         .hasCauseInstanceOf(NoInstanceException.class);
   }
@@ -134,7 +140,7 @@ class TrafficTest extends EnsembleFixture {
   void drain_waitsForOpenPicks_listeners_andFrozenCallers() throws Exception {
     Registration hurried =
         started(instance(client("host"), "a").drainTimeout(Duration.ofMillis(300)));
-    Pick open = caller(client("busy")).pick();
+    Pick open = balancer(caller(client("busy"))).pick();
     CompletableFuture<Boolean> proceed = new CompletableFuture<>();
     Discovery listening = caller(client("listening"));
     listening.onChange(now -> proceed.join());
@@ -160,7 +166,7 @@ class TrafficTest extends EnsembleFixture {
       all.add(started(instance(host, "i" + i)));
     }
     QuorateClient client = client("caller");
-    Pick open = caller(client).track("i0").orElseThrow();
+    Pick open = balancer(caller(client)).track("i0").orElseThrow();
 
     List<CompletableFuture<DrainResult>> drains =
         all.stream().map(Registration::drainAsync).toList();
@@ -181,9 +187,10 @@ class TrafficTest extends EnsembleFixture {
   void drain_waitsForCallersThatCannotCount_untilItsClientIsClosed() throws Exception {
     QuorateClient host = client("host");
     Registration registration = started(instance(host, "a"));
-    Discovery discovery = caller(client("caller")).delayDrains(Duration.ofHours(1));
+    Discovery discovery = caller(client("caller"));
+    balancer(discovery).delayDrains(Duration.ofHours(1));
     CompletableFuture<DrainResult> drain = registration.drainAsync();
-    ensemble.await("the drain", () -> discovery.usable().isEmpty());
+    ensemble.await("the drain", () -> balancer(discovery).usable().isEmpty());
     host.sync();
 
     host.close();
@@ -199,10 +206,10 @@ class TrafficTest extends EnsembleFixture {
     path += "/too-deep-for-a-report".repeat(32);
     QuorateClient client = client("both");
     Registration registration = started(instance(client, "a").minDrainTime(Duration.ofMillis(1)));
-    Discovery discovery = Quorate.on(client).discover("pay").root(path).start();
+    Discovery discovery = Quorate.on(client).discover(path, "pay").start();
     discovery.await(LONG);
 
-    assertThat(discovery.pick().instance().id()).isEqualTo("a");
+    assertThat(DiscoveryFixture.called(discovery)).isEqualTo("a");
     assertThat(get(registration.drainAsync())).isEqualTo(new DrainResult(0, List.of()));
     assertThat(discovery.problem()).isEmpty();
   }
@@ -217,13 +224,14 @@ class TrafficTest extends EnsembleFixture {
     ensemble.await(
         "the weights",
         () ->
-            discovery.usable().stream()
+            balancer(discovery).usable().stream()
                 .map(Instance::effectiveWeight)
                 .toList()
                 .equals(List.of(100, 10)));
-    Discovery some = discovery.only(it -> it.id().equals("slow")).start();
+    Discovery some =
+        Quorate.on(client("some")).discover(path, "pay").only(it -> it.id().equals("slow")).start();
     some.await(LONG);
-    assertThat(some.usable()).extracting(Instance::id).containsExactly("slow");
+    assertThat(balancer(some).usable()).extracting(Instance::id).containsExactly("slow");
   }
 
   @Test
@@ -232,7 +240,7 @@ class TrafficTest extends EnsembleFixture {
     QuorateClient vandal = client("vandal");
     vandal.set(registration.path(), "{oops".getBytes(UTF_8));
 
-    awaitOnly(caller(vandal), registration.value());
+    awaitOnly(caller(vandal), registration.get());
   }
 
   @Test

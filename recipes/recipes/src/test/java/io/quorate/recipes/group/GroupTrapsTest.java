@@ -175,7 +175,7 @@ class GroupTrapsTest extends EnsembleFixture {
                 group
                     .members()
                     .find(member.id())
-                    .filter(it -> its.value().equals(it.value()))
+                    .filter(it -> its.get().equals(it.value()))
                     .isPresent());
       }
     }
@@ -228,7 +228,8 @@ class GroupTrapsTest extends EnsembleFixture {
     assertThatThrownBy(() -> group.await(Duration.ofMillis(1)))
         .isInstanceOf(UnavailableException.class)
         .hasMessageContaining("/g");
-    assertThatThrownBy(() -> group.join("a/b", "")).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> Quorate.on(lonely).group("/g", Codec.TEXT).join("a/b", ""))
+        .isInstanceOf(IllegalArgumentException.class);
     closeBeside(lonely);
   }
 }

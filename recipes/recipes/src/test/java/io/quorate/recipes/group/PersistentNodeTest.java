@@ -55,7 +55,7 @@ class PersistentNodeTest extends EnsembleFixture {
     Znode last = znode(client);
     assertThat(text(first)).isEqualTo("1");
     assertThat(text(last)).isEqualTo("23");
-    assertThat(node.value()).isEqualTo("23");
+    assertThat(node.get()).isEqualTo("23");
     assertThat(last.stat().czxid()).isEqualTo(first.stat().czxid());
     node.close();
     assertThat(get(client.existsAsync(path))).isEmpty();

@@ -83,7 +83,7 @@ class GivenUpTest extends EnsembleFixture {
     switch (what) {
       case "lock", "two locks" -> other.lock(place).acquire(LONG);
       case "read lock", "write lock" -> other.readWriteLock(place).writeLock().acquire(LONG);
-      case "permits" -> other.semaphore(place, 2).permits(2).acquire(LONG);
+      case "permits" -> other.semaphore(place, 2).withPermits(2).acquire(LONG);
       default -> assertThat(what).isEqualTo("double barrier");
     }
   }

@@ -14,6 +14,7 @@ import io.quorate.client.internal.BuilderSpi;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
+import io.quorate.recipes.Task;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.jdbc.FencedTransactions;
@@ -103,7 +104,7 @@ class CachedLockTest extends LockTestBase {
   void busyThreads_excludeEachOther_andLetAnotherClientIn() throws InterruptedException {
     DistributedLock lock = recipes("ann").lock(path).cached();
     AtomicInteger inside = new AtomicInteger();
-    Acquirable.Task<Grant> work =
+    Task<Grant, RuntimeException> work =
         grant -> {
           assertThat(inside.incrementAndGet()).isOne();
           inside.decrementAndGet();
@@ -128,7 +129,7 @@ class CachedLockTest extends LockTestBase {
   }
 
   private static void loop(
-      DistributedLock lock, Acquirable.Task<Grant> work, CompletableFuture<Void> stop) {
+      DistributedLock lock, Task<Grant, RuntimeException> work, CompletableFuture<Void> stop) {
     try {
       while (!stop.isDone()) {
         lock.run(LONG, work);

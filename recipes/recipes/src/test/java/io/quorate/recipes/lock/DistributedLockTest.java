@@ -504,7 +504,10 @@ class DistributedLockTest extends LockTestBase {
                     }))
         .isInstanceOf(InterruptedException.class);
 
-    assertThat(lock.<Boolean>call(LONG, grant -> new CountDownLatch(0).await(1, SECONDS))).isTrue();
+    assertThat(
+            lock.<Boolean, RuntimeException>call(
+                LONG, grant -> new CountDownLatch(0).await(1, SECONDS)))
+        .isTrue();
   }
 
   @Test

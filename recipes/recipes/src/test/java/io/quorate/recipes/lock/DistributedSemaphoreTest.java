@@ -34,13 +34,13 @@ class DistributedSemaphoreTest extends LockTestBase {
     QuorateClient client = client("a");
     DistributedSemaphore pool = Quorate.on(client).semaphore(path, 3);
 
-    Grant two = pool.permits(2).acquire(LONG);
+    Grant two = pool.withPermits(2).acquire(LONG);
     assertThat(pool.available()).isEqualTo(1);
-    assertThat(pool.permits(2).tryAcquire()).isNull();
+    assertThat(pool.withPermits(2).tryAcquire()).isNull();
     Grant one = pool.tryAcquire();
     assertThat(one).isNotNull();
     assertThat(pool.tryAcquire()).isNull();
-    CompletableFuture<Grant> waiting = pool.permits(2).acquireAsync(LONG);
+    CompletableFuture<Grant> waiting = pool.withPermits(2).acquireAsync(LONG);
     awaitQueued(client, 3);
     two.close();
 
@@ -63,7 +63,7 @@ class DistributedSemaphoreTest extends LockTestBase {
               () -> {
                 try {
                   for (int n = 0; n < 25; n++) {
-                    try (Grant held = pool.permits(permits).acquire(LONG)) {
+                    try (Grant held = pool.withPermits(permits).acquire(LONG)) {
                       if (out.addAndGet(permits) > 4 && held.isHeld()) {
                         failures.add(new AssertionError("more than 4 are out"));
                       }
@@ -91,7 +91,7 @@ class DistributedSemaphoreTest extends LockTestBase {
     QuorateClient client = client("a");
     DistributedSemaphore pool = Quorate.on(client).semaphore(path, 2);
     BlockingQueue<GrantLoss> losses = new LinkedBlockingQueue<>();
-    Grant lost = Quorate.on(holder).semaphore(path, 2).permits(2).acquire(LONG);
+    Grant lost = Quorate.on(holder).semaphore(path, 2).withPermits(2).acquire(LONG);
     lost.onLost(losses::add);
     CompletableFuture<Grant> first = pool.acquireAsync(LONG);
     awaitQueued(client, 2);
@@ -155,7 +155,7 @@ class DistributedSemaphoreTest extends LockTestBase {
     QuorateClient client = client("a");
     DistributedSemaphore pool = Quorate.on(client).semaphore(path, 4);
     Grant one = pool.acquire(LONG);
-    Grant two = pool.permits(2).acquire(LONG);
+    Grant two = pool.withPermits(2).acquire(LONG);
 
     pool.setLimit(2);
     assertThat(pool.limit()).isEqualTo(2);
@@ -172,7 +172,7 @@ class DistributedSemaphoreTest extends LockTestBase {
     get(last).close();
     one.close();
     third.close();
-    assertThatThrownBy(() -> pool.permits(4).acquire(LONG))
+    assertThatThrownBy(() -> pool.withPermits(4).acquire(LONG))
         .isInstanceOf(CountMismatchException.class);
   }
 
@@ -180,10 +180,10 @@ class DistributedSemaphoreTest extends LockTestBase {
   void s5_twoWhoAskForMoreThanIsFree_doNotBlockEachOther() throws InterruptedException {
     QuorateClient client = client("a");
     DistributedSemaphore pool = Quorate.on(client).semaphore(path, 4);
-    Grant held = pool.permits(2).acquire(LONG);
-    CompletableFuture<Grant> first = pool.permits(3).acquireAsync(LONG);
+    Grant held = pool.withPermits(2).acquire(LONG);
+    CompletableFuture<Grant> first = pool.withPermits(3).acquireAsync(LONG);
     awaitQueued(client, 2);
-    CompletableFuture<Grant> second = pool.permits(3).acquireAsync(LONG);
+    CompletableFuture<Grant> second = pool.withPermits(3).acquireAsync(LONG);
     awaitQueued(client, 3);
 
     held.close();
@@ -198,7 +198,7 @@ class DistributedSemaphoreTest extends LockTestBase {
     QuorateClient client = client("a");
     DistributedSemaphore pool = Quorate.on(client).semaphore(path, 3);
     Grant held = pool.acquire(LONG);
-    CompletableFuture<Grant> big = pool.permits(3).acquireAsync(LONG);
+    CompletableFuture<Grant> big = pool.withPermits(3).acquireAsync(LONG);
     awaitQueued(client, 2);
     List<CompletableFuture<Grant>> small = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -220,7 +220,7 @@ class DistributedSemaphoreTest extends LockTestBase {
     QuorateClient client = client("a");
     DistributedSemaphore pool = Quorate.on(client).semaphore(path, 3);
     Grant held = pool.acquire(LONG);
-    CompletableFuture<Grant> big = pool.permits(3).acquireAsync(LONG);
+    CompletableFuture<Grant> big = pool.withPermits(3).acquireAsync(LONG);
     awaitQueued(client, 2);
     CompletableFuture<Grant> small = pool.acquireAsync(LONG);
     awaitQueued(client, 3);

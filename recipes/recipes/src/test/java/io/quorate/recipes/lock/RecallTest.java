@@ -97,7 +97,7 @@ class RecallTest extends LockTestBase {
     QuorateClient asker = client("asker");
     DistributedSemaphore asked = Quorate.on(asker).semaphore(path, 2);
     assertThat(asked.recall()).as("no such znode yet").isEmpty();
-    Grant first = recipes("first").semaphore(path, 2).permits(2).acquire(LONG);
+    Grant first = recipes("first").semaphore(path, 2).withPermits(2).acquire(LONG);
     CompletableFuture<Grant> waiting = Quorate.on(client).semaphore(path, 2).acquireAsync(LONG);
     awaitQueued(client, 2);
     first.close();

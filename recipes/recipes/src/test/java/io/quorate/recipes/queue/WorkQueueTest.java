@@ -563,12 +563,12 @@ class WorkQueueTest {
     QuorateClient client = client("a");
     WorkQueue<String> queue = queue(client);
     WorkQueue<String> other = queue(client("b"));
-    queue.priority(1).put("low");
-    queue.priority(1).put("low2");
-    queue.priority(9).put("high");
+    queue.withPriority(1).put("low");
+    queue.withPriority(1).put("low2");
+    queue.withPriority(9).put("high");
 
     assertThat(takeAll(queue, 2)).containsExactly("high", "low");
-    other.priority(9).put("high2");
+    other.withPriority(9).put("high2");
     client.sync(); // the two clients may use different servers
     assertThat(takeAll(queue, 2)).containsExactly("high2", "low2");
   }
@@ -576,9 +576,9 @@ class WorkQueueTest {
   @Test
   void q7_aging_letsNoPriorityStarve() throws InterruptedException {
     WorkQueue<String> queue = queue(client("a"));
-    queue.priority(0).putAll(Collections.nCopies(2, "low"));
-    queue.priority(5).putAll(Collections.nCopies(2, "mid"));
-    queue.priority(9).putAll(Collections.nCopies(30, "high"));
+    queue.withPriority(0).putAll(Collections.nCopies(2, "low"));
+    queue.withPriority(5).putAll(Collections.nCopies(2, "mid"));
+    queue.withPriority(9).putAll(Collections.nCopies(30, "high"));
 
     List<String> taken = takeAll(queue, 20);
 
@@ -595,7 +595,7 @@ class WorkQueueTest {
     long before = System.nanoTime();
     Duration delay = Duration.ofMillis(700);
 
-    producer.delay(delay).put("later");
+    producer.withDelay(delay).put("later");
 
     assertThat(producer.sizes()).isEqualTo(new QueueSizes(0, 0, 1, 0));
     assertThat(get(waiting).value()).isEqualTo("later");

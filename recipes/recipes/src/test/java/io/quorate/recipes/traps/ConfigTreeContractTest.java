@@ -58,7 +58,7 @@ class ConfigTreeContractTest extends StoredDataContract {
 
   private static boolean hasValue(ConfigTree tree) {
     try {
-      return tree.value("a").isPresent();
+      return tree.get("a").isPresent();
     } catch (UnavailableException notLoaded) {
       return false; // the first read can wait behind the update
     }

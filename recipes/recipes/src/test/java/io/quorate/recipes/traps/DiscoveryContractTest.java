@@ -19,7 +19,7 @@ class DiscoveryContractTest extends RecipeContract {
   @Override
   Use use(QuorateClient client, String path, Runnable heard) {
     Registration registration =
-        Quorate.on(client).register("s", Instance.at("10.0.0.7", 80).id("i")).root(path).start();
+        Quorate.on(client).register(path, "s", Instance.at("10.0.0.7", 80).id("i")).start();
     registration.onPresenceChange(PersistentNodeContractTest.ifLost(heard));
     return new Use(
         registration.awaitAsync(),
@@ -31,7 +31,7 @@ class DiscoveryContractTest extends RecipeContract {
   @Override
   void block(QuorateClient client, String path, Duration timeout) throws InterruptedException {
     try (Registration registration =
-        Quorate.on(client).register("s", Instance.at("10.0.0.7", 80).id("i")).root(path).start()) {
+        Quorate.on(client).register(path, "s", Instance.at("10.0.0.7", 80).id("i")).start()) {
       registration.await(timeout);
     }
   }

@@ -1,7 +1,7 @@
 package io.quorate.spring.discovery;
 
-import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.internal.Balancer;
 import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +12,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
  * that client turns it into a {@link Call}.
  *
  * <p>Other code can use the address without telling us. The choice then counts as an open call for
- * {@link Discovery#UNCOUNTED_CALLS}.
+ * {@link Balancer#UNCOUNTED_CALLS}.
  */
 final class Chosen extends CloudInstance {
   /** The attribute of a request that carries the choice. */
@@ -30,7 +30,7 @@ final class Chosen extends CloudInstance {
     this.alternatives = alternatives;
     var unused =
         called
-            .completeOnTimeout(false, Discovery.UNCOUNTED_CALLS.toMillis(), TimeUnit.MILLISECONDS)
+            .completeOnTimeout(false, Balancer.UNCOUNTED_CALLS.toMillis(), TimeUnit.MILLISECONDS)
             .thenAccept(
                 inTime -> {
                   if (!inTime) {

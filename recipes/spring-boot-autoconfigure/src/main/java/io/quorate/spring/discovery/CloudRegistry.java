@@ -130,7 +130,7 @@ final class CloudRegistry implements ServiceRegistry<Registration> {
     if (present.isEmpty() && other.isPresent()) {
       return other.get().getStatus(registration);
     }
-    return (T) Map.of("status", present.map(it -> status(it.path(), it.value())).orElse("UNKNOWN"));
+    return (T) Map.of("status", present.map(it -> status(it.path(), it.get())).orElse("UNKNOWN"));
   }
 
   private String status(String path, Instance instance) {

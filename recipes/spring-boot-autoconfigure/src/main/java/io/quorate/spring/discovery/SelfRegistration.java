@@ -145,7 +145,7 @@ final class SelfRegistration
   }
 
   Instance instance() {
-    return registration().map(Registration::value).orElseGet(own::instance);
+    return registration().map(Registration::get).orElseGet(own::instance);
   }
 
   Optional<Registration> registration() {
@@ -263,7 +263,7 @@ final class SelfRegistration
 
   /** Waits until the callers have finished. During an outage they cannot hear of the drain. */
   void drain(Registration leaving) {
-    LOG.info("The instance {} waits for its callers to stop using it.", leaving.value().id());
+    LOG.info("The instance {} waits for its callers to stop using it.", leaving.get().id());
     Duration limit = Objects.requireNonNullElse(settings.drainTime(), Duration.ZERO);
     if (!quorate.client().spi().isOutOfReach()) {
       limit = limit.plus(settings.drainTimeout()).plus(TIMEOUT);

@@ -3,6 +3,7 @@ package io.quorate.spring.discovery;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.internal.Balancer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ final class Service implements AutoCloseable {
 
   private final String name;
   private final Discovery discovery;
+  private final Balancer balancer;
   private final Predicate<Map<String, String>> required;
   private final CompletableFuture<Boolean> tried = new CompletableFuture<>();
   private volatile boolean loaded;
@@ -36,7 +38,8 @@ final class Service implements AutoCloseable {
   Service(String name, Discovery discovery, Predicate<Map<String, String>> required) {
     this.name = name;
     this.required = required;
-    this.discovery = discovery.reporting(false);
+    this.discovery = discovery.passive();
+    this.balancer = discovery.unwrap(Balancer.class);
   }
 
   void start(Runnable onChange) {
@@ -103,9 +106,8 @@ final class Service implements AutoCloseable {
   }
 
   private synchronized void report() {
-    discovery
-        .delayDrains(called ? Duration.ZERO : Discovery.UNCOUNTED_CALLS)
-        .reporting(called || (listed && !isEmpty()));
+    balancer.delayDrains(called ? Duration.ZERO : Balancer.UNCOUNTED_CALLS);
+    balancer.setReporting(called || (listed && !isEmpty()));
   }
 
   /** Notes that another load balancer chooses from the {@link #list}. */
@@ -120,7 +122,7 @@ final class Service implements AutoCloseable {
       report();
     }
     return hidesFailed || !loaded
-        ? discovery.usable()
+        ? balancer.usable()
         : discovery.instances().only(instance -> matches(instance.attributes())).preferred();
   }
 
@@ -129,15 +131,15 @@ final class Service implements AutoCloseable {
    */
   Call call(boolean repeatable) {
     setCalled(true);
-    return new Call(name, repeatable, new Target(discovery.pick()), this::pick);
+    return new Call(name, repeatable, new Target(balancer.pick()), this::pick);
   }
 
   Optional<Target> pick(Set<String> triedIds) {
-    return discovery.pickExcept(triedIds).map(Target::new);
+    return balancer.pickExcept(triedIds).map(Target::new);
   }
 
   Target track(Instance instance) {
-    return new Target(instance, discovery.track(instance.id()).orElse(null));
+    return new Target(instance, balancer.track(instance.id()).orElse(null));
   }
 
   @Override

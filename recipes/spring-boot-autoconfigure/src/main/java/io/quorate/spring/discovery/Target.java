@@ -1,7 +1,7 @@
 package io.quorate.spring.discovery;
 
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.Pick;
+import io.quorate.recipes.discovery.internal.Pick;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,6 +8,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLoss;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import io.quorate.spring.Applications;
@@ -85,8 +86,8 @@ class RegistrationTest {
             "quorate.registration.attributes.version=2");
     Discovery callers = Quorate.on(other).discover("pay").start();
     callers.await(TIMEOUT);
-    ensemble.await("the instance", () -> !callers.instances().available().isEmpty());
-    Instance instance = callers.instances().available().get(0);
+    ensemble.await("the instance", () -> !callers.instances().preferred().isEmpty());
+    Instance instance = callers.instances().preferred().get(0);
 
     assertThat(pay.getBean(Pay.class).servicesBeforeReady).doesNotContain("pay");
     // Spring Boot Admin #437.
@@ -98,7 +99,7 @@ class RegistrationTest {
     assertThat(hello(instance)).isEqualTo("hello");
 
     AvailabilityChangeEvent.publish(pay, ReadinessState.REFUSING_TRAFFIC);
-    ensemble.await("the drain", () -> callers.instances().available().isEmpty());
+    ensemble.await("the drain", () -> callers.instances().preferred().isEmpty());
     ensemble.expireSession(pay.getBean(QuorateClient.class));
     AvailabilityChangeEvent.publish(pay, ReadinessState.ACCEPTING_TRAFFIC);
     pay.getBean(Applications.Events.class).next(SessionLoss.class);
@@ -111,7 +112,7 @@ class RegistrationTest {
                     .join()
                     .filter(stat -> stat.ephemeralOwner() == own.sessionId())
                     .isPresent()
-                && !callers.instances().available().isEmpty());
+                && !callers.instances().preferred().isEmpty());
 
     CompletableFuture<String> whileDraining = new CompletableFuture<>();
     callers.onChange(
@@ -147,14 +148,16 @@ class RegistrationTest {
         .extracting(Instance::id, Instance::weight, Instance::warmth, Instance::isAvailable)
         .containsExactly("one", 3, 10, true);
     try (Discovery callers = Quorate.on(other).discover("bank").start()) {
-      ensemble.await("the instance", () -> !callers.usable().isEmpty());
+      ensemble.await("the instance", () -> !callers.unwrap(Balancer.class).usable().isEmpty());
 
       pay.database = new CompletableFuture<>();
-      ensemble.await("no calls while it hangs", () -> callers.usable().isEmpty());
+      ensemble.await(
+          "no calls while it hangs", () -> callers.unwrap(Balancer.class).usable().isEmpty());
       pay.database.complete("UP");
-      ensemble.await("the recovery", () -> !callers.usable().isEmpty());
+      ensemble.await("the recovery", () -> !callers.unwrap(Balancer.class).usable().isEmpty());
       pay.database = CompletableFuture.completedFuture("DOWN");
-      ensemble.await("no calls while it fails", () -> callers.usable().isEmpty());
+      ensemble.await(
+          "no calls while it fails", () -> callers.unwrap(Balancer.class).usable().isEmpty());
     }
   }
 
@@ -188,10 +191,11 @@ class RegistrationTest {
         .addServletContainerInitializer((classes, context) -> war.onStartup(context), null);
     tomcat.start();
     try (Discovery callers = Quorate.on(other).discover("war").start()) {
-      ensemble.await("the instance", () -> !callers.usable().isEmpty());
+      ensemble.await("the instance", () -> !callers.unwrap(Balancer.class).usable().isEmpty());
 
-      assertThat(callers.usable().get(0).port()).isEqualTo(tomcat.getConnector().getLocalPort());
-      assertThat(callers.usable().get(0).attributes())
+      assertThat(callers.unwrap(Balancer.class).usable().get(0).port())
+          .isEqualTo(tomcat.getConnector().getLocalPort());
+      assertThat(callers.unwrap(Balancer.class).usable().get(0).attributes())
           .containsEntry("management.context-path", "/app/actuator");
     } finally {
       tomcat.stop();

@@ -10,7 +10,6 @@ import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.Pick;
 import io.quorate.samples.clients.ClientLibraries;
 import io.quorate.samples.clients.Program;
 import io.quorate.server.embedded.FreePorts;
@@ -159,11 +158,12 @@ class ServicesTest {
 
   /** Returns the answer to a call that was picked before SIGTERM, and is sent after it. */
   private static String callDuringShutdown(Program program, Discovery service) throws Exception {
-    try (Pick pick = service.pick()) {
-      Signal.TERM.send(program.pid());
-      ServerProcesses.await("the drain", () -> service.instances().list().get(0).draining());
-      return post(pick.instance().uri());
-    }
+    return service.call(
+        instance -> {
+          Signal.TERM.send(program.pid());
+          ServerProcesses.await("the drain", () -> service.instances().list().get(0).draining());
+          return post(instance.uri());
+        });
   }
 
   @Test

@@ -61,13 +61,13 @@ public final class ConfigSample {
       operator.set(PATH, "{\"max\": many}".getBytes(StandardCharsets.UTF_8));
       QuorateException corrupt = problems.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       out.accept("problem   " + (corrupt == null ? "none" : corrupt.getClass().getSimpleName()));
-      out.accept("still     " + limits.value());
+      out.accept("still     " + limits.get());
 
-      mine.set(limits.value().withMax(60));
+      mine.set(limits.get().withMax(60));
       Releases releases = Quorate.on(operator).releases(PATH);
       long good = releases.newest();
       await("repaired", 60);
-      mine.set(limits.value().withMax(7));
+      mine.set(limits.get().withMax(7));
       await("max 7", 7);
       releases.rollbackTo(good).publish();
       await("rolled back", 60);

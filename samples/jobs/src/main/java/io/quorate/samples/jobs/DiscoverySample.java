@@ -6,9 +6,9 @@ import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
 import io.quorate.recipes.discovery.NoInstanceException;
-import io.quorate.recipes.discovery.Pick;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.Strategy;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,25 +57,29 @@ public final class DiscoverySample {
       calls("nearby first");
 
       first.drain();
-      until("10.0.0.1 drains", instances -> instances.available().size() == 2);
+      until("10.0.0.1 drains", instances -> instances.preferred().size() == 2);
       calls("one drains");
 
-      try (Pick pick = pay.pick()) {
-        pick.failed();
-        out.accept("failed    " + pick.instance().id() + " rests: " + pay.resting());
+      try {
+        pay.run(
+            instance -> {
+              throw new IOException(instance.id() + " does not answer");
+            });
+      } catch (IOException e) {
+        out.accept("failed    " + e.getMessage());
       }
       calls("one rests");
 
       third.close();
       second.close();
       until("only the draining one is left", instances -> instances.list().size() == 1);
-      try (Pick pick = pay.pick()) {
-        out.accept("picked    " + pick.instance().id());
+      try {
+        pay.run(instance -> out.accept("called    " + instance.id()));
       } catch (NoInstanceException e) {
         out.accept("refused   " + e.getMessage());
       }
       first.resume();
-      until("10.0.0.1 is back", instances -> instances.available().size() == 1);
+      until("10.0.0.1 is back", instances -> instances.preferred().size() == 1);
       calls("it is back");
     }
   }
@@ -98,13 +102,11 @@ public final class DiscoverySample {
     out.accept("seen      " + what);
   }
 
-  private void calls(String when) {
+  private void calls(String when) throws InterruptedException {
     Map<String, Integer> counts = new TreeMap<>();
     for (int i = 0; i < 10; i++) {
-      try (Pick pick = pay.pick()) {
-        // Here would be a call of pick.instance().uri().
-        counts.merge(pick.instance().host(), 1, Integer::sum);
-      }
+      // A real application would send a request to instance.uri().
+      pay.run(instance -> counts.merge(instance.host(), 1, Integer::sum));
     }
     out.accept("10 calls  " + when + ": " + counts);
   }

@@ -40,7 +40,7 @@ public final class QueueSample {
   void run(QuorateClient shop, QuorateClient mailer) throws InterruptedException {
     WorkQueue<Mail> producer = open(shop);
     producer.putAll(List.of(new Mail("ann"), new Mail("nobody"), new Mail("bob")));
-    producer.priority(9).put(new Mail("carol"));
+    producer.withPriority(9).put(new Mail("carol"));
     out.accept("put       " + producer.sizes().ready() + " mails");
 
     ExecutorService executor = Executors.newSingleThreadExecutor();

@@ -28,7 +28,7 @@ class DiscoverySampleTest {
     assertThat(String.join("\n", lines))
         .containsPattern("nearby first: \\{10.0.0.1=\\d+, 10.0.0.2=\\d+\\}")
         .contains("one drains: {10.0.0.2=10}")
-        .contains("10.0.0.2:8080 rests: [10.0.0.2:8080]")
+        .contains("failed    10.0.0.2:8080 does not answer")
         .contains("one rests: {10.0.0.3=10}")
         .contains("refused   no instance of service pay to pick: 1 draining")
         .contains("it is back: {10.0.0.1=10}");

@@ -37,7 +37,7 @@ final class DiscoveryAct {
     }
   }
 
-  private static Map<String, Integer> pay(Checkout checkout) {
+  private static Map<String, Integer> pay(Checkout checkout) throws InterruptedException {
     Map<String, Integer> byWhom = new TreeMap<>();
     for (int i = 0; i < PAYMENTS; i++) {
       try {

@@ -224,7 +224,7 @@ final class DemoShop implements AutoCloseable {
     pool.validate(DemoShop::poolSize)
         .health(
             () -> {
-              if (poolSize(pool.value()) < POOL_NEEDED) {
+              if (poolSize(pool.get()) < POOL_NEEDED) {
                 throw new IllegalStateException("db: no connection available");
               }
               return true;

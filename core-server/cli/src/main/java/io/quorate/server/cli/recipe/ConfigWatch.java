@@ -1,5 +1,6 @@
 package io.quorate.server.cli.recipe;
 
+import io.quorate.Quorate;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.Deadline;
 import io.quorate.client.QuorateClient;
@@ -189,7 +190,7 @@ final class ConfigWatch {
                   QuorateClient.builder(options.servers())
                       .clientName(name == null ? QuorateClientBuilder.defaultClientName() : name));
       client.get(path); // the reader would wait forever for a wrong path or a missing permission
-      quorate.recipes().identify(application, labels);
+      Quorate.on(client).identify(application, labels);
       stop.arm();
       try (ConfigReader reader = new ConfigReader(client, this).withoutChildren();
           Subscription outages =

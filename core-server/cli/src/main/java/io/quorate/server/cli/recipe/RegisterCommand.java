@@ -216,11 +216,11 @@ public final class RegisterCommand extends SupervisingCommand {
         wasAccepted = true;
         report(
             present
-                ? "registered " + registration.value().uriText() + " as " + registration.path()
+                ? "registered " + registration.get().uriText() + " as " + registration.path()
                 : "lost " + registration.path() + "; registering again");
       }
       Health now = health.poll() ? Health.UP : Health.DOWN;
-      if (now != registration.value().health()) {
+      if (now != registration.get().health()) {
         report(
             "the instance is " + now + (now == Health.UP ? "" : ", because " + health.failure()));
         var unused = registration.updateAsync(instance -> instance.health(now));

@@ -98,7 +98,7 @@ class ConfigRolloutTest extends ProgramFixture {
 
       assertThat(run(1, write)).contains("the new key idle", "--allow-unknown-keys");
       run(1, write + " --dry-run");
-      assertThat(pool.value()).isEqualTo(new Pool(1));
+      assertThat(pool.get()).isEqualTo(new Pool(1));
       assertThat(run(0, write + " --allow-unknown-keys")).contains("Applied by 1 of 1");
     }
   }

@@ -10,7 +10,8 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.Pick;
+import io.quorate.recipes.discovery.internal.Balancer;
+import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.Acquirable;
 import io.quorate.recipes.queue.Item;
@@ -69,7 +70,7 @@ class RecipeCommandsTest {
     long token = ann.lock("/all/z/lock").acquire().fencingToken();
     enqueue(bob.lock("/all/z/lock"), "/all/z/lock", 2);
     ann.leader("/all/election", "a").start().await(TIMEOUT);
-    ann.semaphore("/all/pool", 3).permits(2).acquire();
+    ann.semaphore("/all/pool", 3).withPermits(2).acquire();
     bob.semaphore("/all/pool", 3).acquire();
     ann.readWriteLock("/all/rw").readLock().acquire();
     ann.queue("/all/queue", Codec.TEXT).put("item");
@@ -278,8 +279,8 @@ class RecipeCommandsTest {
     assertThat(who("/rw"))
         .containsExactly("holds read ann", "holds read bob", "waits write ann", "waits read bob");
 
-    enqueue(ann.semaphore("/pool", 3).permits(2), "/pool", 1);
-    enqueue(bob.semaphore("/pool", 3).permits(2), "/pool", 2);
+    enqueue(ann.semaphore("/pool", 3).withPermits(2), "/pool", 1);
+    enqueue(bob.semaphore("/pool", 3).withPermits(2), "/pool", 2);
     enqueue(bob.semaphore("/pool", 3), "/pool", 3);
     assertThat(who("/pool"))
         .containsExactly("holds 2 permits ann", "waits 2 permits bob", "waits 1 permit bob");
@@ -389,7 +390,7 @@ class RecipeCommandsTest {
     succeed("queue", "requeue", "/mail", first);
     long requeued = queue.oldest().orElseThrow().sinceMillis();
     ensemble.await("a later time", () -> System.currentTimeMillis() > requeued + 20);
-    queue.priority(9).put("urgent, but younger");
+    queue.withPriority(9).put("urgent, but younger");
 
     assertThat(succeed("queue", "stat", "/mail")).containsPattern("\n2 +0 +0 +0 .* one\n");
     assertThat(run("queue", "requeue", "/mail", second).exitCode()).isEqualTo(ExitCodes.FAILED);
@@ -416,7 +417,7 @@ class RecipeCommandsTest {
     Discovery caller = bob.discover("cart").start();
     caller.await(TIMEOUT);
     ensemble.await("the caller", () -> succeed("service", "ls", "cart").contains("bob"));
-    try (Pick call = caller.pick()) {
+    try (Pick call = caller.unwrap(Balancer.class).pick()) {
       CommandRun late =
           run(
               "service",

@@ -8,8 +8,9 @@ import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.discovery.Pick;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.discovery.internal.Balancer;
+import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.ProgramFixture;
 import io.quorate.server.cli.io.ExitCodes;
@@ -222,7 +223,7 @@ class RegisterCommandTest extends ProgramFixture {
     ProcessHandle command = processIn("pid");
     try (Discovery caller = quorate.discover(name).start()) {
       caller.await(EmbeddedEnsemble.WAIT_TIMEOUT);
-      Await.until("the instance", () -> !caller.usable().isEmpty());
+      Await.until("the instance", () -> !caller.unwrap(Balancer.class).usable().isEmpty());
       Await.until(
           "the report",
           () ->
@@ -231,7 +232,7 @@ class RegisterCommandTest extends ProgramFixture {
                   .existsAsync(Mirror.CALLERS.folder("/services/" + name))
                   .join()
                   .isPresent());
-      try (Pick call = caller.pick()) {
+      try (Pick call = caller.unwrap(Balancer.class).pick()) {
         assertThat(call.instance().warmth()).isEqualTo(10);
         process.destroy();
         awaitInstance(Instance::draining);

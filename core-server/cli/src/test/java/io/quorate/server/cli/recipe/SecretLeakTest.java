@@ -184,9 +184,8 @@ class SecretLeakTest {
     ConfigTree tree = quorate.configTree("/config/shop").start();
     config.await(EmbeddedEnsemble.WAIT_TIMEOUT);
     tree.await(EmbeddedEnsemble.WAIT_TIMEOUT);
-    assertThat(List.of(config.value(), tree.bind(Database.class)))
-        .containsOnly(new Database(SECRET));
-    note("errors", config + " " + tree + " " + tree.snapshot());
+    assertThat(List.of(config.get(), tree.bind(Database.class))).containsOnly(new Database(SECRET));
+    note("errors", config + " " + tree + " " + tree.get());
 
     for (Config<?> rejecting :
         List.of(
@@ -195,7 +194,7 @@ class SecretLeakTest {
             quorate.config(VALUE, Codec.TEXT).validate(Strict::new))) {
       rejecting.start();
       Await.until("a problem", () -> rejecting.problem().isPresent());
-      note(catchThrowable(rejecting::value));
+      note(catchThrowable(rejecting::get));
       note(catchThrowable(() -> rejecting.update(same -> same)));
     }
     Await.until(
@@ -208,12 +207,12 @@ class SecretLeakTest {
     run(ExitCodes.FAILED, "config", "status", "--json");
     note(catchThrowable(() -> tree.bind(Mistyped.class)));
     note(catchThrowable(() -> tree.bind(Strict.class)));
-    note(catchThrowable(() -> config.set(config.value())));
+    note(catchThrowable(() -> config.set(config.get())));
     note(catchThrowable(() -> config.update(same -> same)));
-    note(catchThrowable(() -> tree.update(tree.snapshot().values())));
+    note(catchThrowable(() -> tree.update(tree.get().values())));
 
     run(ExitCodes.STORED_BUT_FAILED, "config", "set", VALUE, "other", "--force", "--deadline=1m");
-    Await.until("the change", () -> tree.value("password").equals(Optional.of("other")));
+    Await.until("the change", () -> tree.get("password").equals(Optional.of("other")));
     run(ExitCodes.FAILED, "config", "rollback", "/config", "2", "--json", "--deadline=1m");
     run(
         ExitCodes.STORED_BUT_FAILED,
@@ -223,7 +222,7 @@ class SecretLeakTest {
         "2",
         "--force",
         "--deadline=1m");
-    Await.until("the rollback", () -> tree.value("password").equals(Optional.of(SECRET)));
+    Await.until("the rollback", () -> tree.get("password").equals(Optional.of(SECRET)));
   }
 
   /** Takes the endpoints from the description and the source, so that it covers new ones. */

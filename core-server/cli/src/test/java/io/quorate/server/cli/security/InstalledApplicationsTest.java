@@ -88,7 +88,7 @@ class InstalledApplicationsTest {
         void start(long token) { calls.add("elected"); }
         void stop() {}
         void resize(int max) { calls.add("max " + max); }
-        void send(java.net.URI uri) { calls.add(uri.toString()); }
+        String send(java.net.URI uri) { calls.add(uri.toString()); return "ok"; }
 
         public void run(Quorate quorate) throws Exception { %s %s %s %s }
       }
@@ -191,7 +191,7 @@ class InstalledApplicationsTest {
     for (Quorate caller : applications.values()) {
       assertThat(caller.services()).containsExactlyInAnyOrderElementsOf(NAMES);
       for (String name : NAMES) {
-        try (Discovery found = caller.discover(name).reporting(false).start()) {
+        try (Discovery found = caller.discover(name).passive().start()) {
           found.await(LONG);
           assertThat(found.instances().find("10.0.0.7:8080")).isPresent();
         }

@@ -79,7 +79,7 @@ class TenantTest {
           entry("queue", TenantTest::putAndTake),
           entry(
               "register",
-              (q, path) -> ready(q.register("pay", Instance.at("h", 1)).root(path).start()::await)),
+              (q, path) -> ready(q.register(path, "pay", Instance.at("h", 1)).start()::await)),
           entry(
               "persistentNode",
               (q, path) -> ready(q.persistentNode(path, Codec.TEXT, "a").start()::await)),
@@ -125,7 +125,7 @@ class TenantTest {
   }
 
   private static void putAndTake(Quorate quorate, String path) throws InterruptedException {
-    quorate.queue(path, Codec.TEXT).delay(LONG).put("later");
+    quorate.queue(path, Codec.TEXT).withDelay(LONG).put("later");
     quorate.queue(path, Codec.TEXT).putAll(List.of("a", "b"));
     assertThat(quorate.queue(path, Codec.TEXT).poll(LONG)).isNotNull();
   }

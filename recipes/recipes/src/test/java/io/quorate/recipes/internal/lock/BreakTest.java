@@ -51,7 +51,7 @@ class BreakTest extends EnsembleFixture {
       case "cached" -> quorate.lock(path + "-cached").cached();
       case "read" -> quorate.readWriteLock(path + "-read").readLock();
       case "write" -> quorate.readWriteLock(path + "-write").writeLock();
-      case "permits" -> quorate.semaphore(path + "-permits", 3).permits(2);
+      case "permits" -> quorate.semaphore(path + "-permits", 3).withPermits(2);
       default -> quorate.lock(path);
     };
   }

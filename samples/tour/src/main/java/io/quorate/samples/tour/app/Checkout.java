@@ -2,17 +2,15 @@ package io.quorate.samples.tour.app;
 
 import io.quorate.Quorate;
 import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
-import io.quorate.recipes.discovery.Pick;
 import io.quorate.recipes.discovery.Strategy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/**
- * Calls the instances of the service in turn; one that fails is said to have, and another tried.
- */
+/** Calls the instances of the service in turn, and tries another one after a failure. */
 public final class Checkout implements AutoCloseable {
   static final String SERVICE = "pay";
 
@@ -33,22 +31,24 @@ public final class Checkout implements AutoCloseable {
   }
 
   /** Who took the payment. */
-  public String pay() throws IOException {
+  public String pay() throws IOException, InterruptedException {
     IOException last = null;
     for (int i = 0; i < TRIES; i++) {
-      try (Pick pick = pay.pick()) {
-        try (InputStream answer = pick.instance().uri().toURL().openStream()) {
-          return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-          failures++;
-          last = e;
-          if (!mistaken) {
-            pick.failed(); // it rests for a while
-          }
-        }
+      try {
+        // The mistake is to send outside of call(), so that the discovery misses the failure.
+        return mistaken ? charge(pay.call(instance -> instance)) : pay.call(Checkout::charge);
+      } catch (IOException e) {
+        failures++;
+        last = e;
       }
     }
     throw new IOException("none of " + TRIES + " instances answered", last);
+  }
+
+  private static String charge(Instance instance) throws IOException {
+    try (InputStream answer = instance.uri().toURL().openStream()) {
+      return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   /** Calls that an instance did not answer. */

@@ -13,7 +13,7 @@ public record Pool(int size) {
     try (Config<Pool> pool =
         app.recipes().identify("shop", Map.of()).config(PATH, Json.of(Pool.class))) {
       if (!app.makes(Mistake.HEALTH)) {
-        pool.health(() -> pool.value().size() > 1);
+        pool.health(() -> pool.get().size() > 1);
       }
       pool.start().onChange(now -> app.say("POOL", now.size()));
       app.awaitStop();
