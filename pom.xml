@@ -112,8 +112,11 @@
     <!-- Tools. Newer formatters than 1.28.0 and newer Error Prones than 2.42.0 do not run on JDK 17. -->
     <google-java-format.version>1.28.0</google-java-format.version>
 
-    <!-- The packages whose public and protected members must have complete Javadoc. None by default. -->
-    <quorate.api>-io.*</quorate.api>
+    <!--
+      The supported packages. The compiler requires their complete Javadoc, and the profile `api` checks their
+      compatibility. SupportedApiTest compares the other places with this list. javac allows no spaces in it.
+    -->
+    <quorate.api>io.quorate,io.quorate.client,io.quorate.data,io.quorate.grpc,io.quorate.recipes,io.quorate.recipes.atomic,io.quorate.recipes.barrier,io.quorate.recipes.cache,io.quorate.recipes.config,io.quorate.recipes.discovery,io.quorate.recipes.group,io.quorate.recipes.jdbc,io.quorate.recipes.leader,io.quorate.recipes.lock,io.quorate.recipes.queue,io.quorate.shedlock,io.quorate.server.embedded,io.quorate.spring,io.quorate.spring.config,io.quorate.spring.discovery,io.quorate.spring.test</quorate.api>
 
     <!-- A module with a name of its own is published. -->
     <quorate.module>io.quorate.unpublished</quorate.module>
@@ -550,7 +553,7 @@
             <legacyMode>true</legacyMode>
             <detectOfflineLinks>false</detectOfflineLinks>
             <quiet>true</quiet>
-            <excludePackageNames>io.quorate.client.*:io.quorate.protocol:io.quorate.protocol.*:io.quorate.tls:io.quorate.recipes.internal:io.quorate.recipes.internal.*</excludePackageNames>
+            <excludePackageNames>io.quorate.client.*:io.quorate.protocol:io.quorate.protocol.*:io.quorate.tls:*.internal:*.internal.*</excludePackageNames>
             <nohelp>true</nohelp>
           </configuration>
         </plugin>
@@ -1073,19 +1076,7 @@
                 <onlyModified>true</onlyModified>
                 <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
                 <includeExclusively>true</includeExclusively>
-                <includes>
-                  <include>io.quorate</include>
-                  <include>io.quorate.client</include>
-                  <include>io.quorate.data</include>
-                  <include>io.quorate.recipes</include>
-                  <include>io.quorate.recipes.*</include>
-                  <include>io.quorate.server.embedded</include>
-                  <include>io.quorate.spring</include>
-                  <include>io.quorate.spring.*</include>
-                </includes>
-                <excludes>
-                  <exclude>io.quorate.recipes.internal</exclude>
-                </excludes>
+                <includes>${quorate.api}</includes>
               </parameter>
             </configuration>
             <executions>

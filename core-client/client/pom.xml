@@ -18,7 +18,6 @@
   <properties>
     <quorate.module>io.quorate.client</quorate.module>
     <japicmp.skip>false</japicmp.skip>
-    <quorate.api>io.quorate.client,io.quorate.data</quorate.api>
   </properties>
 
   <dependencies>

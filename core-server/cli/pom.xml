@@ -114,6 +114,11 @@
       <artifactId>snappy-java</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-crypto</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -143,6 +148,8 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- The recipes decrypt Config Server's values with it, but declare it as optional. -->
+            <ignore>*:spring-security-crypto</ignore>
             <!-- Service providers for the server, JLine and SLF4J. -->
             <ignore>*:quorate-console</ignore>
             <ignore>*:quorate-dns</ignore>

@@ -18,7 +18,6 @@
   <properties>
     <quorate.module>io.quorate.embedded</quorate.module>
     <japicmp.skip>false</japicmp.skip>
-    <quorate.api>io.quorate.*</quorate.api>
   </properties>
 
   <dependencies>

@@ -18,7 +18,6 @@
   <properties>
     <quorate.module>io.quorate.recipes</quorate.module>
     <japicmp.skip>false</japicmp.skip>
-    <quorate.api>io.quorate,io.quorate.*,-io.quorate.recipes.config.internal,-io.quorate.recipes.discovery.internal,-io.quorate.recipes.queue.internal,-io.quorate.recipes.internal,-io.quorate.recipes.internal.*</quorate.api>
     <reactor.version>3.9.1</reactor.version>
     <kotlinx-coroutines.version>1.11.0</kotlinx-coroutines.version>
     <!-- The Spring module tests the older versions that Spring Boot 3.5 manages. -->
@@ -57,10 +56,11 @@
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
     </dependency>
-    <!-- Decrypts Config Server's values. It depends on no other part of Spring. -->
+    <!-- Only Config Server's {cipher} values need it. -->
     <dependency>
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-crypto</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -18,7 +18,6 @@
   <properties>
     <quorate.module>io.quorate.spring</quorate.module>
     <japicmp.skip>false</japicmp.skip>
-    <quorate.api>io.quorate.*</quorate.api>
   </properties>
 
   <dependencyManagement>
@@ -305,6 +304,11 @@
       <scope>test</scope>
       <version>${grpc.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-crypto</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -337,6 +341,8 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- The recipes decrypt Config Server's values with it, but declare it as optional. -->
+            <ignore>*:spring-security-crypto</ignore>
             <!-- A starter has no classes of its own. -->
             <ignore>*:spring-boot-starter-actuator</ignore>
             <ignore>*:spring-boot-starter-web</ignore>

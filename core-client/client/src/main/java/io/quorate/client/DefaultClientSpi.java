@@ -6,6 +6,7 @@ import io.quorate.client.dispatch.SerialExecutor;
 import io.quorate.client.internal.ClientSpi;
 import io.quorate.client.session.SessionMachine;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.OpResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The {@link ClientSpi} of one view of a client. */
@@ -24,7 +24,7 @@ final class DefaultClientSpi implements ClientSpi {
   private final SerialExecutor futures;
   private final SerialExecutor listeners;
   private final Executor executor;
-  private final Function<String, CompletableFuture<Optional<ZnodeStat>>> peeks;
+  private final DefaultQuorateClient view;
 
   DefaultClientSpi(
       ClientCore core,
@@ -32,14 +32,25 @@ final class DefaultClientSpi implements ClientSpi {
       Duration requestTimeout,
       SerialExecutor futures,
       SerialExecutor listeners,
-      Function<String, CompletableFuture<Optional<ZnodeStat>>> peeks) {
-    this.peeks = peeks;
+      DefaultQuorateClient view) {
+    this.view = view;
     this.core = core;
     this.paths = paths;
     this.requestTimeout = requestTimeout;
     this.futures = futures;
     this.listeners = listeners;
     this.executor = named(listeners, "a scheduled task");
+  }
+
+  @Override
+  public CompletableFuture<OpResult.HistoryPage> historyAsync(
+      String path, String fromKey, int versions) {
+    return view.historyAsync(path, fromKey, versions);
+  }
+
+  @Override
+  public OpResult resultOf(MultiResult multi, int index) {
+    return multi.results.get(index);
   }
 
   @Override
@@ -145,7 +156,7 @@ final class DefaultClientSpi implements ClientSpi {
 
   @Override
   public CompletableFuture<Optional<ZnodeStat>> peek(String path) {
-    return peeks.apply(path);
+    return view.peek(path);
   }
 
   @Override

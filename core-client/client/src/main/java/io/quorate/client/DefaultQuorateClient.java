@@ -76,7 +76,7 @@ final class DefaultQuorateClient extends QuorateClient {
     this.requestTimeout = requestTimeout;
     this.futures = futures;
     this.listeners = listeners;
-    this.spi = new DefaultClientSpi(core, paths, requestTimeout, futures, listeners, this::peek);
+    this.spi = new DefaultClientSpi(core, paths, requestTimeout, futures, listeners, this);
     this.awaited = false;
     this.readLimit = readLimit;
   }
@@ -303,9 +303,7 @@ final class DefaultQuorateClient extends QuorateClient {
     return read(path, ReadOp.GetLifetime::new, Consistency.SESSION, null, Converters::lifetime);
   }
 
-  @Override
-  public CompletableFuture<OpResult.HistoryPage> historyAsync(
-      String path, String fromKey, int versions) {
+  CompletableFuture<OpResult.HistoryPage> historyAsync(String path, String fromKey, int versions) {
     return read(
         path,
         at -> new ReadOp.History(at, fromKey, versions),

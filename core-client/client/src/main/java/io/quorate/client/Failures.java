@@ -2,8 +2,8 @@ package io.quorate.client;
 
 import io.quorate.client.session.SessionOutput;
 import io.quorate.data.Acl;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.Zxid;

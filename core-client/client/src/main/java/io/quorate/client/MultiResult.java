@@ -5,21 +5,24 @@ import io.quorate.data.internal.OpResult;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The results of a multi.
- *
- * @param zxid the zxid at which all operations took effect
- * @param results one result for each operation, in the same order
- */
-public record MultiResult(long zxid, List<OpResult> results) {
-  /**
-   * Copies the list.
-   *
-   * @param zxid the zxid at which all operations took effect
-   * @param results one result for each operation, in the same order
-   */
-  public MultiResult {
-    results = List.copyOf(results);
+/** The results of a multi. Each operation has one, at the same index. */
+public final class MultiResult {
+  private final long zxid;
+  final List<OpResult> results;
+
+  MultiResult(long zxid, List<OpResult> results) {
+    this.zxid = zxid;
+    this.results = results;
+  }
+
+  /** {@return the zxid at which all operations took effect} */
+  public long zxid() {
+    return zxid;
+  }
+
+  /** {@return the number of operations} */
+  public int size() {
+    return results.size();
   }
 
   /**

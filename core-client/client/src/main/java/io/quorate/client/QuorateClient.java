@@ -5,7 +5,6 @@ import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WriteOp;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -713,33 +712,7 @@ public abstract class QuorateClient implements AutoCloseable {
   public abstract CompletableFuture<ZnodeLifetime> getLifetimeAsync(String path);
 
   /**
-   * Reads a page of the recorded changes at and below a path. See {@link Op#release(String,
-   * String)}.
-   *
-   * @param path a value, or a folder of values
-   * @param fromKey the {@code nextKey} of the previous page; empty for the first page
-   * @param versions the largest number of entries for each value; 0 reads only the newest number
-   * @return the changes that this client may see
-   * @throws InterruptedException if the thread is interrupted while it waits
-   */
-  public final OpResult.HistoryPage history(String path, String fromKey, int versions)
-      throws InterruptedException {
-    return call(client -> client.historyAsync(path, fromKey, versions));
-  }
-
-  /**
-   * As {@link #history}, with a future.
-   *
-   * @param path a value, or a folder of values
-   * @param fromKey the {@code nextKey} of the previous page; empty for the first page
-   * @param versions the largest number of entries for each value; 0 reads only the newest number
-   * @return a future of the changes that this client may see
-   */
-  public abstract CompletableFuture<OpResult.HistoryPage> historyAsync(
-      String path, String fromKey, int versions);
-
-  /**
-   * Reads a value as it was after a change in the {@link #history}.
+   * Reads a value as it was after a change in its history.
    *
    * @param path the path of the value
    * @param number the number of a change in the history

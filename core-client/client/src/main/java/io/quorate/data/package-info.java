@@ -1,6 +1,4 @@
-/**
- * The immutable values in the API of the client: ACLs, modes of creation, stats and error codes.
- */
+/** The immutable values in the API of the client: ACLs, identities, modes of creation and stats. */
 @NullMarked
 package io.quorate.data;
 

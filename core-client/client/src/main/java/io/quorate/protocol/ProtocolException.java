@@ -1,6 +1,6 @@
 package io.quorate.protocol;
 
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 
 /**
  * A frame does not contain a valid message of the native protocol.

@@ -1,7 +1,7 @@
 package io.quorate.protocol;
 
 import com.google.protobuf.ByteString;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.WatchKind;
 import java.util.function.IntFunction;
 

@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -28,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.Timer;
@@ -117,6 +119,9 @@ public abstract class ArchitectureContract extends TestCodeContract {
           "io.quorate.spring.discovery", // a health indicator can hang
           "io.quorate.samples..");
 
+  private static final String OURS_OR_SHADED =
+      "(io\\.quorate|io\\.netty|com\\.google\\.protobuf|org\\.yaml|org\\.bouncycastle)\\..*";
+
   private final DescribedPredicate<JavaClass> handwritten = module.handwritten();
   private final JavaClasses main = module.classes(List.of("classes"));
 
@@ -174,6 +179,46 @@ public abstract class ArchitectureContract extends TestCodeContract {
           }
         };
     check(slices().assignedFrom(packages).should().beFreeOfCycles());
+  }
+
+  // --- the supported API -----------------------------------------------------------------------
+
+  /** The only exceptions are the methods {@code spi}, through which friends reach the client. */
+  @Test
+  public void supportedSignaturesShowNoInternalType() {
+    List<String> supported = Repository.of(module).supportedPackages();
+    Set<String> violations = new TreeSet<>();
+    for (JavaClass type : main) {
+      if (!supported.contains(type.getPackageName()) || !isVisible(type)) {
+        continue;
+      }
+      Set<JavaClass> shown = new HashSet<>();
+      type.getSuperclass().ifPresent(parent -> shown.addAll(parent.getAllInvolvedRawTypes()));
+      type.getInterfaces().forEach(parent -> shown.addAll(parent.getAllInvolvedRawTypes()));
+      for (JavaMember member : type.getAllMembers()) {
+        if (isVisible(member.getModifiers())
+            && Arrows.isOurs(member.getOwner().getPackageName())
+            && !member.getFullName().matches(".*\\.QuorateClient(Builder)?\\.spi\\(\\)")) {
+          shown.addAll(member.getAllInvolvedRawTypes());
+        }
+      }
+      shown.stream()
+          .map(JavaClass::getBaseComponentType)
+          .filter(it -> it.getName().matches(OURS_OR_SHADED))
+          .filter(it -> !supported.contains(it.getPackageName()))
+          .forEach(it -> violations.add(type.getName() + " shows " + it.getName()));
+    }
+    assertThat(violations).isEmpty();
+  }
+
+  private static boolean isVisible(JavaClass type) {
+    return isVisible(type.getModifiers())
+        && type.getEnclosingClass().map(ArchitectureContract::isVisible).orElse(true);
+  }
+
+  private static boolean isVisible(Set<JavaModifier> modifiers) {
+    return !modifiers.contains(JavaModifier.SYNTHETIC)
+        && (modifiers.contains(JavaModifier.PUBLIC) || modifiers.contains(JavaModifier.PROTECTED));
   }
 
   // --- pure packages ---------------------------------------------------------------------------
@@ -362,7 +407,8 @@ public abstract class ArchitectureContract extends TestCodeContract {
             .resideOutsideOfPackages(
                 "io.quorate.server.threads",
                 "io.quorate.server.embedded..",
-                "io.quorate.server.cli..")
+                "io.quorate.server.cli..",
+                "io.quorate.server.zookeeper.standby") // runs before the server, on the main thread
             .and()
             .doNotHaveSimpleName("EventLoops") // Netty logs the failures of their tasks
             .should()

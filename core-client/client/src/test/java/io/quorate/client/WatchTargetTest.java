@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.dispatch.CallbackDispatcher;
 import io.quorate.client.session.SessionOutput.WatchNotice;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WatchEvent;
 import java.util.ArrayList;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.protobuf.TextFormat;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;

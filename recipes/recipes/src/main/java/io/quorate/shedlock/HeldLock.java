@@ -14,11 +14,11 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 /** A lock that ShedLock has taken. Each extension replaces its handle. Thread-safe. */
 abstract class HeldLock {
   final QuorateClient client;
-  final GrantScope hold;
+  final GrantScope scope;
 
-  HeldLock(QuorateClient client, GrantScope hold) {
+  HeldLock(QuorateClient client, GrantScope scope) {
     this.client = client;
-    this.hold = hold;
+    this.scope = scope;
   }
 
   /** Applies a new {@code lockAtMostFor}. Returns false if the lock is no longer held. */
@@ -33,9 +33,9 @@ abstract class HeldLock {
   }
 
   /** Applies {@code lockAtLeastFor} to a lock that is already held. */
-  static void keepAtLeast(QuorateClient client, GrantScope hold, LockConfiguration configuration) {
+  static void keepAtLeast(QuorateClient client, GrantScope scope, LockConfiguration configuration) {
     Waits.uninterrupted(
-        client, "lock " + hold.grant().path(), () -> hold.keepFromNow(minimum(configuration)));
+        client, "lock " + scope.grant().path(), () -> scope.keepFromNow(minimum(configuration)));
   }
 
   final SimpleLock newHandle() {
@@ -59,14 +59,14 @@ abstract class HeldLock {
     @Override
     public synchronized Optional<SimpleLock> extend(Duration atMost, Duration atLeast) {
       requireValid();
-      var times = new LockConfiguration(ClockProvider.now(), hold.grant().path(), atMost, atLeast);
+      var times = new LockConfiguration(ClockProvider.now(), scope.grant().path(), atMost, atLeast);
       if (!renew(atMost)) {
         return Optional.empty();
       }
       try {
-        keepAtLeast(client, hold, times);
+        keepAtLeast(client, scope, times);
       } catch (QuorateException e) {
-        if (e instanceof GrantLostException || !hold.grant().isHeld()) {
+        if (e instanceof GrantLostException || !scope.grant().isHeld()) {
           return Optional.empty();
         }
         throw e;
@@ -79,7 +79,7 @@ abstract class HeldLock {
       if (!valid) {
         throw new IllegalStateException(
             "This handle of %s was already unlocked or extended. After an extension, use the new handle."
-                .formatted(hold.grant().path()));
+                .formatted(scope.grant().path()));
       }
     }
   }

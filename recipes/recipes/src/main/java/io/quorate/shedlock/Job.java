@@ -12,37 +12,37 @@ import java.time.Duration;
 final class Job extends HeldLock {
   private final Thread thread = Thread.currentThread();
   private final Subscription interruptible;
-  private final Subscription scope;
+  private final Subscription observation;
 
-  /** Takes over one call of the hold, and leaves it if the client is closing. */
-  Job(QuorateClient client, GrantScope hold) {
-    super(client, hold);
-    if (!RunningWork.of(client).addHold(hold)) {
-      hold.leave();
-      throw RunningWork.refusal("lock " + hold.grant().path());
+  /** Takes over one call of the scope, and leaves it if the client is closing. */
+  Job(QuorateClient client, GrantScope scope) {
+    super(client, scope);
+    if (!RunningWork.of(client).addScope(scope)) {
+      scope.leave();
+      throw RunningWork.refusal("lock " + scope.grant().path());
     }
-    ThreadScopes.of(client).enter(thread, ThreadScopes.Use.METHOD, hold);
-    this.scope = LockObservation.scope(hold.grant());
-    this.interruptible = hold.interruptible(ThreadScopes.of(client).all());
+    ThreadScopes.of(client).enter(thread, ThreadScopes.Use.METHOD, scope);
+    this.observation = LockObservation.scope(scope.grant());
+    this.interruptible = scope.interruptible(ThreadScopes.of(client).all());
   }
 
   @Override
   boolean renew(Duration atMost) {
-    return hold.grant().isHeld();
+    return scope.grant().isHeld();
   }
 
   @Override
   void release() {
-    boolean held = hold.grant().isHeld();
+    boolean held = scope.grant().isHeld();
     interruptible.close();
-    // A wrapper of the provider can unlock on another thread, whose scope must stay.
+    // A wrapper of the provider can unlock on another thread, whose observation must stay.
     if (thread.equals(Thread.currentThread())) {
-      scope.close();
+      observation.close();
     }
-    ThreadScopes.of(client).exit(thread, ThreadScopes.Use.METHOD, hold);
-    hold.leaveAndWait();
+    ThreadScopes.of(client).exit(thread, ThreadScopes.Use.METHOD, scope);
+    scope.leaveAndWait();
     if (!held) {
-      throw hold.lost();
+      throw scope.lost();
     }
   }
 }

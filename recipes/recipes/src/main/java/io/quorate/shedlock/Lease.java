@@ -19,8 +19,8 @@ final class Lease extends HeldLock {
   private Deadline end;
   private Subscription timer = () -> {};
 
-  Lease(QuorateClient client, GrantScope hold, Duration atMost) {
-    super(client, hold);
+  Lease(QuorateClient client, GrantScope scope, Duration atMost) {
+    super(client, scope);
     endAfter(atMost);
   }
 
@@ -33,25 +33,25 @@ final class Lease extends HeldLock {
   private synchronized void onTimer() {
     if (end.hasPassed()) {
       expire();
-    } else if (hold.grant().isHeld()) {
+    } else if (scope.grant().isHeld()) {
       endAfter(end.remaining());
     }
   }
 
   private void expire() {
-    if (hold.grant().isHeld()) {
+    if (scope.grant().isHeld()) {
       LOG.warn(
           "The lock {} has reached its lockAtMostFor and is released. To keep it until the work"
               + " ends, use a LockingTaskExecutor.",
-          hold.grant().path());
+          scope.grant().path());
     }
-    var unused = hold.grant().releaseAsync();
+    var unused = scope.grant().releaseAsync();
   }
 
   @Override
   boolean renew(Duration atMost) {
     synchronized (this) {
-      if (!end.hasPassed() && hold.grant().isHeld()) {
+      if (!end.hasPassed() && scope.grant().isHeld()) {
         endAfter(atMost);
         return true;
       }
@@ -65,6 +65,6 @@ final class Lease extends HeldLock {
     synchronized (this) {
       timer.close();
     }
-    hold.grant().close();
+    scope.grant().close();
   }
 }

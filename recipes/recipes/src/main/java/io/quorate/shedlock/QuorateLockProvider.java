@@ -78,9 +78,9 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     if (grant == null) {
       return Optional.empty();
     }
-    GrantScope hold = GrantScope.ofLock(grant, minimum);
+    GrantScope scope = GrantScope.ofLock(grant, minimum);
     HeldLock held =
-        isJob ? new Job(client, hold) : new Lease(client, hold, configuration.getLockAtMostFor());
+        isJob ? new Job(client, scope) : new Lease(client, scope, configuration.getLockAtMostFor());
     return Optional.of(held.newHandle());
   }
 
@@ -108,13 +108,13 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
    * @throws IllegalStateException if no job runs on this thread
    */
   public Grant currentGrant() {
-    List<GrantScope> holds = ThreadScopes.of(quorate.client()).get(ThreadScopes.Use.METHOD);
-    if (holds.isEmpty()) {
+    List<GrantScope> scopes = ThreadScopes.of(quorate.client()).get(ThreadScopes.Use.METHOD);
+    if (scopes.isEmpty()) {
       throw new IllegalStateException(
           "No job runs on the thread "
               + Thread.currentThread().getName()
               + ". Get the grant in the body of the job, and pass it to other threads.");
     }
-    return holds.get(holds.size() - 1).grant();
+    return scopes.get(scopes.size() - 1).grant();
   }
 }

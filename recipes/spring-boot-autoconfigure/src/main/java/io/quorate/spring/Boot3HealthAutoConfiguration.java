@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.spring.internal.ProblemSource;
 import java.util.List;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.Health;

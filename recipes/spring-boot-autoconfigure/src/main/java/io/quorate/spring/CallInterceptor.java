@@ -47,40 +47,40 @@ final class CallInterceptor implements MethodInterceptor {
 
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-    GrantScope hold;
+    GrantScope scope;
     try {
-      hold = acquire(call);
+      scope = acquire(call);
     } catch (QuorateException e) {
       if (returnsFuture) {
         return CompletableFuture.failedFuture(e);
       }
       throw e;
     }
-    if (hold == null) {
+    if (scope == null) {
       return skipped();
     }
     try {
-      hold.requireHeld();
+      scope.requireHeld();
       if (HAS_TRANSACTIONS) {
-        CallersTransaction.keep(hold, current.table());
+        CallersTransaction.keep(scope, current.table());
       }
-      Object result = proceed(call, hold);
+      Object result = proceed(call, scope);
       if (result instanceof CompletionStage<?> work
           && call.getMethod().getReturnType().isAssignableFrom(CompletableFuture.class)) {
-        return holdUntil(work, hold);
+        return holdUntil(work, scope);
       }
       if (result != null && !returnsFuture && ResultShape.isLater(result.getClass())) {
         throw new IllegalStateException(
             "%s returned a %s, whose work would continue after the release of %s. Declare the real return type."
-                .formatted(method, result.getClass().getName(), hold.grant().path()));
+                .formatted(method, result.getClass().getName(), scope.grant().path()));
       }
       // A fenced transaction that has committed is valid, whatever has happened to the grant.
       if (!fenced) {
-        hold.requireHeld();
+        scope.requireHeld();
       }
       return result;
     } finally {
-      hold.leave();
+      scope.leave();
     }
   }
 
@@ -104,30 +104,30 @@ final class CallInterceptor implements MethodInterceptor {
     }
   }
 
-  private @Nullable Object proceed(MethodInvocation call, GrantScope hold) throws Throwable {
-    try (Subscription interruptible = hold.interruptible(current.holds())) {
-      Object result = current.proceed(call, List.of(hold));
+  private @Nullable Object proceed(MethodInvocation call, GrantScope scope) throws Throwable {
+    try (Subscription interruptible = scope.interruptible(current.scopes())) {
+      Object result = current.proceed(call, List.of(scope));
       if (returnsFuture && result instanceof Future<?> work && !(work instanceof CompletionStage)) {
         // Only @Async methods get here, and Spring would wait on this thread as well.
-        await(work, hold);
+        await(work, scope);
       }
       return result;
     } catch (Throwable e) {
       if (fenced
-          || hold.grant().isHeld()
+          || scope.grant().isHeld()
           || e instanceof GrantLostException
           || e instanceof Error) {
         throw e;
       }
       // The exception is probably the result of our interrupt.
-      GrantLostException lost = hold.lost();
+      GrantLostException lost = scope.lost();
       lost.addSuppressed(e);
       throw lost;
     }
   }
 
   /** An interrupt does not stop the work, so it ends the wait only if the grant is lost. */
-  private static void await(Future<?> work, GrantScope hold) throws ExecutionException {
+  private static void await(Future<?> work, GrantScope scope) throws ExecutionException {
     boolean interrupted = false;
     try {
       while (true) {
@@ -136,7 +136,7 @@ final class CallInterceptor implements MethodInterceptor {
           return;
         } catch (InterruptedException e) {
           interrupted = true;
-          hold.requireHeld();
+          scope.requireHeld();
         }
       }
     } finally {
@@ -147,16 +147,16 @@ final class CallInterceptor implements MethodInterceptor {
   }
 
   /** Returns a new future, because cancelling the original one would not stop its work. */
-  private static CompletableFuture<?> holdUntil(CompletionStage<?> work, GrantScope hold) {
-    hold.join();
+  private static CompletableFuture<?> holdUntil(CompletionStage<?> work, GrantScope scope) {
+    scope.join();
     CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
     var unused =
         work.whenComplete(
             (value, failure) -> {
-              boolean held = hold.grant().isHeld();
-              hold.leave();
+              boolean held = scope.grant().isHeld();
+              scope.leave();
               if (failure != null || !held) {
-                result.completeExceptionally(failure != null ? failure : hold.lost());
+                result.completeExceptionally(failure != null ? failure : scope.lost());
               }
               result.complete(value);
             });

@@ -11,21 +11,21 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * read the rows before this transaction has committed them. Needs {@code spring-tx}.
  */
 final class CallersTransaction implements TransactionSynchronization {
-  private final GrantScope hold;
+  private final GrantScope scope;
   private final ThreadScopes table;
 
   /** JTA can complete the transaction on another thread. */
   private final Thread thread = Thread.currentThread();
 
-  private CallersTransaction(GrantScope hold, ThreadScopes table) {
-    this.hold = hold;
+  private CallersTransaction(GrantScope scope, ThreadScopes table) {
+    this.scope = scope;
     this.table = table;
   }
 
   /** Does nothing if the calling thread has no transaction. */
-  static void keep(GrantScope hold, ThreadScopes table) {
-    if (isActive() && !table.get(Use.TRANSACTION).contains(hold) && hold.join()) {
-      CallersTransaction kept = new CallersTransaction(hold, table);
+  static void keep(GrantScope scope, ThreadScopes table) {
+    if (isActive() && !table.get(Use.TRANSACTION).contains(scope) && scope.join()) {
+      CallersTransaction kept = new CallersTransaction(scope, table);
       TransactionSynchronizationManager.registerSynchronization(kept);
       kept.resume();
     }
@@ -33,12 +33,12 @@ final class CallersTransaction implements TransactionSynchronization {
 
   @Override
   public void suspend() {
-    table.exit(thread, Use.TRANSACTION, hold);
+    table.exit(thread, Use.TRANSACTION, scope);
   }
 
   @Override
   public void resume() {
-    table.enter(thread, Use.TRANSACTION, hold);
+    table.enter(thread, Use.TRANSACTION, scope);
   }
 
   /** Returns false in a listener after the commit, although the connection is still bound. */
@@ -55,12 +55,12 @@ final class CallersTransaction implements TransactionSynchronization {
 
   @Override
   public void beforeCommit(boolean readOnly) {
-    hold.requireHeld();
+    scope.requireHeld();
   }
 
   @Override
   public void afterCompletion(int status) {
     suspend();
-    hold.leave();
+    scope.leave();
   }
 }

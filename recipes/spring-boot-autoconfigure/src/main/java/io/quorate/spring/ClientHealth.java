@@ -3,6 +3,7 @@ package io.quorate.spring;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.Zxid;
+import io.quorate.spring.internal.ProblemSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

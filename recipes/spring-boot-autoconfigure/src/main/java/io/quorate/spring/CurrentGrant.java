@@ -33,7 +33,7 @@ public final class CurrentGrant {
    * @throws IllegalStateException if no such method runs on this thread
    */
   public Grant get() {
-    List<GrantScope> all = holds();
+    List<GrantScope> all = scopes();
     if (all.isEmpty()) {
       throw new IllegalStateException(
           "No @Locked or @LeaderOnly method runs on the thread "
@@ -43,12 +43,12 @@ public final class CurrentGrant {
     return all.get(all.size() - 1).grant();
   }
 
-  /** Returns the holds of the annotated methods on this thread, the innermost last. */
-  List<GrantScope> holds() {
+  /** Returns the scopes of the annotated methods on this thread, the innermost last. */
+  List<GrantScope> scopes() {
     return quorate.get() == null ? List.of() : table().get(Use.METHOD);
   }
 
-  /** Returns all holds that a call on this thread can share. */
+  /** Returns all scopes that a call on this thread can share. */
   List<GrantScope> shareable() {
     return quorate.get() == null ? List.of() : table().all();
   }
@@ -57,15 +57,15 @@ public final class CurrentGrant {
     return ThreadScopes.of(quorate.obtain().client());
   }
 
-  /** Continues a call with these further holds. */
+  /** Continues a call with these further scopes. */
   @Nullable Object proceed(MethodInvocation call, List<GrantScope> with) throws Throwable {
     ThreadScopes table = table();
     Thread thread = Thread.currentThread();
-    with.forEach(hold -> table.enter(thread, Use.METHOD, hold));
+    with.forEach(scope -> table.enter(thread, Use.METHOD, scope));
     try (Subscription scope = LockObservation.scope(with.get(with.size() - 1).grant())) {
       return call.proceed();
     } finally {
-      with.forEach(hold -> table.exit(thread, Use.METHOD, hold));
+      with.forEach(scope -> table.exit(thread, Use.METHOD, scope));
     }
   }
 }

@@ -159,21 +159,21 @@ final class FencedCall implements MethodInterceptor {
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
     prepare();
     PlatformTransactionManager manager = database.get().manager();
-    GrantScope hold = current.holds().get(current.holds().size() - 1);
-    TransactionStatus transaction = begin(manager, hold.grant());
+    GrantScope scope = current.scopes().get(current.scopes().size() - 1);
+    TransactionStatus transaction = begin(manager, scope.grant());
     Object result;
     try {
       result = call.proceed();
     } catch (Throwable e) {
-      if (attribute.rollbackOn(e) || transaction.isRollbackOnly() || !hold.grant().isHeld()) {
+      if (attribute.rollbackOn(e) || transaction.isRollbackOnly() || !scope.grant().isHeld()) {
         rollBack(manager, transaction, e);
       } else {
         manager.commit(transaction);
       }
       throw e;
     }
-    if (!hold.grant().isHeld()) {
-      GrantLostException lost = hold.lost();
+    if (!scope.grant().isHeld()) {
+      GrantLostException lost = scope.lost();
       rollBack(manager, transaction, lost);
       throw lost;
     }

@@ -44,7 +44,7 @@ interface GrantSource {
     }
   }
 
-  /** Withdraws a request, or leaves its hold if it has one. */
+  /** Withdraws a request, or leaves its scope if it has one. */
   static void withdraw(CompletableFuture<@Nullable GrantScope> request) {
     if (!request.cancel(false) && !request.isCompletedExceptionally()) {
       Optional.ofNullable(request.join()).ifPresent(GrantScope::leave);
@@ -52,8 +52,8 @@ interface GrantSource {
   }
 
   /**
-   * Returns a future of the hold that a request leads to. It passes a cancellation on to the
-   * request, and ends a hold that arrives afterwards.
+   * Returns a future of the scope that a request leads to. It passes a cancellation on to the
+   * request, and ends a scope that arrives afterwards.
    */
   static <T extends @Nullable Object> CompletableFuture<@Nullable GrantScope> then(
       CompletableFuture<T> request, Function<T, @Nullable GrantScope> next) {
@@ -62,14 +62,14 @@ interface GrantSource {
         request
             .<@Nullable GrantScope>thenApply(next)
             .whenComplete(
-                (hold, failure) -> {
+                (scope, failure) -> {
                   if (failure != null) {
                     result.completeExceptionally(failure);
-                  } else if (!result.complete(hold) && hold != null) {
-                    hold.leave();
+                  } else if (!result.complete(scope) && scope != null) {
+                    scope.leave();
                   }
                 });
-    var unusedToo = result.whenComplete((hold, failure) -> request.cancel(false));
+    var unusedToo = result.whenComplete((scope, failure) -> request.cancel(false));
     return result;
   }
 }

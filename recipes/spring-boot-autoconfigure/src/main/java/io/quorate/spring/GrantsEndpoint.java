@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import io.quorate.Quorate;
+import io.quorate.spring.internal.ProblemSource;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
+import io.quorate.spring.internal.ProblemSource;
 import java.util.List;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

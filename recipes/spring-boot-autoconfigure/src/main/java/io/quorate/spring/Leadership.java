@@ -51,7 +51,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
   private CompletableFuture<Boolean> decided = new CompletableFuture<>();
   private @Nullable Term present;
   private CompletableFuture<Boolean> steppedDown = CompletableFuture.completedFuture(true);
-  private final Set<GrantScope> holds = new HashSet<>();
+  private final Set<GrantScope> scopes = new HashSet<>();
 
   Leadership(Quorate quorate, String path, Duration handOver, QuorateEvents events) {
     this.quorate = quorate;
@@ -140,7 +140,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
     synchronized (this) {
       present = null;
       done = steppedDown;
-      running = List.copyOf(holds);
+      running = List.copyOf(scopes);
     }
     LOG.info("This process was deposed as leader of {}.", path);
     running.forEach(GrantScope::revoke);
@@ -160,13 +160,13 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
 
   private synchronized void awaitCalls() throws InterruptedException {
     awaitCallsForHandOver();
-    if (!holds.isEmpty()) {
+    if (!scopes.isEmpty()) {
       LOG.warn(
           "A @LeaderOnly method still runs after {}. The next leader of {} waits until it ends.",
           handOver,
           path);
     }
-    while (!holds.isEmpty()) {
+    while (!scopes.isEmpty()) {
       wait();
     }
   }
@@ -192,15 +192,15 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
   }
 
   private synchronized @Nullable GrantScope admit() {
-    GrantScope hold = term().map(term -> new GrantScope(term, this::ended)).orElse(null);
-    if (hold != null) {
-      holds.add(hold);
+    GrantScope scope = term().map(term -> new GrantScope(term, this::ended)).orElse(null);
+    if (scope != null) {
+      scopes.add(scope);
     }
-    return hold;
+    return scope;
   }
 
-  private synchronized void ended(GrantScope hold) {
-    holds.remove(hold);
+  private synchronized void ended(GrantScope scope) {
+    scopes.remove(scope);
     notifyAll();
   }
 
@@ -223,7 +223,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
   private synchronized void awaitCallsForHandOver() throws InterruptedException {
     ClientSpi clock = quorate.client().spi();
     long endNanos = clock.nanoTime() + handOver.toNanos();
-    while (!holds.isEmpty() && endNanos - clock.nanoTime() > 0) {
+    while (!scopes.isEmpty() && endNanos - clock.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, endNanos - clock.nanoTime());
     }
   }

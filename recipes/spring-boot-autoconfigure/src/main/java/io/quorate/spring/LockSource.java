@@ -79,7 +79,7 @@ final class LockSource implements GrantSource {
         GrantScope shared = GrantScope.share(enclosing, at);
         return shared != null
             ? GrantSource.await(quorate.get().client(), nest(admit(shared)))
-            : hold(skip ? lock(at).tryAcquire(timeout) : lock(at).acquire(timeout));
+            : scope(skip ? lock(at).tryAcquire(timeout) : lock(at).acquire(timeout));
       }
 
       @Override
@@ -89,8 +89,8 @@ final class LockSource implements GrantSource {
           return branchOf(admit(shared));
         }
         return skip
-            ? GrantSource.then(lock(at).tryAcquireAsync(timeout), LockSource.this::hold)
-            : GrantSource.then(lock(at).acquireAsync(timeout), LockSource.this::hold);
+            ? GrantSource.then(lock(at).tryAcquireAsync(timeout), LockSource.this::scope)
+            : GrantSource.then(lock(at).acquireAsync(timeout), LockSource.this::scope);
       }
     };
   }
@@ -100,7 +100,7 @@ final class LockSource implements GrantSource {
     return cached ? lock.cached() : lock;
   }
 
-  /** Waits for the other reactive calls that share a hold, as it would for another holder. */
+  /** Waits for the other reactive calls that share a scope, as it would for another holder. */
   private CompletableFuture<@Nullable GrantScope> branchOf(GrantScope shared) {
     CompletableFuture<@Nullable GrantScope> turn = shared.branch();
     if (!turn.isDone()) {
@@ -155,15 +155,15 @@ final class LockSource implements GrantSource {
             });
   }
 
-  private @Nullable GrantScope hold(@Nullable Grant grant) {
+  private @Nullable GrantScope scope(@Nullable Grant grant) {
     return grant == null ? null : admit(GrantScope.ofLock(grant, minimum));
   }
 
-  private GrantScope admit(GrantScope hold) {
-    if (!RunningWork.of(quorate.get().client()).addHold(hold)) {
-      hold.leave();
-      throw RunningWork.refusal("lock " + hold.grant().path());
+  private GrantScope admit(GrantScope scope) {
+    if (!RunningWork.of(quorate.get().client()).addScope(scope)) {
+      scope.leave();
+      throw RunningWork.refusal("lock " + scope.grant().path());
     }
-    return hold;
+    return scope;
   }
 }

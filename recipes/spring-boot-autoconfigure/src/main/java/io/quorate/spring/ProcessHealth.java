@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.recipes.internal.Futures;
+import io.quorate.spring.internal.Actuator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -78,7 +78,7 @@ final class ReactiveInterceptor implements MethodInterceptor {
 
   private Flux<Object> subscribe(
       ProxyMethodInvocation call, GrantSource.Request request, ContextView context) {
-    // The key is the bean, so that two applications in one JVM do not share their holds.
+    // The key is the bean, so that two applications in one JVM do not share their scopes.
     List<GrantScope> outer =
         Objects.requireNonNull(context.getOrDefault(current, List.<GrantScope>of()));
     List<GrantScope> enclosing =
@@ -94,37 +94,37 @@ final class ReactiveInterceptor implements MethodInterceptor {
             Mono.fromFuture(acquired, true)
                 // The future completes on a callback thread, which must not run the method.
                 .publishOn(Schedulers.boundedElastic())
-                .flatMapMany(hold -> run(call, hold, hold.inside(enclosing))),
+                .flatMapMany(scope -> run(call, scope, scope.inside(enclosing))),
         GrantSource::withdraw);
   }
 
-  private Flux<Object> run(ProxyMethodInvocation call, GrantScope hold, List<GrantScope> holds) {
-    CompletableFuture<Boolean> revoked = hold.revoked();
+  private Flux<Object> run(ProxyMethodInvocation call, GrantScope scope, List<GrantScope> scopes) {
+    CompletableFuture<Boolean> revoked = scope.revoked();
     return tasks
-        .track(Flux.defer(() -> proceed(call, hold, holds)), hold)
-        .contextWrite(context -> context.put(current, holds))
+        .track(Flux.defer(() -> proceed(call, scope, scopes)), scope)
+        .contextWrite(context -> context.put(current, scopes))
         .contextWrite(
             context -> {
               Observation parent =
                   LockObservation.parentOfWork(
-                      hold.grant(), context.getOrDefault(OBSERVATION, null));
+                      scope.grant(), context.getOrDefault(OBSERVATION, null));
               return parent == null ? context : context.put(OBSERVATION, parent);
             })
-        .takeUntilOther(revocation(hold))
+        .takeUntilOther(revocation(scope))
         .concatWith(
             Mono.defer(
                 () ->
-                    revoked.isDone() || !hold.grant().isHeld()
-                        ? Mono.error(hold.lost())
+                    revoked.isDone() || !scope.grant().isHeld()
+                        ? Mono.error(scope.lost())
                         : Mono.empty()));
   }
 
   private Publisher<Object> proceed(
-      ProxyMethodInvocation call, GrantScope hold, List<GrantScope> holds) {
-    try (Subscription interruptible = hold.interruptible(current.holds())) {
-      hold.requireHeld();
-      Publisher<Object> work = adapter.toPublisher(current.proceed(call.invocableClone(), holds));
-      return onlyWaits(work) ? work : untilItsEnd(work, hold);
+      ProxyMethodInvocation call, GrantScope scope, List<GrantScope> scopes) {
+    try (Subscription interruptible = scope.interruptible(current.scopes())) {
+      scope.requireHeld();
+      Publisher<Object> work = adapter.toPublisher(current.proceed(call.invocableClone(), scopes));
+      return onlyWaits(work) ? work : untilItsEnd(work, scope);
     } catch (Throwable e) {
       return Mono.error(e);
     }
@@ -137,25 +137,25 @@ final class ReactiveInterceptor implements MethodInterceptor {
     return IDLE_STEPS.containsAll(steps) && steps.stream().anyMatch(it -> it.startsWith("source("));
   }
 
-  /** Keeps the hold while the work runs, also after the caller has cancelled. */
-  private Flux<Object> untilItsEnd(Publisher<Object> work, GrantScope hold) {
+  /** Keeps the scope while the work runs, also after the caller has cancelled. */
+  private Flux<Object> untilItsEnd(Publisher<Object> work, GrantScope scope) {
     // Work under a lock may also finish during a shutdown. A leader's work can be endless.
     Mono<Boolean> stop =
-        hold.grant() instanceof Term
-            ? revocation(hold)
-            : Mono.<Boolean>create(sink -> hold.grant().onLost(loss -> sink.success(true)))
+        scope.grant() instanceof Term
+            ? revocation(scope)
+            : Mono.<Boolean>create(sink -> scope.grant().onLost(loss -> sink.success(true)))
                 .publishOn(Schedulers.boundedElastic());
     return LateCancellation.of(
-        tasks.track(Flux.from(work).takeUntilOther(stop), hold),
+        tasks.track(Flux.from(work).takeUntilOther(stop), scope),
         adapter.isMultiValue(),
         () ->
             LOG.warn(
                 "A cancelled call still holds {}, because its work has not ended. Give its remote"
                     + " calls timeouts, or let its Flux emit a heartbeat.",
-                hold.grant()));
+                scope.grant()));
   }
 
-  private static Mono<Boolean> revocation(GrantScope hold) {
-    return Mono.fromFuture(hold.revoked(), true).publishOn(Schedulers.boundedElastic());
+  private static Mono<Boolean> revocation(GrantScope scope) {
+    return Mono.fromFuture(scope.revoked(), true).publishOn(Schedulers.boundedElastic());
   }
 }

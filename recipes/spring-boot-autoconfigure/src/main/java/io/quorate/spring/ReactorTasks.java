@@ -45,13 +45,13 @@ final class ReactorTasks {
     Schedulers.resetOnScheduleHook(hook);
   }
 
-  /** Returns a publisher whose subscription counts as a call of the hold. */
-  Flux<Object> track(Flux<Object> work, GrantScope hold) {
+  /** Returns a publisher whose subscription counts as a call of the scope. */
+  Flux<Object> track(Flux<Object> work, GrantScope scope) {
     return new Flux<>() {
       @Override
       public void subscribe(CoreSubscriber<? super Object> subscriber) {
-        if (hold.join()) {
-          Pipeline pipeline = new Pipeline(hold, subscriber);
+        if (scope.join()) {
+          Pipeline pipeline = new Pipeline(scope, subscriber);
           workFor(pipeline.nested, () -> work.subscribe(pipeline));
         } else {
           Operators.complete(subscriber); // It has already cancelled.
@@ -74,7 +74,7 @@ final class ReactorTasks {
 
   /** One subscription to the result of an annotated method. */
   private final class Pipeline implements CoreSubscriber<Object> {
-    private final GrantScope hold;
+    private final GrantScope scope;
     private final CoreSubscriber<? super Object> subscriber;
     private final List<Pipeline> enclosing;
 
@@ -88,8 +88,8 @@ final class ReactorTasks {
     private boolean stopped;
     private boolean ended;
 
-    Pipeline(GrantScope hold, CoreSubscriber<? super Object> subscriber) {
-      this.hold = hold;
+    Pipeline(GrantScope scope, CoreSubscriber<? super Object> subscriber) {
+      this.scope = scope;
       this.subscriber = subscriber;
       this.enclosing =
           subscriber.currentContext().<List<Pipeline>>getOrEmpty(hook).orElse(List.of());
@@ -169,7 +169,7 @@ final class ReactorTasks {
         }
         ended = true;
       }
-      hold.leave();
+      scope.leave();
       left.complete(true);
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.spring.internal.SecretMask;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.beans.factory.config.DependencyDescriptor;

@@ -2,6 +2,8 @@ package io.quorate.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.spring.internal.SecretMask;
+import io.quorate.spring.internal.SecretsPostProcessor;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;

@@ -428,7 +428,7 @@ class LockedTest {
       begun.countDown();
       work.run();
       return CompletableFuture.completedFuture(
-          current.holds().stream().allMatch(it -> it.grant().isHeld()));
+          current.scopes().stream().allMatch(it -> it.grant().isHeld()));
     }
   }
 

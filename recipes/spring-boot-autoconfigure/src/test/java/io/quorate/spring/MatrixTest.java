@@ -328,7 +328,7 @@ public class MatrixTest {
     }
 
     public String work() {
-      return work(current.holds().get(0));
+      return work(current.scopes().get(0));
     }
 
     private String work(GrantScope hold) {
@@ -341,12 +341,12 @@ public class MatrixTest {
     }
 
     public CompletableFuture<String> later() {
-      GrantScope hold = current.holds().get(0);
+      GrantScope hold = current.scopes().get(0);
       return CompletableFuture.supplyAsync(() -> work(hold), LATER);
     }
 
     public Mono<String> reactive() {
-      GrantScope hold = current.holds().get(0);
+      GrantScope hold = current.scopes().get(0);
       return Mono.delay(Duration.ofMillis(15)).map(tick -> work(hold));
     }
   }

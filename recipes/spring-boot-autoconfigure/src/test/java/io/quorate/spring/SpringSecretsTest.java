@@ -13,6 +13,8 @@ import io.quorate.recipes.config.TestKey;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.spring.config.ConfigurationChanged;
 import io.quorate.spring.config.ConfigurationRejected;
+import io.quorate.spring.internal.ProblemSource;
+import io.quorate.spring.internal.SecretsPostProcessor;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

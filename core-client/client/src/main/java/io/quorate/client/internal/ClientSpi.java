@@ -2,6 +2,7 @@ package io.quorate.client.internal;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import io.quorate.client.MultiResult;
 import io.quorate.client.OtherEnsembleException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
@@ -10,6 +11,7 @@ import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.WatchListener;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.OpResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +46,19 @@ public interface ClientSpi {
    * @return its stat; empty if it is missing or does not belong to the session
    */
   CompletableFuture<Optional<ZnodeStat>> peek(String path);
+
+  /**
+   * Reads a page of the recorded changes at and below a path.
+   *
+   * @param path a value, or a folder of values
+   * @param fromKey the {@code nextKey} of the previous page; empty for the first page
+   * @param versions the largest number of entries for each value; 0 reads only the newest number
+   * @return a future of the changes that this client may see
+   */
+  CompletableFuture<OpResult.HistoryPage> historyAsync(String path, String fromKey, int versions);
+
+  /** Returns the result of one operation of a multi, as the server has sent it. */
+  OpResult resultOf(MultiResult multi, int index);
 
   /**
    * {@return a view whose futures and listeners run on threads of the client itself} They must not

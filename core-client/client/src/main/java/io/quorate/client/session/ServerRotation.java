@@ -1,6 +1,6 @@
 package io.quorate.client.session;
 
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

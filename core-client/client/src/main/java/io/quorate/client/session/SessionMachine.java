@@ -2,7 +2,7 @@ package io.quorate.client.session;
 
 import io.quorate.client.session.SessionOutput.Reason;
 import io.quorate.client.session.SessionOutput.Refusal;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.Zxid;
 import io.quorate.protocol.message.ClientMessage;

@@ -1,7 +1,7 @@
 package io.quorate.client.session;
 
-import io.quorate.data.ErrorCode;
 import io.quorate.data.internal.Credential;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.protocol.message.ClientMessage;

@@ -1,7 +1,6 @@
 package io.quorate.data.internal;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
 import java.util.List;

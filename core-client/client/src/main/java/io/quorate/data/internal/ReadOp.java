@@ -1,7 +1,5 @@
 package io.quorate.data.internal;
 
-import io.quorate.data.ErrorCode;
-
 /** An operation that only reads. The server answers it after the earlier writes of the session. */
 public sealed interface ReadOp {
   /** The largest size of an operation in a message without its texts and data, in bytes. */

@@ -2,7 +2,6 @@ package io.quorate.data.internal;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

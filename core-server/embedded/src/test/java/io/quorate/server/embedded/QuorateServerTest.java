@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.message.ClientMessage;

@@ -1,8 +1,8 @@
 package io.quorate.server.audit;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WatchEvent;

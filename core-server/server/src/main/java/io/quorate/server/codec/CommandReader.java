@@ -1,7 +1,7 @@
 package io.quorate.server.codec;
 
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.OperationFormat;

@@ -3,8 +3,8 @@ package io.quorate.server.members;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;

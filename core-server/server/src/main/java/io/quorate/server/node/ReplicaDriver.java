@@ -1,6 +1,6 @@
 package io.quorate.server.node;
 
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.config.ServerConfig;

@@ -1,6 +1,6 @@
 package io.quorate.server.request;
 
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.status.Observers;
 import io.quorate.server.tree.AppliedChange;

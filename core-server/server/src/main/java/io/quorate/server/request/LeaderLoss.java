@@ -1,6 +1,6 @@
 package io.quorate.server.request;
 
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.serving.ServerState;
 import io.quorate.server.status.Shortage;

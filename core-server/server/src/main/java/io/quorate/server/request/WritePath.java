@@ -1,7 +1,7 @@
 package io.quorate.server.request;
 
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.Zxid;

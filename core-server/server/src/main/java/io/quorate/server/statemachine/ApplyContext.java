@@ -1,8 +1,8 @@
 package io.quorate.server.statemachine;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;

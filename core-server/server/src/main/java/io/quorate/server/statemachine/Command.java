@@ -1,7 +1,7 @@
 package io.quorate.server.statemachine;
 
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.base.InvariantViolation;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.server.statemachine;
 import static io.quorate.server.session.Refusal.unless;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.SystemPaths;

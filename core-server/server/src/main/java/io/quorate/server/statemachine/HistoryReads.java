@@ -3,10 +3,10 @@ package io.quorate.server.statemachine;
 import static io.quorate.server.session.Refusal.unless;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;

@@ -2,9 +2,9 @@ package io.quorate.server.statemachine;
 
 import static io.quorate.server.session.Refusal.unless;
 
-import io.quorate.data.ErrorCode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.ZnodePath;

@@ -1,6 +1,6 @@
 package io.quorate.server.statemachine;
 
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.tree.PathTrie;

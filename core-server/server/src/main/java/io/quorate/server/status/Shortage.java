@@ -1,6 +1,6 @@
 package io.quorate.server.status;
 
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 
 /**

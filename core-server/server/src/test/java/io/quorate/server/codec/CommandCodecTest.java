@@ -7,8 +7,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.seeds.SeededTest;

@@ -3,7 +3,7 @@ package io.quorate.server.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;

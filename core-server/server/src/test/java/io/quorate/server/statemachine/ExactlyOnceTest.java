@@ -1,18 +1,18 @@
 package io.quorate.server.statemachine;
 
-import static io.quorate.data.ErrorCode.BAD_ARGUMENTS;
-import static io.quorate.data.ErrorCode.MALFORMED;
-import static io.quorate.data.ErrorCode.NO_NODE;
-import static io.quorate.data.ErrorCode.OVERLOADED;
-import static io.quorate.data.ErrorCode.SESSION_EXPIRED;
-import static io.quorate.data.ErrorCode.SESSION_MOVED;
-import static io.quorate.data.ErrorCode.SESSION_SECRET_MISMATCH;
-import static io.quorate.data.ErrorCode.TOO_MANY_IN_FLIGHT;
-import static io.quorate.data.ErrorCode.WRITE_GAP;
+import static io.quorate.data.internal.ErrorCode.BAD_ARGUMENTS;
+import static io.quorate.data.internal.ErrorCode.MALFORMED;
+import static io.quorate.data.internal.ErrorCode.NO_NODE;
+import static io.quorate.data.internal.ErrorCode.OVERLOADED;
+import static io.quorate.data.internal.ErrorCode.SESSION_EXPIRED;
+import static io.quorate.data.internal.ErrorCode.SESSION_MOVED;
+import static io.quorate.data.internal.ErrorCode.SESSION_SECRET_MISMATCH;
+import static io.quorate.data.internal.ErrorCode.TOO_MANY_IN_FLIGHT;
+import static io.quorate.data.internal.ErrorCode.WRITE_GAP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.session.SessionInfo;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;

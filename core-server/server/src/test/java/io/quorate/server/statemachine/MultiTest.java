@@ -5,7 +5,7 @@ import static io.quorate.data.CreateMode.PERSISTENT;
 import static io.quorate.data.CreateMode.PERSISTENT_SEQUENTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WatchEvent;

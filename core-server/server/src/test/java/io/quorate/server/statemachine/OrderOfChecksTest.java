@@ -1,25 +1,25 @@
 package io.quorate.server.statemachine;
 
-import static io.quorate.data.ErrorCode.BAD_ARGUMENTS;
-import static io.quorate.data.ErrorCode.BAD_VERSION;
-import static io.quorate.data.ErrorCode.CZXID_MISMATCH;
-import static io.quorate.data.ErrorCode.INVALID_ACL;
-import static io.quorate.data.ErrorCode.NODE_EXISTS;
-import static io.quorate.data.ErrorCode.NOT_EMPTY;
-import static io.quorate.data.ErrorCode.NO_AUTH;
-import static io.quorate.data.ErrorCode.NO_CHILDREN_FOR_EPHEMERALS;
-import static io.quorate.data.ErrorCode.NO_NODE;
-import static io.quorate.data.ErrorCode.QUOTA_EXCEEDED;
-import static io.quorate.data.ErrorCode.SESSION_EXPIRED;
+import static io.quorate.data.internal.ErrorCode.BAD_ARGUMENTS;
+import static io.quorate.data.internal.ErrorCode.BAD_VERSION;
+import static io.quorate.data.internal.ErrorCode.CZXID_MISMATCH;
+import static io.quorate.data.internal.ErrorCode.INVALID_ACL;
+import static io.quorate.data.internal.ErrorCode.NODE_EXISTS;
+import static io.quorate.data.internal.ErrorCode.NOT_EMPTY;
+import static io.quorate.data.internal.ErrorCode.NO_AUTH;
+import static io.quorate.data.internal.ErrorCode.NO_CHILDREN_FOR_EPHEMERALS;
+import static io.quorate.data.internal.ErrorCode.NO_NODE;
+import static io.quorate.data.internal.ErrorCode.QUOTA_EXCEEDED;
+import static io.quorate.data.internal.ErrorCode.SESSION_EXPIRED;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;

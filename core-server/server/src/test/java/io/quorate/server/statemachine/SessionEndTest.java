@@ -3,7 +3,7 @@ package io.quorate.server.statemachine;
 import static io.quorate.data.CreateMode.EPHEMERAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.data.internal.WriteOp;

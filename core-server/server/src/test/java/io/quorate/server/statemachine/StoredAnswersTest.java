@@ -1,6 +1,6 @@
 package io.quorate.server.statemachine;
 
-import static io.quorate.data.ErrorCode.TOO_MANY_IN_FLIGHT;
+import static io.quorate.data.internal.ErrorCode.TOO_MANY_IN_FLIGHT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.CreateMode;

@@ -1,6 +1,6 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.statemachine.ApplyResult;

@@ -76,7 +76,7 @@ record ServerMutant(Mutant mutant, Preset preset) {
               Preset.CRASH),
           mutation(
               "damage-skipped-on-load",
-              STORAGE + "Verdict.java",
+              STORAGE + "DamageVerdict.java",
               "return entry != Content.INTACT ? HOLE :",
               "return entry != Content.INTACT ? END :",
               Preset.ROT),

@@ -7,7 +7,7 @@ import io.quorate.client.session.SessionOutput;
 import io.quorate.client.session.SessionOutput.WatchNotice;
 import io.quorate.client.session.SessionRequest;
 import io.quorate.client.session.SessionState;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WatchEvent;

@@ -3,7 +3,7 @@ package io.quorate.server.blackbox;
 import io.quorate.client.session.SessionOutput.Reason;
 import io.quorate.client.session.SessionRequest;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.replication.LogEntry;

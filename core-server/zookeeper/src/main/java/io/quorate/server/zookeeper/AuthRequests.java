@@ -1,8 +1,8 @@
 package io.quorate.server.zookeeper;
 
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.Credential;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.zookeeper.protocol.ReplyCodec;

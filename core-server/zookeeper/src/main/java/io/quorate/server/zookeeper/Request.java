@@ -1,6 +1,6 @@
 package io.quorate.server.zookeeper;
 
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.RequestCodec;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;

@@ -1,8 +1,8 @@
 package io.quorate.server.zookeeper;
 
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.request.ClientConnection;

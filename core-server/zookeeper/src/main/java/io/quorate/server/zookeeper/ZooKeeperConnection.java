@@ -2,8 +2,8 @@ package io.quorate.server.zookeeper;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.config.AuthConfig;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.zookeeper.protocol.ClientFrames;
 import io.quorate.server.zookeeper.protocol.Handshake;

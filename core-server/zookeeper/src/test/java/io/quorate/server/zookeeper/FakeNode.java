@@ -3,7 +3,7 @@ package io.quorate.server.zookeeper;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.message.ClientMessage;

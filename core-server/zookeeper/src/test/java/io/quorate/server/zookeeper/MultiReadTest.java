@@ -3,7 +3,7 @@ package io.quorate.server.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.ZooKeeperReply;

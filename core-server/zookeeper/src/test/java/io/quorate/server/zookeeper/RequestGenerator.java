@@ -3,8 +3,8 @@ package io.quorate.server.zookeeper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.ZooKeeperReply;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;

@@ -2,7 +2,7 @@ package io.quorate.server.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.CreateOptions;
 import io.quorate.data.Acl;
-import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.faults.CapturedLog;

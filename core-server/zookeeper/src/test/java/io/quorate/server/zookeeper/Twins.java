@@ -3,7 +3,7 @@ package io.quorate.server.zookeeper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.server.zookeeper.protocol.ClientFrames;
 import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.ZooKeeperReply;

@@ -81,6 +81,7 @@ final class Configs {
   private static CompletableFuture<SortedMap<Long, ZnodeStat>> earlier(
       QuorateClient client, String path, ZnodeStat now) {
     return client
+        .spi()
         .historyAsync(path, "", DataLimits.HISTORY_VERSIONS_MAX)
         .thenApply(
             page -> {

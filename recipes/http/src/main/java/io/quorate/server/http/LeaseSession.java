@@ -9,7 +9,7 @@ import io.quorate.client.connection.SessionRunner;
 import io.quorate.client.session.SessionInput;
 import io.quorate.client.session.SessionOutput;
 import io.quorate.client.session.SessionRequest;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.ZnodePath;

@@ -11,7 +11,7 @@ import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.session.SessionMachine;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
 import io.quorate.protocol.message.ServerMessage;

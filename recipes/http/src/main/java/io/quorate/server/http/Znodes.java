@@ -183,7 +183,7 @@ final class Znodes {
     if (!in.has("ifRevision")) {
       // This needs no read, and so no permission to read.
       return multi(request, client, List.of(change.apply(WriteOp.ANY_VERSION)), guard)
-          .thenApply(done -> written(path, done.results().get(0).stat()));
+          .thenApply(done -> written(path, client.spi().resultOf(done, 0).stat()));
     }
     return new Attempts(client, path)
         .repeat(
@@ -202,7 +202,8 @@ final class Znodes {
                               List.of(
                                   Op.checkCzxid(path, stat.czxid()), change.apply(stat.version()));
                           return multi(request, inTime, ops, guard)
-                              .thenApply(done -> written(path, done.results().get(1).stat()));
+                              .thenApply(
+                                  done -> written(path, client.spi().resultOf(done, 1).stat()));
                         }));
   }
 

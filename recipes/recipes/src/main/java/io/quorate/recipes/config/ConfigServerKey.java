@@ -64,51 +64,60 @@ final class ConfigServerKey {
       return Optional.of(
           new ConfigServerKey(
               location.isBlank()
-                  ? ofText(key, setting.apply("salt", DEFAULT_SALT))
-                  : ofStore(location, setting)));
+                  ? Decryptors.ofText(key, setting.apply("salt", DEFAULT_SALT))
+                  : Decryptors.ofStore(location, setting)));
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException(
           "Cannot load the key of the settings encrypt.*: " + e.getMessage(), e);
+    } catch (NoClassDefFoundError e) {
+      throw new IllegalStateException(
+          "The settings encrypt.* need the library"
+              + " org.springframework.security:spring-security-crypto. Add it to the dependencies"
+              + " of the application.",
+          e);
     }
   }
 
-  private static Decryptor ofText(String key, String salt) throws GeneralSecurityException {
-    if (!key.contains("RSA PRIVATE KEY")) {
-      BytesEncryptor aes = Encryptors.standard(key, salt);
-      return (text, selectors) -> aes.decrypt(HexFormat.of().parseHex(text));
+  /** Only this class refers to the optional library, so the JVM needs it only if there is a key. */
+  private static final class Decryptors {
+    static Decryptor ofText(String key, String salt) throws GeneralSecurityException {
+      if (!key.contains("RSA PRIVATE KEY")) {
+        BytesEncryptor aes = Encryptors.standard(key, salt);
+        return (text, selectors) -> aes.decrypt(HexFormat.of().parseHex(text));
+      }
+      // The JDK reads only PKCS #8, and the library's own parser needs Bouncy Castle.
+      byte[] pkcs1 =
+          Base64.getMimeDecoder().decode(key.replaceAll("(BEGIN|END) RSA PRIVATE KEY", ""));
+      String pkcs8 =
+          PKCS8_HEADER.formatted(pkcs1.length + PKCS8_OVERHEAD, pkcs1.length)
+              + HexFormat.of().formatHex(pkcs1);
+      PrivateKey parsed =
+          KeyFactory.getInstance("RSA")
+              .generatePrivate(new PKCS8EncodedKeySpec(HexFormat.of().parseHex(pkcs8)));
+      BytesEncryptor rsa = new RsaSecretEncryptor(new KeyPair(null, parsed));
+      return (text, selectors) -> rsa.decrypt(Base64.getDecoder().decode(text));
     }
-    // The JDK reads only PKCS #8, and the library's own parser needs Bouncy Castle.
-    byte[] pkcs1 =
-        Base64.getMimeDecoder().decode(key.replaceAll("(BEGIN|END) RSA PRIVATE KEY", ""));
-    String pkcs8 =
-        PKCS8_HEADER.formatted(pkcs1.length + PKCS8_OVERHEAD, pkcs1.length)
-            + HexFormat.of().formatHex(pkcs1);
-    PrivateKey parsed =
-        KeyFactory.getInstance("RSA")
-            .generatePrivate(new PKCS8EncodedKeySpec(HexFormat.of().parseHex(pkcs8)));
-    BytesEncryptor rsa = new RsaSecretEncryptor(new KeyPair(null, parsed));
-    return (text, selectors) -> rsa.decrypt(Base64.getDecoder().decode(text));
-  }
 
-  private static Decryptor ofStore(String location, BinaryOperator<String> setting)
-      throws GeneralSecurityException, IOException {
-    String password = setting.apply("key-store.password", "");
-    KeyStore store = KeyStore.getInstance(setting.apply("key-store.type", "jks"));
-    store.load(new ByteArrayInputStream(KeyFiles.read(location)), password.toCharArray());
-    String alias = setting.apply("key-store.alias", "");
-    String secret = setting.apply("key-store.secret", password);
-    RsaAlgorithm algorithm =
-        RsaAlgorithm.valueOf(setting.apply("rsa.algorithm", "default").toUpperCase(Locale.ROOT));
-    String salt = setting.apply("rsa.salt", DEFAULT_SALT);
-    boolean strong = Boolean.parseBoolean(setting.apply("rsa.strong", "false"));
-    return (text, selectors) -> {
-      Key key =
-          store.getKey(
-              selectors.getOrDefault("key", alias),
-              selectors.getOrDefault("secret", secret).toCharArray());
-      return new RsaSecretEncryptor(new KeyPair(null, (PrivateKey) key), algorithm, salt, strong)
-          .decrypt(Base64.getDecoder().decode(text));
-    };
+    static Decryptor ofStore(String location, BinaryOperator<String> setting)
+        throws GeneralSecurityException, IOException {
+      String password = setting.apply("key-store.password", "");
+      KeyStore store = KeyStore.getInstance(setting.apply("key-store.type", "jks"));
+      store.load(new ByteArrayInputStream(KeyFiles.read(location)), password.toCharArray());
+      String alias = setting.apply("key-store.alias", "");
+      String secret = setting.apply("key-store.secret", password);
+      RsaAlgorithm algorithm =
+          RsaAlgorithm.valueOf(setting.apply("rsa.algorithm", "default").toUpperCase(Locale.ROOT));
+      String salt = setting.apply("rsa.salt", DEFAULT_SALT);
+      boolean strong = Boolean.parseBoolean(setting.apply("rsa.strong", "false"));
+      return (text, selectors) -> {
+        Key key =
+            store.getKey(
+                selectors.getOrDefault("key", alias),
+                selectors.getOrDefault("secret", secret).toCharArray());
+        return new RsaSecretEncryptor(new KeyPair(null, (PrivateKey) key), algorithm, salt, strong)
+            .decrypt(Base64.getDecoder().decode(text));
+      };
+    }
   }
 
   /** Returns empty if the value is damaged or not meant for this key. */

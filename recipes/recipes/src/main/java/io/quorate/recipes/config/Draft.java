@@ -344,7 +344,7 @@ public final class Draft {
         .multiAsync(plan.ops())
         .thenApply(
             done -> {
-              OpResult.Released made = (OpResult.Released) done.results().get(0);
+              OpResult.Released made = (OpResult.Released) inTime.spi().resultOf(done, 0);
               return new Outcome(
                   Optional.of(
                       new Release(

@@ -366,6 +366,7 @@ public final class Releases {
   public CompletableFuture<Long> numberOfAsync(String key, ZnodeStat stat) {
     CompletableFuture<Long> number =
         client
+            .spi()
             .historyAsync(pathOf(key), "", DataLimits.HISTORY_VERSIONS_MAX)
             .thenApply(
                 page ->
@@ -732,6 +733,7 @@ public final class Releases {
   private CompletableFuture<OpResult.HistoryPage> pagesFrom(
       String key, int versions, List<HistoryEntry> entries) {
     return client
+        .spi()
         .historyAsync(root, key, versions)
         .thenCompose(
             page -> {

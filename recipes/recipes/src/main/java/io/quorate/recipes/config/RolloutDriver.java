@@ -69,7 +69,7 @@ final class RolloutDriver implements SubtreeFollower.Owner {
   /** The changed values by each path at which their readers can report. All paths are absolute. */
   private final SortedMap<String, List<String>> subjects = new TreeMap<>();
 
-  /** Pairs of paths. Each client that may read the first one may also read the second. */
+  /** Compared ACLs: a client that may read the first path of a pair may also read the second. */
   private final Set<List<String>> open = ConcurrentHashMap.newKeySet();
 
   /** The values and the subjects of reports whose texts can appear in the progress. */
@@ -92,7 +92,9 @@ final class RolloutDriver implements SubtreeFollower.Owner {
 
   private Position at;
 
-  /** Whether the action of the phase is done, and the follower shows its effects. */
+  /**
+   * Whether the driver has finished the writes of this phase, and has seen them in its follower.
+   */
   private boolean isWatching;
 
   private boolean isAborted;

@@ -106,6 +106,7 @@ public final class Secrets {
    *
    * @param settings returns null or the value for a name such as {@code encrypt.key}
    * @throws IllegalArgumentException if the key is invalid
+   * @throws IllegalStateException if there is a key, and {@code spring-security-crypto} is missing
    * @throws UncheckedIOException if the key store cannot be read
    */
   public Secrets withConfigServerKey(Function<String, @Nullable String> settings) {

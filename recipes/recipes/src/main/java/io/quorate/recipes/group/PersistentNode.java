@@ -428,7 +428,7 @@ public class PersistentNode<T> implements AutoCloseable {
     send(
         transaction.apply(data),
         result -> {
-          ZnodeStat stat = result.stat(result.results().size() - 1);
+          ZnodeStat stat = result.stat(result.size() - 1);
           if (stat.ephemeralOwner() > lostSession && stat.mzxid() >= deletedZxid) {
             onStored(stat, data);
             served.forEach(waiter -> waiter.complete(null));

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /** A lock with the interface of the JDK: a thread owns it, and can lock it again. */
 final class JdkLock implements Lock {
   private final DistributedLock lock;
-  private final ThreadScopes holds;
+  private final ThreadScopes scopes;
 
   JdkLock(DistributedLock lock) {
     this.lock = lock;
-    this.holds = ThreadScopes.of(lock.client);
+    this.scopes = ThreadScopes.of(lock.client);
   }
 
   @Override
@@ -61,33 +61,33 @@ final class JdkLock implements Lock {
 
   private boolean own(@Nullable Grant grant) {
     if (grant != null) {
-      holds.enter(Thread.currentThread(), Use.JDK_LOCK, GrantScope.ofLock(grant, lock.minHold));
+      scopes.enter(Thread.currentThread(), Use.JDK_LOCK, GrantScope.ofLock(grant, lock.minHold));
     }
     return grant != null;
   }
 
   /** Returns whether this thread has the lock already, and now once more. */
   private boolean lockAgain() {
-    GrantScope hold = GrantScope.share(holds.all(), lock.path());
-    if (hold == null) {
+    GrantScope scope = GrantScope.share(scopes.all(), lock.path());
+    if (scope == null) {
       return false;
     }
-    if (!hold.grant().isHeld()) {
-      hold.leave();
-      throw lost("was lost, and this thread has not unlocked it yet", hold.grant());
+    if (!scope.grant().isHeld()) {
+      scope.leave();
+      throw lost("was lost, and this thread has not unlocked it yet", scope.grant());
     }
     if (!lock.minHold.isZero()) {
       try {
         Waits.uninterrupted(
             lock.client,
             lock.toString(),
-            () -> hold.keepAtLeast(lock.minHold).thenApply(kept -> true));
+            () -> scope.keepAtLeast(lock.minHold).thenApply(kept -> true));
       } catch (RuntimeException e) {
-        hold.leave();
+        scope.leave();
         throw e;
       }
     }
-    holds.enter(Thread.currentThread(), Use.JDK_LOCK, hold);
+    scopes.enter(Thread.currentThread(), Use.JDK_LOCK, scope);
     return true;
   }
 
@@ -97,21 +97,21 @@ final class JdkLock implements Lock {
    */
   @Override
   public void unlock() {
-    GrantScope hold =
-        holds.get(Use.JDK_LOCK).stream()
+    GrantScope scope =
+        scopes.get(Use.JDK_LOCK).stream()
             .filter(each -> each.grant().path().equals(lock.path()))
             .findAny()
             .orElse(null);
-    if (hold == null) {
+    if (scope == null) {
       throw new IllegalMonitorStateException(
           "thread '%s' cannot unlock %s, because it has not locked it"
               .formatted(Thread.currentThread().getName(), lock));
     }
-    boolean held = hold.grant().isHeld();
-    holds.exit(Thread.currentThread(), Use.JDK_LOCK, hold);
-    hold.leaveAndWait();
+    boolean held = scope.grant().isHeld();
+    scopes.exit(Thread.currentThread(), Use.JDK_LOCK, scope);
+    scope.leaveAndWait();
     if (!held) {
-      throw lost("was lost before it was unlocked", hold.grant());
+      throw lost("was lost before it was unlocked", scope.grant());
     }
   }
 

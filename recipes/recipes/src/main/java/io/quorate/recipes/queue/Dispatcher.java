@@ -312,7 +312,7 @@ final class Dispatcher {
                 Op.create(core.path(QueueZnodes.CLAIMS, taken.id()), clientName, ephemeral)),
         (taken, result) -> {
           core.moved("taken");
-          Ephemeral claim = Ephemeral.of(result.created(result.results().size() - 1));
+          Ephemeral claim = Ephemeral.of(result.created(result.size() - 1));
           hand(Item.claimed(core, taken, value, claim, visibleUntil));
         });
   }

@@ -190,7 +190,7 @@ class ReleasesTest extends EnsembleFixture {
     releases.purge("a");
 
     assertThatThrownBy(() -> releases.rollbackTo(leak).publish()).hasMessageContaining("purged");
-    assertThat(ann.history(root, "", 9).entries())
+    assertThat(ann.spi().historyAsync(root, "", 9).join().entries())
         .hasSize(2)
         .allSatisfy(entry -> assertThat(entry.purgedBy()).contains("ann"));
     assertThat(releases.valueAt("a", fixed)).hasValue(bytes("encrypted"));

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.recipes.config.internal.Verdict;
 import io.quorate.spring.QuorateEvents;
-import io.quorate.spring.SecretMask;
+import io.quorate.spring.internal.SecretMask;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -305,7 +305,10 @@ final class LiveEnvironment {
     }
   }
 
-  /** Spring Cloud's own refresh would bring back the values of a profile that stayed active. */
+  /**
+   * Activates the profiles of the new configuration, and deactivates those that it has dropped.
+   * Otherwise Spring Cloud's refresh would load the values of a dropped profile again.
+   */
   private void followProfiles(Loading.Result next) {
     List<String> before = List.of(imported.accepted().environment().getActiveProfiles());
     List<String> now = List.of(next.environment().getActiveProfiles());

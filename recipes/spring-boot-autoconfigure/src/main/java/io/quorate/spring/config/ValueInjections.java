@@ -1,6 +1,6 @@
 package io.quorate.spring.config;
 
-import io.quorate.spring.SecretMask;
+import io.quorate.spring.internal.SecretMask;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;

@@ -1,6 +1,6 @@
 package io.quorate.spring.discovery;
 
-import io.quorate.spring.Actuator;
+import io.quorate.spring.internal.Actuator;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;

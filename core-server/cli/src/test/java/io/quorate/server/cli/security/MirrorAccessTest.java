@@ -251,7 +251,7 @@ class MirrorAccessTest {
     owner.multi(Op.release("/config", "", "", -1, 1, false), set);
     owner.multi(Op.release("/config", "", "", -1, -1, true), set);
 
-    assertThat(owner.history("/config/db", "", 2).entries())
+    assertThat(owner.spi().historyAsync("/config/db", "", 2).join().entries())
         .map(HistoryEntry::isForced)
         .containsExactly(true, false);
     ensemble.await("the audit line", () -> audited().contains("\"detail\":\"forced\""));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Created;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.cli.CommandRun;

@@ -43,8 +43,8 @@ final class FormatVersion {
   }
 
   /**
-   * Refuses a data directory without a valid superblock if its log has another version. It would
-   * otherwise count as wiped.
+   * Throws if a log segment has another format version. Call this for a data directory without a
+   * valid superblock, which the server would otherwise mistake for a wiped one.
    */
   static void requireOfLogs(Disk disk) throws IOException {
     for (String name : disk.list(Layout.ROOT)) {

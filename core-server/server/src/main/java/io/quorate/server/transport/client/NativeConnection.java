@@ -2,7 +2,7 @@ package io.quorate.server.transport.client;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.quorate.data.ErrorCode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.protocol.Framing;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;

@@ -283,7 +283,10 @@ public final class Standby {
     }
   }
 
-  /** ZooKeeper can skip this check, and the other servers would make it only during the outage. */
+  /**
+   * Reports a peer certificate that lacks this server's host name. ZooKeeper may accept such a
+   * certificate, so the operator would otherwise notice it only during the takeover.
+   */
   private Optional<String> certificateProblem() {
     if (config.tls().peerMode() != Need.REQUIRED) {
       return Optional.empty();

@@ -133,6 +133,7 @@ final class Reporter {
       return completedFuture(0L);
     }
     return client
+        .spi()
         .historyAsync(result.changed, "", HISTORY_VERSIONS)
         .thenApply(
             page ->

@@ -78,7 +78,7 @@ public record Verdict(
   }
 
   /**
-   * {@return this verdict with other keys that need a restart}
+   * {@return a copy that lists these keys as needing a restart}
    *
    * @param keys the names that users know
    */
@@ -88,7 +88,7 @@ public record Verdict(
   }
 
   /**
-   * {@return this verdict with other keys that were not validated}
+   * {@return a copy that lists these keys as not validated}
    *
    * @param keys the names that users know
    */
@@ -97,7 +97,7 @@ public record Verdict(
   }
 
   /**
-   * {@return this verdict with other keys that were validated}
+   * {@return a copy that lists these keys as validated}
    *
    * @param keys the names that users know
    */
@@ -106,7 +106,7 @@ public record Verdict(
   }
 
   /**
-   * {@return this verdict with other new keys for which the reader has no use}
+   * {@return a copy that lists these new keys as unknown to the reader}
    *
    * @param keys the names that users know
    */

@@ -1,10 +1,13 @@
 package io.quorate.recipes.internal.lock;
 
+import io.quorate.client.ChildrenPage;
+import io.quorate.client.Created;
 import io.quorate.client.MultiResult;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.ZnodePath;
@@ -88,10 +91,19 @@ public final class AcquireRequest {
   }
 
   /**
-   * Creates the request's znode with its aliases and reads the queue, in one transaction. The
-   * results are the znode, the names, and the directory if it has data.
+   * A new request, and its queue at the same zxid.
+   *
+   * @param directory null unless the request stores something in the directory
    */
-  CompletableFuture<MultiResult> enqueue(QuorateClient client, byte[] owner) {
+  public record Queued(Created znode, ChildrenPage names, @Nullable Znode directory) {
+    /** Reads the three results that begin at an index. */
+    private static Queued at(int index, MultiResult done) {
+      return new Queued(done.created(index), done.children(index + 1), done.znode(index + 2));
+    }
+  }
+
+  /** Creates the request's znode with its aliases and reads the queue, in one transaction. */
+  CompletableFuture<Queued> enqueue(QuorateClient client, byte[] owner) {
     if (directoryData == null) {
       return enqueue(client, directory, prefix, owner);
     }
@@ -102,7 +114,7 @@ public final class AcquireRequest {
     List<Op> ops = List.of(create, names, Op.get(directory));
     return Futures.recover(
         NoNodeException.class,
-        client.multiAsync(ops),
+        client.multiAsync(ops).thenApply(done -> Queued.at(0, done)),
         () ->
             Futures.recover(
                 NodeExistsException.class, // another client was faster
@@ -110,8 +122,8 @@ public final class AcquireRequest {
                 () -> enqueue(client, owner)));
   }
 
-  /** Creates a request in a directory without data. The results are the znode and the names. */
-  public static CompletableFuture<MultiResult> enqueue(
+  /** Creates a request in a directory without data. */
+  public static CompletableFuture<Queued> enqueue(
       QuorateClient client, String directory, String prefix, byte[] owner) {
     String path = ZnodePath.child(directory, prefix);
     List<Op> ops = new ArrayList<>();
@@ -121,19 +133,15 @@ public final class AcquireRequest {
     }
     ops.add(Op.children(directory, "", FIRST_PAGE));
     return Parents.write(client, path, () -> client.multiAsync(ops))
-        .thenApply(
-            done ->
-                new MultiResult(
-                    done.zxid(),
-                    List.of(done.results().get(0), done.results().get(ops.size() - 1))));
+        .thenApply(done -> new Queued(done.created(0), done.children(ops.size() - 1), null));
   }
 
-  /** Creates the directory in the same transaction. Returns only the results of {@code ops}. */
-  private CompletableFuture<MultiResult> inNewDirectory(QuorateClient client, List<Op> ops) {
+  /** Creates the directory in the same transaction. */
+  private CompletableFuture<Queued> inNewDirectory(QuorateClient client, List<Op> ops) {
     List<Op> all = new ArrayList<>(ops);
     all.add(0, Parents.child(directory, directoryData, CreateMode.CONTAINER));
     return Parents.write(client, directory, () -> client.multiAsync(all))
-        .thenApply(done -> new MultiResult(done.zxid(), done.results().subList(1, all.size())));
+        .thenApply(done -> Queued.at(1, done));
   }
 
   /**

@@ -4,7 +4,6 @@ import io.quorate.client.BadVersionException;
 import io.quorate.client.ChildrenPage;
 import io.quorate.client.Deadline;
 import io.quorate.client.GrantLostException;
-import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
@@ -14,6 +13,7 @@ import io.quorate.client.ZnodeEvent;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
+import io.quorate.recipes.internal.lock.AcquireRequest.Queued;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,19 +131,19 @@ final class Acquisition {
   private void enqueue() {
     if (!over) {
       long sentNanos = client.spi().nanoTime();
-      CompletableFuture<MultiResult> answer = request.enqueue(untimed, data);
+      CompletableFuture<Queued> answer = request.enqueue(untimed, data);
       Futures.then(answer, executor, done -> onEnqueued(done, sentNanos), this::onNotEnqueued);
       enqueued = answer;
     }
   }
 
-  private void onEnqueued(MultiResult answer, long sentNanos) {
-    Ephemeral znode = Ephemeral.of(answer.created(0));
+  private void onEnqueued(Queued answer, long sentNanos) {
+    Ephemeral znode = Ephemeral.of(answer.znode());
     if (over) {
       remove(znode, List.of());
       return;
     }
-    Znode directory = request.directoryData == null ? null : answer.znode(2);
+    Znode directory = answer.directory();
     if (directory != null && Parents.isUnwritten(directory.stat())) {
       // It was created as a parent of something else, and does not have its data yet.
       remove(znode, List.of());
@@ -170,7 +170,7 @@ final class Acquisition {
       return;
     }
     listener.onQueued(znode);
-    ChildrenPage page = answer.children(1);
+    ChildrenPage page = answer.names();
     if (page.more()) {
       read(mine);
     } else {

@@ -69,8 +69,8 @@ public final class LeasedQueue {
     return AcquireRequest.enqueue(client, path, prefix, owner)
         .thenApply(
             done -> {
-              ChildrenPage page = done.children(1);
-              Ephemeral znode = Ephemeral.of(done.created(0));
+              ChildrenPage page = done.names();
+              Ephemeral znode = Ephemeral.of(done.znode());
               return new Place(
                   znode, !page.more() && LockQueue.of(page.names()).grants(znode.name()));
             });

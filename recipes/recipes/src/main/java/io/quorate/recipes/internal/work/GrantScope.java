@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A grant and the calls that use it. The last call that leaves ends the hold. Thread-safe. */
+/** A grant and the calls that use it. The last call that leaves ends the scope. Thread-safe. */
 public final class GrantScope {
   private final Grant grant;
   private final @Nullable Consumer<GrantScope> end;
@@ -34,10 +34,10 @@ public final class GrantScope {
   /** The first branch runs, and the others wait. */
   private final List<Branch> branches = new ArrayList<>();
 
-  private record Branch(GrantScope hold, CompletableFuture<@Nullable GrantScope> turn) {}
+  private record Branch(GrantScope scope, CompletableFuture<@Nullable GrantScope> turn) {}
 
   /**
-   * Creates a hold with one call.
+   * Creates a scope with one call.
    *
    * @param end runs after the last call; null to release the grant
    */
@@ -52,29 +52,29 @@ public final class GrantScope {
   }
 
   /**
-   * Returns a hold that releases its lock after the last call, and is revoked by a loss.
+   * Returns a scope that releases its lock after the last call, and is revoked by a loss.
    *
    * @param minimum the minimum hold that the grant already has
    */
   public static GrantScope ofLock(Grant grant, Duration minimum) {
-    GrantScope hold = new GrantScope(grant, null);
-    hold.minimum = minimum;
-    grant.onLost(loss -> hold.revoke());
-    return hold;
+    GrantScope scope = new GrantScope(grant, null);
+    scope.minimum = minimum;
+    grant.onLost(loss -> scope.revoke());
+    return scope;
   }
 
-  /** Joins the hold of the innermost call with this path. Returns null if no call has it. */
+  /** Joins the scope of the innermost call with this path. Returns null if no call has it. */
   public static @Nullable GrantScope share(List<GrantScope> enclosing, String path) {
     for (int i = enclosing.size() - 1; i >= 0; i--) {
-      GrantScope hold = enclosing.get(i);
-      if (hold.grant.path().equals(path) && hold.join()) {
-        return hold;
+      GrantScope scope = enclosing.get(i);
+      if (scope.grant.path().equals(path) && scope.join()) {
+        return scope;
       }
     }
     return null;
   }
 
-  /** Returns the holds of a call that runs inside the enclosing ones. */
+  /** Returns the scopes of a call that runs inside the enclosing ones. */
   public List<GrantScope> inside(List<GrantScope> enclosing) {
     return Stream.concat(enclosing.stream(), Stream.of(this)).toList();
   }
@@ -83,33 +83,33 @@ public final class GrantScope {
     return grant;
   }
 
-  /** Returns the hold of the outermost call, whose revocation reaches all branches. */
+  /** Returns the scope of the outermost call, whose revocation reaches all branches. */
   GrantScope root() {
     return root;
   }
 
   /**
-   * Gives a nested call a hold of its own, after all earlier branches have ended. So nested calls
-   * that start in parallel exclude each other. The call must have joined this hold, and leaves only
-   * the branch. Ending the future early withdraws it.
+   * Gives a nested call a scope of its own, after all earlier branches have ended. So nested calls
+   * that start in parallel exclude each other. The call must have joined this scope, and leaves
+   * only the branch. Ending the future early withdraws it.
    */
   public CompletableFuture<@Nullable GrantScope> branch() {
-    GrantScope hold = new GrantScope(grant, this::endBranch, root);
+    GrantScope scope = new GrantScope(grant, this::endBranch, root);
     CompletableFuture<@Nullable GrantScope> turn = new CompletableFuture<>();
     synchronized (this) {
-      branches.add(new Branch(hold, turn));
+      branches.add(new Branch(scope, turn));
       if (stopping) {
-        hold.revoke();
+        scope.revoke();
       }
       if (branches.size() == 1) {
-        turn.complete(hold);
+        turn.complete(scope);
       }
     }
     var unused =
         turn.whenComplete(
             (given, failure) -> {
               if (given == null) {
-                hold.leave();
+                scope.leave();
               }
             });
     return turn;
@@ -118,16 +118,16 @@ public final class GrantScope {
   private void endBranch(GrantScope ended) {
     Branch first;
     synchronized (this) {
-      branches.removeIf(branch -> branch.hold().equals(ended));
+      branches.removeIf(branch -> branch.scope().equals(ended));
       first = branches.isEmpty() ? null : branches.get(0);
     }
     if (first != null) {
-      first.turn().complete(first.hold());
+      first.turn().complete(first.scope());
     }
     leave();
   }
 
-  /** Adds a call, unless the hold has ended. */
+  /** Adds a call, unless the scope has ended. */
   public synchronized boolean join() {
     if (calls > 0) {
       calls++;
@@ -197,7 +197,7 @@ public final class GrantScope {
       interrupted.addAll(running);
       nested = List.copyOf(branches);
     }
-    nested.forEach(branch -> branch.hold().revoke());
+    nested.forEach(branch -> branch.scope().revoke());
     revoked.complete(true);
   }
 
@@ -209,7 +209,7 @@ public final class GrantScope {
   /**
    * Lets {@link #revoke} interrupt the calling thread, until it closes the result.
    *
-   * @param enclosing the holds of the enclosing calls, whose interrupts must outlast this call
+   * @param enclosing the scopes of the enclosing calls, whose interrupts must outlast this call
    */
   public synchronized Subscription interruptible(List<GrantScope> enclosing) {
     Thread thread = Thread.currentThread();

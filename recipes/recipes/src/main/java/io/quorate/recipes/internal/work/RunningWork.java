@@ -79,10 +79,10 @@ public final class RunningWork {
     }
   }
 
-  /** Like {@link #addTask}, for the calls that share the hold of a lock. */
-  public boolean addHold(GrantScope hold) {
+  /** Like {@link #addTask}, for the calls that share the scope of a lock. */
+  public boolean addScope(GrantScope scope) {
     // A lock on the path of an enclosing leadership shares its term, which is recorded already.
-    return !(hold.grant() instanceof AbstractGrant grant) || addTask(grant, hold.root()::revoke);
+    return !(scope.grant() instanceof AbstractGrant grant) || addTask(grant, scope.root()::revoke);
   }
 
   /** Returns the exception for work that was not admitted. */

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * thread can nest them in any order. It has entries only for locks that are in use. Thread-safe.
  */
 public final class ThreadScopes {
-  /** Why a thread has a hold. Each use ends only its own entries. */
+  /** Why a thread has a scope. Each use ends only its own entries. */
   public enum Use {
     /** The thread has called {@code Lock.lock}. */
     JDK_LOCK,
@@ -22,13 +22,13 @@ public final class ThreadScopes {
     TRANSACTION
   }
 
-  private record Entry(Use use, GrantScope hold) {}
+  private record Entry(Use use, GrantScope scope) {}
 
   /**
    * The innermost entry is the last. A lost lock stays until its thread unlocks it. The keys are
    * weak, because a thread can end without unlocking.
    */
-  private final Map<Thread, List<Entry>> holds = new WeakHashMap<>();
+  private final Map<Thread, List<Entry>> scopes = new WeakHashMap<>();
 
   private ThreadScopes() {}
 
@@ -36,38 +36,38 @@ public final class ThreadScopes {
     return client.spi().shared(ThreadScopes.class, ThreadScopes::new);
   }
 
-  /** Returns all holds of the current thread. */
+  /** Returns all scopes of the current thread. */
   public synchronized List<GrantScope> all() {
-    return own().map(Entry::hold).toList();
+    return own().map(Entry::scope).toList();
   }
 
-  /** Returns the holds that the current thread has for one use, the innermost last. */
+  /** Returns the scopes that the current thread has for one use, the innermost last. */
   public synchronized List<GrantScope> get(Use use) {
-    return own().filter(entry -> entry.use() == use).map(Entry::hold).toList();
+    return own().filter(entry -> entry.use() == use).map(Entry::scope).toList();
   }
 
   private Stream<Entry> own() {
-    return holds.getOrDefault(Thread.currentThread(), List.of()).stream();
+    return scopes.getOrDefault(Thread.currentThread(), List.of()).stream();
   }
 
-  /** Lets the nested calls of a thread share a hold. */
-  public synchronized void enter(Thread thread, Use use, GrantScope hold) {
-    holds.computeIfAbsent(thread, none -> new ArrayList<>()).add(new Entry(use, hold));
+  /** Lets the nested calls of a thread share a scope. */
+  public synchronized void enter(Thread thread, Use use, GrantScope scope) {
+    scopes.computeIfAbsent(thread, none -> new ArrayList<>()).add(new Entry(use, scope));
   }
 
   /** Undoes the last {@link #enter} with these arguments, if there is one. */
-  public synchronized void exit(Thread thread, Use use, GrantScope hold) {
-    List<Entry> entries = holds.getOrDefault(thread, List.of());
-    int index = entries.lastIndexOf(new Entry(use, hold));
+  public synchronized void exit(Thread thread, Use use, GrantScope scope) {
+    List<Entry> entries = scopes.getOrDefault(thread, List.of());
+    int index = entries.lastIndexOf(new Entry(use, scope));
     if (index >= 0) {
       entries.remove(index);
     }
     if (entries.isEmpty()) {
-      holds.remove(thread);
+      scopes.remove(thread);
     }
   }
 
   public synchronized int size() {
-    return holds.size();
+    return scopes.size();
   }
 }

@@ -1,6 +1,4 @@
-package io.quorate.data;
-
-import io.quorate.data.internal.WireNumbers;
+package io.quorate.data.internal;
 
 /**
  * The reason why a request has failed.

@@ -1,4 +1,4 @@
-package io.quorate.spring;
+package io.quorate.spring.internal;
 
 import io.quorate.recipes.internal.Passwords;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ public final class SecretMask {
       new ConcurrentSkipListSet<>(
           Comparator.comparing(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
-  SecretMask() {}
+  public SecretMask() {}
 
   /**
    * {@return a new mask for the secrets of an environment}

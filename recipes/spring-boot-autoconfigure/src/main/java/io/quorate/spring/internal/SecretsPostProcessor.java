@@ -1,4 +1,4 @@
-package io.quorate.spring;
+package io.quorate.spring.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -57,8 +57,8 @@ public final class SecretsPostProcessor {
    * Spring Boot 4 moved the interface. The superclass exists in both versions, and only supplies
    * it.
    */
-  static final class Boot4 extends CloudFoundryVcapEnvironmentPostProcessor {
-    Boot4() {
+  public static final class Boot4 extends CloudFoundryVcapEnvironmentPostProcessor {
+    public Boot4() {
       super(Supplier::get);
       setOrder(ORDER);
     }
@@ -99,7 +99,7 @@ public final class SecretsPostProcessor {
   /**
    * @param isEarly whether the post-processor of Spring Cloud can still follow
    */
-  static void decrypt(
+  public static void decrypt(
       ConfigurableEnvironment environment, Predicate<PropertySource<?>> selected, boolean isEarly) {
     Supplier<Secrets> keys = SingletonSupplier.of(() -> keys(Binder.get(environment)));
     List<PropertySource<?>> earlier = new ArrayList<>();

@@ -1,4 +1,4 @@
-package io.quorate.spring;
+package io.quorate.spring.internal;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.quorate.spring;
+package io.quorate.spring.internal;
 
 import java.util.List;
 import java.util.Optional;
