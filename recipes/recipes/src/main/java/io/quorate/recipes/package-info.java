@@ -10,6 +10,7 @@
  *
  * <ul>
  *   <li>A repeated option replaces the earlier value. Listeners, checks and conditions add up.
+ *   <li>For two variants of a lock or a queue, create two recipes with the same path.
  *   <li>You can add {@code onChange}, {@code onProblem} and {@code onPresenceChange} at any time,
  *       because they first receive the current state.
  *   <li>A method such as {@code withPriority} or {@code withPermits} is no option. It returns a

@@ -43,6 +43,7 @@ class RecipePagesTest {
       import jakarta.persistence.EntityManager;
       import java.io.IOException;
       import java.time.Duration;
+      import java.util.concurrent.CompletableFuture;
       import java.util.*;
       """;
 

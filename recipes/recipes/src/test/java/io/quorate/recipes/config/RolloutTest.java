@@ -122,7 +122,11 @@ class RolloutTest extends EnsembleFixture {
   }
 
   private static RolloutStatus end(Rollout rollout, Outcome expected) {
-    RolloutStatus status = get(rollout.start().awaitAsync());
+    return ended(rollout.start(), expected);
+  }
+
+  private static RolloutStatus ended(Rollout rollout, Outcome expected) {
+    RolloutStatus status = get(rollout.awaitAsync());
     assertThat(status.outcome()).as("%s", status.lines()).isEqualTo(expected);
     return status;
   }
@@ -209,7 +213,7 @@ class RolloutTest extends EnsembleFixture {
         .isInstanceOf(ReleaseConflictException.class);
     Quorate.on(late.client).releases("/").approve(rollout.id(), 1);
 
-    end(rollout, Outcome.RELEASED);
+    ended(rollout, Outcome.RELEASED);
     assertThat(a.heard).containsOnlyOnce(1).endsWith(2);
     assertThat(late.heard).containsExactly(1, 2);
   }
@@ -229,7 +233,7 @@ class RolloutTest extends EnsembleFixture {
       awaitValue(a, 1);
     }
 
-    end(rollout, Outcome.ROLLED_BACK);
+    ended(rollout, Outcome.ROLLED_BACK);
     assertThatThrownBy(() -> operator.abort(rollout.id()))
         .isInstanceOf(ReleaseNotFoundException.class);
   }
@@ -245,7 +249,7 @@ class RolloutTest extends EnsembleFixture {
     assertThat(a.config.update(old -> old + 1)).isEqualTo(2);
 
     assertThat(a.config.get()).isEqualTo(2);
-    assertThat(end(rollout, Outcome.ROLLED_BACK).reason()).contains("another writer");
+    assertThat(ended(rollout, Outcome.ROLLED_BACK).reason()).contains("another writer");
   }
 
   @Test
@@ -259,7 +263,7 @@ class RolloutTest extends EnsembleFixture {
       awaitReport("a", 1);
       Rollout rollout = waiting(pool("2"));
       fault.run();
-      end(rollout, Outcome.ROLLED_BACK);
+      ended(rollout, Outcome.ROLLED_BACK);
       awaitValue(a, 1);
     }
   }
@@ -490,7 +494,7 @@ class RolloutTest extends EnsembleFixture {
                 tree::passive,
                 tree::withoutDecryption))
         .allSatisfy(
-            option -> assertThatThrownBy(option::run).hasMessageContaining("before start()"));
+            option -> assertThatThrownBy(option::run).hasMessageContaining("before its start"));
   }
 
   @Test
@@ -503,7 +507,7 @@ class RolloutTest extends EnsembleFixture {
     tree.update(Map.of("max", "3"));
 
     assertThat(tree.bind(Range.class)).isEqualTo(new Range(1, 3));
-    end(rollout, Outcome.ROLLED_BACK);
+    ended(rollout, Outcome.ROLLED_BACK);
   }
 
   @Test
@@ -528,7 +532,7 @@ class RolloutTest extends EnsembleFixture {
 
     assertThat(config.get()).isEqualTo("2");
     free.complete(null);
-    end(slow, Outcome.CHECKED);
+    ended(slow, Outcome.CHECKED);
   }
 
   @Test
@@ -616,7 +620,7 @@ class RolloutTest extends EnsembleFixture {
       awaitValue(a, 1);
     }
 
-    assertThat(end(rollout, Outcome.ROLLED_BACK).reason()).contains("aborted");
+    assertThat(ended(rollout, Outcome.ROLLED_BACK).reason()).contains("aborted");
   }
 
   @Test
@@ -626,7 +630,7 @@ class RolloutTest extends EnsembleFixture {
     put("other", "x").publish();
     releases.approve(rollout.id(), 1);
 
-    assertThat(end(rollout, Outcome.ROLLED_BACK).reason()).contains("after release 1");
+    assertThat(ended(rollout, Outcome.ROLLED_BACK).reason()).contains("after release 1");
   }
 
   @Test
@@ -638,7 +642,7 @@ class RolloutTest extends EnsembleFixture {
     assertThat(stored()).isEqualTo("1");
     releases.approve(rollout.id(), 1);
 
-    end(rollout, Outcome.RELEASED);
+    ended(rollout, Outcome.RELEASED);
     assertThat(a.config.get()).isEqualTo(9);
   }
 

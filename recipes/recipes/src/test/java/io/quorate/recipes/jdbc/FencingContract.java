@@ -637,7 +637,7 @@ abstract class FencingContract {
       bill(transactions, OLD, "open");
       assertThatThrownBy(() -> transactions.run(OLD, FencingContract::failHalfway))
           .hasMessage("no");
-      transactions.idleTimeout(Duration.ofDays(1000)).run(OLD, c -> {});
+      prepared(only(connection)).idleTimeout(Duration.ofDays(1000)).run(OLD, c -> {});
       assertThat(column(connection, showLimit)).isEqualTo(before);
     }
     CompletableFuture<String> readByNext = new CompletableFuture<>();

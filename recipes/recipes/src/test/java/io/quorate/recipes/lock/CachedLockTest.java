@@ -116,10 +116,10 @@ class CachedLockTest extends LockTestBase {
       loops.add(CompletableFuture.runAsync(() -> loop(lock, work, stop), threads));
     }
     try {
-      DistributedLock other = recipes("bob").lock(path);
+      Quorate bob = recipes("bob");
       for (int i = 0; i < 10; i++) {
-        other.run(LONG, work);
-        other.cached().run(LONG, work);
+        bob.lock(path).run(LONG, work);
+        bob.lock(path).cached().run(LONG, work);
       }
     } finally {
       stop.complete(null);
@@ -472,11 +472,11 @@ class CachedLockTest extends LockTestBase {
 
   @Test
   void optionsThatNeedTheServersForEachGrant_areRefused() {
-    DistributedLock lock = recipes("ann").lock(path);
+    Quorate ann = recipes("ann");
 
-    assertThatThrownBy(() -> lock.cached().maxHold(SHORT))
+    assertThatThrownBy(() -> ann.lock(path).cached().maxHold(SHORT))
         .isInstanceOf(IllegalStateException.class);
-    assertThatThrownBy(() -> lock.maxHold(SHORT).cached())
+    assertThatThrownBy(() -> ann.lock(path).maxHold(SHORT).cached())
         .isInstanceOf(IllegalStateException.class);
   }
 }

@@ -194,8 +194,9 @@ class TwoObjectsTest extends LockTestBase {
 
   @Test
   void nestedLock_keepsItsMinimumHold() throws InterruptedException {
-    DistributedLock lock = Quorate.on(client("a")).lock(path);
-    Lock inner = lock.minHold(Duration.ofHours(1)).asLock();
+    Quorate quorate = Quorate.on(client("a"));
+    DistributedLock lock = quorate.lock(path);
+    Lock inner = quorate.lock(path).minHold(Duration.ofHours(1)).asLock();
 
     assertThat(lock.asLock().tryLock()).isTrue();
     assertThat(inner.tryLock()).isTrue();

@@ -622,7 +622,7 @@ class WorkQueueTest {
 
     assertThat(refused).isEqualTo(150);
     clients.get(0).sync(); // the other producers may use different servers
-    WorkQueue<String> consumer = queues.get(0).capacity(50);
+    WorkQueue<String> consumer = queues.get(0);
     assertThat(consumer.sizes().ready()).isEqualTo(50);
     Item<String> one = take(consumer);
     consumer.put("room again");

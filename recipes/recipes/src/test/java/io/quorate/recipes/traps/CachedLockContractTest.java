@@ -22,7 +22,7 @@ class CachedLockContractTest extends RecipeContract {
   @Override
   Use use(QuorateClient client, String path, Runnable heard) {
     DistributedLock lock = Quorate.on(client).lock(path);
-    Use cached = Use.ofGrant(lock.cached().acquireAsync(LONG), heard);
+    Use cached = Use.ofGrant(Quorate.on(client).lock(path).cached().acquireAsync(LONG), heard);
     return new Use(
         cached.begun(),
         cached.held(),
