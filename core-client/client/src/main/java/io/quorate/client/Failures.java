@@ -119,13 +119,9 @@ final class Failures {
               expected,
               found);
       case NO_AUTH -> new NoAuthException(text + "not permitted for this client", path, index);
-      case ROLLOUT_REQUIRED ->
-          new RolloutRequiredException(
-              text
-                  + "a policy requires a rollout for this value. Change it with 'quorate config'"
-                  + " or Draft.rollout(). In an emergency, add --force",
-              path,
-              index);
+      case PROTECTED ->
+          new ProtectedException(
+              text + "its subtree is protected against this kind of transaction", path, index);
       case INVALID_ACL ->
           new InvalidAclException(text + "the access control list is invalid", path, index);
       case AUTH_FAILED ->

@@ -4,6 +4,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.Utf8Size;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.Zxid;
 import java.time.Duration;
@@ -219,44 +220,49 @@ public final class Op {
   }
 
   /**
-   * Makes the servers record the changes of the multi at and below a path as a release. It must be
-   * the first operation. Applications use {@code Quorate.releases}, which also checks the syntax.
+   * Describes the writes of the multi at and below a path. The audit log and the history show the
+   * label. A protected subtree accepts only some kinds.
    *
-   * @param path a value, or a folder of values
-   * @param message the reason for the change; may be empty
-   * @return the operation
-   * @throws IllegalArgumentException if the message exceeds 1 KiB
+   * @param path the root of the writes
+   * @param kind up to 32 lowercase letters, digits and hyphens
+   * @param text up to 2 KiB; may be empty
+   * @return the operation, which must precede the writes of its multi
+   * @throws IllegalArgumentException if the kind or the text is invalid
    */
-  public static Op release(String path, String message) {
-    return release(path, message, "", -1, -1, false);
+  public static Op label(String path, String kind, String text) {
+    if (!new WriteOp.Label(Paths.valid(path), kind, text).isValid()) {
+      throw new IllegalArgumentException(
+          "Expected a label with a kind such as 'import' and at most %d bytes of text, found '%s' with %d."
+              .formatted(DataLimits.LABEL_BYTES_MAX, kind, Utf8Size.of(text)));
+    }
+    return new Op(path, at -> new WriteOp.Label(at, kind, text));
   }
 
   /**
-   * As {@link #release(String, String)}, with a commit and conditions.
+   * Turns the history on for the znodes that the multi then writes at and below a path. This is for
+   * authors of recipes. Applications use {@code Quorate.releases}.
    *
-   * @param path a value, or a folder of values
-   * @param message the reason for the change; may be empty
-   * @param commit the commit in a version control system; may be empty
+   * @param path the root of the writes
+   * @param levels how many of the path and its nearest ancestors get a history for their subtrees,
+   *     if the multi creates them without data
    * @param after the multi fails if the path has a change with a higher number; -1 for no condition
-   * @param restores the number whose values the multi restores, or -1. A restored value that was
+   * @param restores the number whose data the multi restores, or -1. A restored znode that was
    *     deleted gets its former access control list
-   * @param forced whether the release ignores policies. The history and the audit log show this
-   * @return the operation
-   * @throws IllegalArgumentException if the message and the commit together exceed 1 KiB
+   * @return the operation, of which a multi can have one
    */
-  public static Op release(
-      String path, String message, String commit, long after, long restores, boolean forced) {
-    Op op =
-        new Op(
-            Paths.valid(path),
-            at -> new WriteOp.Release(at, message, commit, after, restores, forced));
-    long bytes = ((WriteOp.Release) op.write).textBytes();
-    if (bytes > DataLimits.RELEASE_TEXT_BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "The message and the commit of a release can have %d bytes, but have %d."
-              .formatted(DataLimits.RELEASE_TEXT_BYTES_MAX, bytes));
-    }
-    return op;
+  public static Op keepHistory(String path, int levels, long after, long restores) {
+    return new Op(Paths.valid(path), at -> new WriteOp.KeepHistory(at, levels, after, restores));
+  }
+
+  /**
+   * Turns the history of an existing subtree on or off.
+   *
+   * @param path the root of the subtree
+   * @param isOn true needs WRITE or ADMIN on each znode there, and false needs ADMIN on the root
+   * @return the operation
+   */
+  public static Op setHistory(String path, boolean isOn) {
+    return new Op(Paths.valid(path), at -> new WriteOp.SetHistory(at, isOn));
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.data.CreateMode;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ZnodePath;
 
@@ -60,7 +60,7 @@ final class Paths {
 
   /** Converts a path of the caller to the path on the server. */
   String inside(String path) {
-    if (prefix.isEmpty() || Mirror.contains(path)) {
+    if (prefix.isEmpty() || Attachments.contains(path)) {
       return path;
     }
     return path.equals(ZnodePath.ROOT) ? prefix : prefix + path;
@@ -76,7 +76,7 @@ final class Paths {
 
   /** Converts a path on the server to the path of the caller. */
   String outside(String path) {
-    if (prefix.isEmpty() || Mirror.contains(path)) {
+    if (prefix.isEmpty() || Attachments.contains(path)) {
       return path;
     }
     if (!path.startsWith(prefix)

@@ -21,7 +21,7 @@ import java.util.OptionalInt;
  *
  * <p>For any bytes, decoding either returns a message with valid fields or throws a {@link
  * ProtocolException}. Only paths are not checked. The required memory is proportional to the length
- * of the body, which the caller limits according to {@link Framing}.
+ * of the body, which the transport limits according to {@link Framing}.
  */
 public final class NativeCodec {
   private NativeCodec() {}

@@ -98,16 +98,27 @@ final class OperationWire {
                 .setPath(set.path())
                 .setExpireAfterMillis(set.expireAfterMillis()));
       }
-      case RELEASE -> {
-        WriteOp.Release release = (WriteOp.Release) op;
-        wire.setRelease(
-            Wire.Release.newBuilder()
-                .setPath(release.path())
-                .setMessage(release.message())
-                .setCommit(release.commit())
-                .setAfter(release.after())
-                .setRestores(release.restores())
-                .setForced(release.forced()));
+      case KEEP_HISTORY -> {
+        WriteOp.KeepHistory keep = (WriteOp.KeepHistory) op;
+        wire.setKeepHistory(
+            Wire.KeepHistory.newBuilder()
+                .setPath(keep.path())
+                .setLevels(keep.levels())
+                .setAfter(keep.after())
+                .setRestores(keep.restores()));
+      }
+      case SET_HISTORY ->
+          wire.setSetHistory(
+              Wire.SetHistory.newBuilder()
+                  .setPath(op.path())
+                  .setOn(((WriteOp.SetHistory) op).isOn()));
+      case LABEL -> {
+        WriteOp.Label label = (WriteOp.Label) op;
+        wire.setLabel(
+            Wire.Label.newBuilder()
+                .setPath(label.path())
+                .setKind(label.name())
+                .setText(label.text()));
       }
       case PURGE_HISTORY -> wire.setPurgeHistory(Wire.PurgeHistory.newBuilder().setPath(op.path()));
       case READ -> wire.setRead(toWire(((WriteOp.Read) op).op()));
@@ -168,16 +179,16 @@ final class OperationWire {
               op.getSetExpiry().getPath(),
               WireValues.atLeast(
                   0, op.getSetExpiry().getExpireAfterMillis(), "expire_after_millis"));
-      case RELEASE -> {
-        Wire.Release release = op.getRelease();
-        yield new WriteOp.Release(
-            release.getPath(),
-            release.getMessage(),
-            release.getCommit(),
-            release.getAfter(),
-            release.getRestores(),
-            release.getForced());
+      case KEEP_HISTORY -> {
+        Wire.KeepHistory keep = op.getKeepHistory();
+        yield new WriteOp.KeepHistory(
+            keep.getPath(), keep.getLevels(), keep.getAfter(), keep.getRestores());
       }
+      case SET_HISTORY ->
+          new WriteOp.SetHistory(op.getSetHistory().getPath(), op.getSetHistory().getOn());
+      case LABEL ->
+          new WriteOp.Label(
+              op.getLabel().getPath(), op.getLabel().getKind(), op.getLabel().getText());
       case PURGE_HISTORY -> new WriteOp.PurgeHistory(op.getPurgeHistory().getPath());
       case READ -> {
         // The log has no format for these.
@@ -352,19 +363,20 @@ final class OperationWire {
               .setTtlMillis(lifetime.ttlMillis())
               .setExpiresAtMillis(lifetime.expiresAtMillis())
               .setSessionTimeoutMillis(lifetime.sessionTimeoutMillis()));
-    } else if (result instanceof OpResult.Released released) {
-      wire.setReleased(
-          Wire.Released.newBuilder()
-              .setNumber(released.number())
-              .setTimeMillis(released.timeMillis())
-              .setAuthor(released.author()));
+    } else if (result instanceof OpResult.Recorded recorded) {
+      wire.setRecorded(
+          Wire.Recorded.newBuilder()
+              .setNumber(recorded.number())
+              .setTimeMillis(recorded.timeMillis())
+              .setAuthor(recorded.author()));
     } else if (result instanceof OpResult.HistoryPage page) {
       wire.setHistoryPage(
           Wire.HistoryPage.newBuilder()
               .addAllEntries(page.entries().stream().map(OperationWire::entryToWire).toList())
               .setNextKey(page.nextKey())
               .setNewest(page.newest())
-              .setCompleteAfter(page.completeAfter()));
+              .setCompleteAfter(page.completeAfter())
+              .setOn(page.isOn()));
     } else if (result instanceof OpResult.Count count) {
       wire.setCount(Wire.Count.newBuilder().setCount(count.count()));
     } else if (result instanceof OpResult.Paths paths) {
@@ -430,18 +442,19 @@ final class OperationWire {
               result.getLifetime().getTtlMillis(),
               result.getLifetime().getExpiresAtMillis(),
               result.getLifetime().getSessionTimeoutMillis());
-      case RELEASED ->
-          new OpResult.Released(
-              result.getReleased().getNumber(),
-              result.getReleased().getTimeMillis(),
-              result.getReleased().getAuthor());
+      case RECORDED ->
+          new OpResult.Recorded(
+              result.getRecorded().getNumber(),
+              result.getRecorded().getTimeMillis(),
+              result.getRecorded().getAuthor());
       case HISTORY_PAGE -> {
         Wire.HistoryPage page = result.getHistoryPage();
         yield new OpResult.HistoryPage(
             page.getEntriesList().stream().map(OperationWire::entryFromWire).toList(),
             page.getNextKey(),
             page.getNewest(),
-            page.getCompleteAfter());
+            page.getCompleteAfter(),
+            page.getOn());
       }
       case COUNT -> new OpResult.Count(result.getCount().getCount());
       case PATHS ->
@@ -495,18 +508,14 @@ final class OperationWire {
             .setZxid(entry.zxid())
             .setTimeMillis(entry.timeMillis())
             .setAuthor(entry.author())
-            .setMessage(entry.message())
-            .setCommit(entry.commit())
-            .setOutside(entry.isOutside())
-            .setForced(entry.isForced())
+            .setKind(entry.kind())
+            .setText(entry.text())
             .setValues(entry.values())
             .setPurgedBy(entry.purgedBy());
     if (entry.before() != null) {
       wire.setBefore(toWire(entry.before()));
     }
-    if (entry.after() != null) {
-      wire.setAfter(toWire(entry.after()));
-    }
+
     return wire.build();
   }
 
@@ -517,13 +526,10 @@ final class OperationWire {
         entry.getZxid(),
         entry.getTimeMillis(),
         entry.getAuthor(),
-        entry.getMessage(),
-        entry.getCommit(),
-        entry.getOutside(),
-        entry.getForced(),
+        entry.getKind(),
+        entry.getText(),
         entry.getValues(),
         entry.hasBefore() ? fromWire(entry.getBefore()) : null,
-        entry.hasAfter() ? fromWire(entry.getAfter()) : null,
         entry.getPurgedBy());
   }
 

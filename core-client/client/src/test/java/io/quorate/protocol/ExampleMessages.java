@@ -52,7 +52,9 @@ public final class ExampleMessages {
                 1,
                 Long.MAX_VALUE),
             new WriteOp.SetAcl("/a", ACL, -1),
-            new WriteOp.Release("/a", "why", "abc", -1, 7, true),
+            new WriteOp.Label("/a", "import", "why"),
+            new WriteOp.KeepHistory("/a", 2, -1, 7),
+            new WriteOp.SetHistory("/a", true),
             new WriteOp.PurgeHistory("/a"),
             new WriteOp.SetExpiry("/a", 30_000));
     List<ClientMessage> messages = new ArrayList<>();
@@ -127,13 +129,10 @@ public final class ExampleMessages {
                 new OpResult.ChildZnodes.Child("b", new OpResult.Data(null, STAT))),
             true));
     results.add(new OpResult.Lifetime(true, 5, Long.MAX_VALUE, 7));
-    results.add(new OpResult.Released(1, 2, "user:ann"));
+    results.add(new OpResult.Recorded(1, 2, "user:ann"));
     results.add(
         new OpResult.HistoryPage(
-            List.of(new HistoryEntry("k", 1, 2, 3, "a", "m", "c", true, true, 4, null, STAT, "p")),
-            "n",
-            5,
-            6));
+            List.of(new HistoryEntry("k", 1, 2, 3, "a", "m", "c", 4, STAT, "p")), "n", 5, 6, true));
     results.add(new OpResult.Count(Long.MAX_VALUE));
     results.add(new OpResult.Paths(List.of("/a", "/b"), true));
     results.add(new OpResult.Identities(List.of(Identity.ANYONE)));

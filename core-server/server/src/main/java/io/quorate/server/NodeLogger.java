@@ -9,8 +9,8 @@ import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.statemachine.ApplyResult;
-import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.Requester;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
 import java.util.ArrayList;
@@ -110,7 +110,7 @@ final class NodeLogger implements NodeObserver {
   }
 
   @Override
-  public void refused(Caller caller, ErrorCode code, String reason, String remoteAddress) {
+  public void refused(Requester caller, ErrorCode code, String reason, String remoteAddress) {
     refusals.merge(code, 1L, Long::sum);
     refusalExample = reason + " (" + remoteAddress + ")";
   }

@@ -18,11 +18,11 @@ import io.grpc.stub.ServerCalls;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.FreePorts;
 import java.io.ByteArrayInputStream;
@@ -324,7 +324,7 @@ class GrpcTest {
   }
 
   private String reports() {
-    String path = Mirror.CALLERS.folder("/services/" + service);
+    String path = Topics.CALLERS.folder("/services/" + service);
     return owner.existsAsync(path).join().isEmpty()
         ? ""
         : owner.childrenAsync(path).join().names().stream()

@@ -11,11 +11,11 @@ public final class DataLimits {
   /** The largest number of operations in a multi. */
   public static final int MULTI_OPS_MAX = 4096;
 
-  /** The largest size of the message and the commit of a release together, in bytes. */
-  public static final int RELEASE_TEXT_BYTES_MAX = 1024;
+  /** The largest text of a label, in bytes. */
+  public static final int LABEL_BYTES_MAX = 2048;
 
-  /** The longest path of a value in a release. */
-  public static final int RELEASE_PATH_CHARS_MAX = 1024;
+  /** The longest path that can have a history or attachments. */
+  public static final int HISTORY_PATH_CHARS_MAX = 1024;
 
   /** The number of changes that the history keeps for each value. */
   public static final int HISTORY_VERSIONS_MAX = 100;

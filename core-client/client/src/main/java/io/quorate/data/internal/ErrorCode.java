@@ -30,8 +30,8 @@ public enum ErrorCode {
   /** The access control list is empty, too long, or contains an invalid entry. */
   INVALID_ACL(-114),
 
-  /** A policy covers the value, so only a rollout, a rollback or a forced release changes it. */
-  ROLLOUT_REQUIRED(-1013),
+  /** The znode is in a protected subtree, which does not accept this kind of transaction. */
+  PROTECTED(-1013),
   /** The result is too large for one response. */
   RESULT_TOO_LARGE(-1010),
 

@@ -12,13 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param zxid the zxid of the transaction
  * @param timeMillis the log time of the transaction, since 1970
  * @param author the identities of the client, as the servers know them
- * @param message the message of the release, or empty
- * @param commit the commit of the release, or empty
- * @param isOutside whether the transaction was a plain write instead of a release
- * @param isForced whether the release was forced past readers and policies
+ * @param kind the kind in the label of the transaction; empty without a label
+ * @param text the text of that label, or empty
  * @param values the number of values that the transaction changed
  * @param before the stat of the old value; null if there was none
- * @param after the stat of the new value; null if it was deleted
  * @param purgedBy the client that has erased the old data, or empty
  */
 public record HistoryEntry(
@@ -27,16 +24,13 @@ public record HistoryEntry(
     long zxid,
     long timeMillis,
     String author,
-    String message,
-    String commit,
-    boolean isOutside,
-    boolean isForced,
+    String kind,
+    String text,
     int values,
     @Nullable ZnodeStat before,
-    @Nullable ZnodeStat after,
     String purgedBy) {
   /** {@return the largest size of the entry in a message, in bytes} */
   public long bytes() {
-    return 3 * OpResult.FIXED_BYTES + Utf8Size.of(List.of(key, author, message, commit, purgedBy));
+    return 2 * OpResult.FIXED_BYTES + Utf8Size.of(List.of(key, author, kind, text, purgedBy));
   }
 }

@@ -247,13 +247,14 @@ public sealed interface OpResult {
   }
 
   /**
-   * The servers have recorded a release.
+   * The result of {@link WriteOp.KeepHistory}.
    *
-   * @param number its number in the history; 0 if it changed only folders or ephemeral znodes
+   * @param number the number of the transaction in the history; 0 if it changed only folders or
+   *     ephemeral znodes
    * @param timeMillis its log time, since 1970
    * @param author the identities of the client, as the servers know them
    */
-  record Released(long number, long timeMillis, String author) implements OpResult {
+  record Recorded(long number, long timeMillis, String author) implements OpResult {
     @Override
     public long bytes() {
       return FIXED_BYTES + Utf8Size.of(author);
@@ -266,9 +267,11 @@ public sealed interface OpResult {
    * @param entries value by value, each with its newest change first
    * @param nextKey where the next page begins; empty on the last page
    * @param newest the number of the newest change at or below the path; 0 if there is none
-   * @param completeAfter the newest change that is missing because it was dropped or is protected
+   * @param completeAfter the newest change that is missing because it was dropped or is unreadable
+   * @param isOn whether the history records each write of the path
    */
-  record HistoryPage(List<HistoryEntry> entries, String nextKey, long newest, long completeAfter)
+  record HistoryPage(
+      List<HistoryEntry> entries, String nextKey, long newest, long completeAfter, boolean isOn)
       implements OpResult {
     @Override
     public long bytes() {

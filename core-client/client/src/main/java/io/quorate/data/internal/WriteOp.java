@@ -3,11 +3,12 @@ package io.quorate.data.internal;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An operation that changes the tree, or a condition or read that belongs to such a change. It
- * travels unchanged from the caller through the log to the state machine.
+ * travels unchanged from the client through the log to the state machine.
  *
  * <p>This is the only description of an operation for all other classes. The page {@code
  * docs/add-an-operation.md} shows the steps to add one.
@@ -46,10 +47,17 @@ public sealed interface WriteOp {
     SET_EXPIRY(8, "setExpiry", Acl.WRITE, Growth.LOG),
     /** The kind of {@link Read}. */
     READ(9, "read", 0, Growth.NOTHING),
-    /** The kind of {@link Release}. */
-    RELEASE(10, "release", 0, Growth.NOTHING),
+    /** The kind of {@link KeepHistory}. */
+    KEEP_HISTORY(10, "keepHistory", 0, Growth.NOTHING),
+
     /** The kind of {@link PurgeHistory}. */
-    PURGE_HISTORY(11, "purgeHistory", Acl.ADMIN, Growth.NOTHING);
+    PURGE_HISTORY(11, "purgeHistory", Acl.ADMIN, Growth.NOTHING),
+
+    /** The kind of {@link SetHistory}. */
+    SET_HISTORY(12, "setHistory", Acl.WRITE | Acl.ADMIN, Growth.STATE),
+
+    /** The kind of {@link Label}. */
+    LABEL(13, "label", 0, Growth.NOTHING);
 
     private final int wireNumber;
     private final String title;
@@ -74,8 +82,8 @@ public sealed interface WriteOp {
     }
 
     /**
-     * {@return the permission that the caller needs: on the parent for create and delete, otherwise
-     * on the znode} It is 0 for multis, releases and reads, because their parts have their own.
+     * {@return the permission that the client needs: on the parent for create and delete, otherwise
+     * on the znode} It is 0 for a multi and for the operations that serve only the others in one.
      */
     public int permission() {
       return permission;
@@ -371,38 +379,68 @@ public sealed interface WriteOp {
   }
 
   /**
-   * Records the changes of its multi at and below a path as a release. It must be the first
-   * operation, and the multi must change a znode there.
+   * Describes the writes of its multi at and below a path, for the audit log, the history and each
+   * {@link Protection}. A multi can have one label, which must precede its writes.
    *
-   * @param path a value, or a folder of values
-   * @param message the reason for the change; may be empty
-   * @param commit the commit in a version control system; may be empty
-   * @param after the multi fails if the path has a change with a higher number; -1 for no condition
-   * @param restores the number whose values the multi restores, or -1. A restored value that was
-   *     deleted gets its former access control list
-   * @param forced whether the release ignores policies. The history and the audit log show this
+   * @param path the root of the writes
+   * @param name the kind of the transaction: up to 32 lowercase letters, digits and hyphens
+   * @param text any text; may be empty
    */
-  record Release(
-      String path, String message, String commit, long after, long restores, boolean forced)
-      implements WriteOp {
+  record Label(String path, String name, String text) implements WriteOp {
+    private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,32}");
+
     @Override
     public Kind kind() {
-      return Kind.RELEASE;
+      return Kind.LABEL;
     }
 
-    /** {@return the size of the message and the commit, in bytes} */
-    public long textBytes() {
-      return Utf8Size.of(message) + Utf8Size.of(commit);
+    /** {@return whether the path, the name and the text are valid} */
+    public boolean isValid() {
+      return ZnodePath.isValid(path)
+          && NAME.matcher(name).matches()
+          && Utf8Size.of(text) <= DataLimits.LABEL_BYTES_MAX;
     }
 
     @Override
     public long bytes() {
-      return WriteOp.super.bytes() + textBytes();
+      return WriteOp.super.bytes() + Utf8Size.of(List.of(name, text));
     }
   }
 
   /**
-   * Erases the old data of a value. The authors and messages stay.
+   * Turns the history on for the znodes that its multi then writes at and below a path. A new znode
+   * without data gets it for its whole subtree. A multi can have one such operation.
+   *
+   * @param path the root of the writes
+   * @param levels how many of the path and its nearest ancestors get a history for their subtrees,
+   *     if the multi creates them without data
+   * @param after the multi fails if the path has a change with a higher number; -1 for no condition
+   * @param restores the number whose data the multi restores, or -1. A restored znode that was
+   *     deleted gets its former access control list
+   */
+  record KeepHistory(String path, int levels, long after, long restores) implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.KEEP_HISTORY;
+    }
+  }
+
+  /**
+   * Turns the history of an existing subtree on or off. Turning it on needs WRITE or ADMIN on each
+   * of its znodes. Turning it off needs ADMIN, and keeps the settings of the znodes below the path.
+   *
+   * @param path the root of the subtree
+   * @param isOn whether the servers record its changes
+   */
+  record SetHistory(String path, boolean isOn) implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.SET_HISTORY;
+    }
+  }
+
+  /**
+   * Erases the old data of a value. The authors and labels stay.
    *
    * @param path the path of the value, which may be deleted
    */

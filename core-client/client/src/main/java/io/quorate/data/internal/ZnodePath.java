@@ -14,15 +14,9 @@ public final class ZnodePath {
   /** The path of the root. */
   public static final String ROOT = "/";
 
-  /** Begins the names of the znodes that a break of a lock creates. The audit log reports them. */
-  public static final String BROKEN_LOCK_PREFIX = "~broken.";
-
-  /** The name of the znode that an unsafe break creates and deletes in its transaction. */
-  public static final String UNSAFE_BREAK_NAME = BROKEN_LOCK_PREFIX + "unsafe";
-
   /**
-   * Begins the names that ZooKeeper's clients do not see in listings and events. Curator fails if a
-   * child of a service is not an instance.
+   * Begins the names that ZooKeeper's clients do not see in listings and events. Their libraries
+   * can fail on a child that they do not know.
    */
   public static final String HIDDEN_PREFIX = ".quorate-";
 
@@ -126,6 +120,16 @@ public final class ZnodePath {
         && (root.equals(ROOT)
             || path.length() == root.length()
             || path.charAt(root.length()) == '/');
+  }
+
+  /** Returns a path relative to a root at or above it; empty for the root itself. */
+  public static String keyOf(String root, String path) {
+    return path.equals(root) ? "" : path.substring(child(root, "").length());
+  }
+
+  /** Returns the path that has this {@linkplain #keyOf key}. */
+  public static String pathOf(String root, String key) {
+    return key.isEmpty() ? root : child(root, key);
   }
 
   private static boolean isForbidden(char c) {

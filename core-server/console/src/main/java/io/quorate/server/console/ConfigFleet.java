@@ -2,12 +2,14 @@ package io.quorate.server.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.client.Znode;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.ValueChange;
 import io.quorate.recipes.config.internal.Fleet;
+import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.audit.Journal;
 import io.quorate.server.audit.JournalEntry;
 import io.quorate.server.web.HttpProblem;
@@ -62,13 +64,13 @@ record ConfigFleet(ReadableTree tree) {
 
   private record Recorded(RolloutStatus status, JournalEntry entry) {}
 
-  /** Returns the top-level znodes with entries in a mirror, even if the root is closed. */
-  List<String> subtreesIn(Mirror mirror) {
+  /** Returns the top-level znodes with attachments of a topic, even if the root is closed. */
+  List<String> subtreesIn(Attachments topic) {
     List<String> found = new ArrayList<>();
     tree.walk(
-        mirror.folder(ZnodePath.ROOT),
+        topic.folder(ZnodePath.ROOT),
         (path, znode) -> {
-          String subject = Mirror.subjectOf(path);
+          String subject = Attachments.subjectOf(path);
           if (subject.equals(ZnodePath.ROOT)) {
             return true;
           }
@@ -139,7 +141,7 @@ record ConfigFleet(ReadableTree tree) {
     return running(root, id)
         .or(
             () ->
-                recorded(journal, root, path -> Mirror.nameOf(path).equals(id))
+                recorded(journal, root, path -> Attachments.nameOf(path).equals(id))
                     .map(Recorded::status)
                     .findFirst())
         .orElseThrow(
@@ -157,9 +159,10 @@ record ConfigFleet(ReadableTree tree) {
   List<ValueChange> proposed(String root, String id) {
     List<ValueChange> changes = new ArrayList<>();
     for (String path : running(root, id).map(RolloutStatus::paths).orElse(List.of())) {
-      Znode candidate = tree.get(Mirror.CANDIDATES.entry(ConfigValues.valid(path), id));
+      Znode candidate = tree.get(Topics.CANDIDATES.entry(ConfigValues.valid(path), id));
       if (candidate != null) {
-        changes.add(new ValueChange(path, new ConfigValues(tree).dataAt(path), candidate.data()));
+        changes.add(
+            new ValueChange(path, new ConfigValues(tree).dataAt(path), Reports.dataOf(candidate)));
       }
     }
     return changes;
@@ -171,9 +174,9 @@ record ConfigFleet(ReadableTree tree) {
     return journal
         .newestFirst(
             path ->
-                Mirror.of(path) == Mirror.ROLLOUTS
-                    && Mirror.isEntry(path)
-                    && overlap(root, Mirror.subjectOf(path))
+                Topics.ROLLOUTS.has(path)
+                    && Attachments.isEntry(path)
+                    && overlap(root, Attachments.subjectOf(path))
                     && isWanted.test(path))
         .filter(
             it ->

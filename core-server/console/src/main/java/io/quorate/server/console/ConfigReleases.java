@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.config.Release;
@@ -15,6 +14,7 @@ import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.ValueChange;
 import io.quorate.recipes.config.internal.Fleet;
+import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.server.http.HttpApi;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.web.HttpProblem;
@@ -143,9 +143,9 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
 
   /** Starts a rollout, which outlives the request, and returns its id. */
   String publish(Proposal proposal) {
-    if (proposal.message().getBytes(UTF_8).length > DataLimits.RELEASE_TEXT_BYTES_MAX) {
+    if (proposal.message().getBytes(UTF_8).length > ReleaseLabel.BYTES_MAX) {
       throw HttpProblem.Code.TOO_LARGE.because(
-          "Expected a message of at most %d bytes.", DataLimits.RELEASE_TEXT_BYTES_MAX);
+          "Expected a message of at most %d bytes.", ReleaseLabel.BYTES_MAX);
     }
     Plan plan = plan(proposal);
     if (!plan.obstacles().isEmpty()) {

@@ -2,12 +2,12 @@ package io.quorate.server.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.DocumentSyntaxException;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.internal.ConfigLayout;
 import io.quorate.recipes.config.internal.Documents;
+import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.http.ZnodeRevision;
 import io.quorate.server.statemachine.StateView;
@@ -63,18 +63,29 @@ record ConfigValues(ReadableTree tree) {
   /** Whether a value at this path is configuration. It need not exist. */
   boolean covers(String path) {
     return isPossible(path)
-        && (path.contains("/" + ConfigZnodes.ROOT_NAME + "/") || tree.state().isFollowed(path));
+        && (path.contains("/" + ConfigZnodes.ROOT_NAME + "/") || tree.state().keepsHistoryOf(path));
+  }
+
+  /** Whether a znode exists, and is neither ephemeral nor a folder. */
+  static boolean isValue(@Nullable FoundZnode znode) {
+    return znode != null
+        && znode.hasData()
+        && znode.owner() == 0
+        && !ConfigZnodes.isFolder(znode.stat(), false);
   }
 
   boolean isAt(String path) {
-    return covers(path) && StateView.isValue(tree.at(path));
+    return covers(path) && isValue(tree.at(path));
   }
 
   /** Whether a change of this znode must be a release, even if the user cannot read it. */
   boolean needsRelease(String path, boolean deletes) {
     FoundZnode znode = tree.state().tree().at(path);
+    // A release would adopt the znode of another program.
     return covers(path)
-        && (znode == null || (deletes ? StateView.isValue(znode) : znode.owner() == 0));
+        && (znode == null
+            || (tree.state().keepsHistoryOf(path)
+                && (deletes ? isValue(znode) : znode.owner() == 0)));
   }
 
   private static boolean isPossible(String path) {
@@ -143,8 +154,8 @@ record ConfigValues(ReadableTree tree) {
     if (znode == null || new QueueZnodes(tree, path).exists()) {
       return;
     }
-    if (StateView.isValue(znode) && (!path.equals(root) || znode.stat().dataLength() > 0)) {
-      values.put(ConfigZnodes.keyOf(root, path), znode);
+    if (isValue(znode) && (!path.equals(root) || znode.stat().dataLength() > 0)) {
+      values.put(ZnodePath.keyOf(root, path), znode);
     }
     tree.children(path).forEach(name -> collect(root, ZnodePath.child(path, name), values));
   }
@@ -166,7 +177,7 @@ record ConfigValues(ReadableTree tree) {
         EffectiveProperties.of(
             layout,
             values.keySet(),
-            key -> ReadableTree.dataOf(tree.require(ConfigZnodes.pathOf(root, key))),
+            key -> ReadableTree.dataOf(tree.require(ZnodePath.pathOf(root, key))),
             tree.budget());
     result.warnings().addAll(gaps(values));
     return result;
@@ -183,7 +194,7 @@ record ConfigValues(ReadableTree tree) {
 
   byte @Nullable [] dataAt(String path) {
     FoundZnode znode = find(path);
-    return znode != null && StateView.isValue(znode) ? ReadableTree.dataOf(znode) : null;
+    return znode != null && isValue(znode) ? ReadableTree.dataOf(znode) : null;
   }
 
   private static @Nullable String textOf(byte @Nullable [] data) {
@@ -197,7 +208,7 @@ record ConfigValues(ReadableTree tree) {
     String root = Releases.rootOf(path);
     return new Stored(
         root,
-        ConfigZnodes.keyOf(root, path),
+        ZnodePath.keyOf(root, path),
         data != null,
         revisionOf(find(path)),
         textOf(data),

@@ -3,7 +3,7 @@ package io.quorate.server.console;
 import io.quorate.client.Znode;
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.ZnodeReader;
@@ -66,7 +66,7 @@ record ReadableTree(StateView state, User user, Budget budget, AtomicInteger ref
 
   /** Whether the user may read a znode or, if it does not exist, its nearest ancestor. */
   boolean reveals(String path) {
-    String existing = Mirror.subjectOf(path);
+    String existing = Attachments.subjectOf(path);
     while (path.length() <= PATH_CHARS_MAX
         && ZnodePath.isValid(existing)
         && !state.tree().exists(existing)) {
@@ -131,7 +131,7 @@ record ReadableTree(StateView state, User user, Budget budget, AtomicInteger ref
       checkLimits();
       String path = cursor.path();
       boolean descends;
-      if (path.equals(Mirror.AREA) && !Mirror.contains(root)) {
+      if (path.equals(Attachments.AREA) && !Attachments.contains(root)) {
         descends = false;
       } else if (ZnodePath.isInSubtree(path, root)) {
         FoundZnode znode = cursor.znode();
@@ -139,7 +139,7 @@ record ReadableTree(StateView state, User user, Budget budget, AtomicInteger ref
         descends =
             mayRead(path, znode)
                 ? visitor.test(path, znode)
-                : Mirror.subjectOf(path).equals(ZnodePath.ROOT);
+                : Attachments.subjectOf(path).equals(ZnodePath.ROOT);
       } else {
         descends = ZnodePath.isInSubtree(root, path);
       }

@@ -1,12 +1,13 @@
 package io.quorate.server.console;
 
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.tree.SystemPaths;
 import java.util.HashSet;
@@ -92,10 +93,10 @@ record RecipeFinder(ReadableTree tree) {
   /** Finds the services that have callers. */
   void findCalled(Consumer<String> found) {
     tree.walk(
-        Mirror.CALLERS.folder(ZnodePath.ROOT),
+        Topics.CALLERS.folder(ZnodePath.ROOT),
         (folder, znode) -> {
-          if (!Mirror.isEntry(folder) && isCalled(Mirror.subjectOf(folder))) {
-            found.accept(Mirror.subjectOf(folder));
+          if (!Attachments.isEntry(folder) && isCalled(Attachments.subjectOf(folder))) {
+            found.accept(Attachments.subjectOf(folder));
           }
           return znode.descendants() > znode.childCount();
         });

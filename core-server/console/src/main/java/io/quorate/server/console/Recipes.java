@@ -2,7 +2,6 @@ package io.quorate.server.console;
 
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.LockHolder;
@@ -17,6 +16,7 @@ import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.queue.QueueSizes;
 import io.quorate.recipes.queue.ReadyItem;
 import io.quorate.recipes.queue.internal.QueueZnodes;
@@ -202,7 +202,7 @@ record Recipes(ReadableTree tree, Journal journal) {
     String name = path.substring(slash + 1);
     return LockQueue.isEntry(name)
         || RequestNames.isAlias(name)
-        || Mirror.of(path) == Mirror.ROLLOUTS
+        || Topics.ROLLOUTS.has(path)
         || QueueZnodes.isTraffic(tree, path);
   }
 
@@ -326,7 +326,7 @@ record Recipes(ReadableTree tree, Journal journal) {
                         it.drainDelay().toMillis()))
             .sorted(Comparator.comparing(Caller::name))
             .toList();
-    int reports = tree.childCount(Mirror.CALLERS.folder(path));
+    int reports = tree.childCount(Topics.CALLERS.folder(path));
     return new Service(
         path,
         service.isComplete() ? all.list().size() + service.unreadable() : tree.childCount(path),

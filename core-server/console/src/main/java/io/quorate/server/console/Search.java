@@ -82,7 +82,7 @@ final class Search {
   }
 
   private void findClients() {
-    for (SessionInfo info : tree.state().sessions().infosAfter(0, Integer.MAX_VALUE)) {
+    for (SessionInfo info : tree.state().sessions().all()) {
       tree.budget().checkTime();
       String name = info.clientName();
       String id = Zxid.format(info.id());

@@ -80,7 +80,7 @@ record Sessions(ReadableTree tree, LocalNode node, ServerSurvey reports) {
     Map<Long, ServerSurvey.Connection> connections = reports.connections();
     List<Session> matching = new ArrayList<>();
     Map<List<String>, Client> clients = new HashMap<>();
-    for (SessionInfo info : tree.state().sessions().infosAfter(0, Integer.MAX_VALUE)) {
+    for (SessionInfo info : tree.state().sessions().all()) {
       tree.budget().checkTime();
       ServerSurvey.Connection connection = connections.get(info.id());
       Session session = session(info, connection);

@@ -1,6 +1,5 @@
 package io.quorate.server.console;
 
-import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
@@ -9,6 +8,7 @@ import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueInspector;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.web.HttpProblem;
 import java.time.Duration;
@@ -86,8 +86,8 @@ final class Summary {
       summary.tallies.put(kind, new Tally(0, 0));
     }
     try {
-      new ConfigFleet(tree).subtreesIn(Mirror.READERS).forEach(summary::checkReaders);
-      new ConfigFleet(tree).subtreesIn(Mirror.ROLLOUTS).forEach(summary::checkRollouts);
+      new ConfigFleet(tree).subtreesIn(Topics.READERS).forEach(summary::checkReaders);
+      new ConfigFleet(tree).subtreesIn(Topics.ROLLOUTS).forEach(summary::checkRollouts);
       summary.gaps.addAll(new RecipeFinder(tree).find(path -> true, summary::check));
     } catch (HttpProblem e) {
       summary.gaps.add("The check ended early, because the tree is too large or too busy.");

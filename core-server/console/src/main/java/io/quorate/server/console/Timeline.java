@@ -9,6 +9,7 @@ import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.Placeholder;
 import io.quorate.recipes.internal.lock.QueueEntry;
+import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.lock.RequestType;
 import io.quorate.server.audit.Actor;
 import io.quorate.server.audit.Journal;
@@ -141,7 +142,7 @@ final class Timeline {
 
   private boolean belongsToALock(String path, Predicate<String> wanted) {
     String name = ZnodePath.name(path);
-    if (name.equals(ZnodePath.UNSAFE_BREAK_NAME) && path.lastIndexOf('/') > 0) {
+    if (name.equals(RequestNames.UNSAFE_BREAK) && path.lastIndexOf('/') > 0) {
       return wanted.test(ZnodePath.parent(path));
     }
     QueueEntry request = QueueEntry.parse(name);
@@ -307,10 +308,10 @@ final class Timeline {
       boolean isDeletion = change.type() == WatchEvent.Type.NODE_DELETED;
       boolean isCreation = change.type() == WatchEvent.Type.NODE_CREATED;
       String name = ZnodePath.name(entry.path());
-      if (isCreation && name.startsWith(ZnodePath.BROKEN_LOCK_PREFIX)) {
+      if (isCreation && name.startsWith(RequestNames.BROKEN_PREFIX)) {
         marker = entry;
       } else if (isDeletion && marker != null && marker.zxid() == entry.zxid()) {
-        addBreak(marker, ZnodePath.name(marker.path()).equals(ZnodePath.UNSAFE_BREAK_NAME));
+        addBreak(marker, ZnodePath.name(marker.path()).equals(RequestNames.UNSAFE_BREAK));
         marker = null;
       }
       QueueEntry request = QueueEntry.parse(name);

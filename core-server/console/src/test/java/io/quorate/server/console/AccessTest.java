@@ -4,17 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
+import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
 import io.quorate.data.CreateMode;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.Credential;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.access.AclText;
 import io.quorate.server.faults.CapturedLog;
 import io.quorate.server.security.Users;
@@ -355,20 +357,25 @@ class AccessTest extends ConsoleFixture {
   }
 
   @Test
-  void mirrors_areAsProtectedAsTheirSubject() throws Exception {
+  void attachments_areAsProtectedAsTheirSubject() throws Exception {
     startWithUsers();
     QuorateClient admin = admin();
     admin.create("/vault", null, acl(CreateMode.PERSISTENT, "user:otto:r"));
-    for (Mirror mirror : List.of(Mirror.READERS, Mirror.CANDIDATES, Mirror.ROLLOUTS)) {
-      String entry = mirror.entry("/vault", "x");
-      admin.create(entry, bytes("hunter2"), CreateMode.EPHEMERAL);
+    for (Attachments topic : List.of(Topics.READERS, Topics.CANDIDATES, Topics.ROLLOUTS)) {
+      String entry = topic.entry("/vault", "x");
+      Op create = Op.create(entry, bytes("hunter2"), CreateMode.EPHEMERAL);
+      admin.multi(
+          topic.equals(Topics.CANDIDATES)
+              ? List.of(create)
+              : List.of(Op.label(entry, "note", ""), create));
 
       signIn("vera", "secret");
       assertThat(request("znode?path=" + entry, null).status()).isEqualTo(403);
       assertThat(get("changes").toString()).doesNotContain("vault");
       signIn("otto", "secret");
-      assertThat(get("znode?path=" + entry).at("/value/text").asText()).isEqualTo("hunter2");
-      assertThat(get("changes").toString().contains(entry)).isEqualTo(mirror == Mirror.ROLLOUTS);
+      assertThat(get("znode?path=" + entry).at("/value/text").asText()).endsWith("\nhunter2");
+      assertThat(get("changes").toString().contains(entry))
+          .isEqualTo(topic.equals(Topics.ROLLOUTS));
     }
   }
 

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides whether a caller may access a znode.
+ * Decides whether a client may access a znode.
  *
  * <p>An identity of the scheme {@code super} has all permissions. Otherwise an entry of the access
  * control list must grant the permission and match an identity. {@code world} matches everybody,
@@ -71,7 +71,7 @@ public final class Access {
     return allows(acl, Acl.ALL & ~Acl.READ, List.of());
   }
 
-  /** The list as a caller without ADMIN sees it. */
+  /** The list as a client without ADMIN sees it. */
   public static List<Acl> masked(List<Acl> acl) {
     return acl.stream()
         .map(entry -> new Acl(entry.permissions(), entry.identity().masked()))

@@ -24,7 +24,7 @@ public final class AclRules {
   private AclRules() {}
 
   /**
-   * Returns the list to store for a given one: without duplicates, and with the caller's
+   * Returns the list to store for a given one: without duplicates, and with the client's
    * authenticated identities in place of {@code auth}.
    *
    * @return null if the list is empty, larger than {@link #BYTES_MAX}, or has an entry whose scheme

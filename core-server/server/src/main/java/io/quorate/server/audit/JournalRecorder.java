@@ -2,8 +2,8 @@ package io.quorate.server.audit;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ErrorCode;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.data.internal.WriteOp;
@@ -23,8 +23,8 @@ import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.ApplyResult;
-import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.Requester;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.threads.FailureLogger;
@@ -181,7 +181,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     }
     if (command instanceof Command.Write write) {
       if (result.answerZxid() == zxid) { // otherwise the client has repeated it
-        recordBreak(source, write.op().ops(), result);
+
         recordWrite(source, write.op().ops(), result);
       }
     } else if (command instanceof Command.RefusedWrite refused) {
@@ -200,47 +200,11 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       return write.sessionId();
     } else if (command instanceof Command.RefusedWrite refused) {
       return refused.sessionId();
-    } else if (command instanceof Command.CloseSession close) {
-      return close.sessionId();
     }
-    return command instanceof Command.ExpireSession expire ? expire.sessionId() : 0;
+    return command instanceof Command.EndOfSession end ? end.sessionId() : 0;
   }
 
-  /** Gives the break of a lock a line of its own, before those of its operations. */
-  private void recordBreak(Source source, List<WriteOp> ops, ApplyResult result) {
-    // The name alone proves nothing, because every waiter may create znodes in a lock.
-    if (!source.isAudited()
-        || ops.size() < 3
-        || !(ops.get(0) instanceof WriteOp.CheckCzxid first)
-        || !(ops.get(1) instanceof WriteOp.Delete removal)
-        || !removal.path().equals(first.path())) {
-      return;
-    }
-    for (WriteOp op : ops) {
-      String path = op.path();
-      if (op instanceof WriteOp.Create
-          && path.startsWith(ZnodePath.BROKEN_LOCK_PREFIX, path.lastIndexOf('/') + 1)
-          && ZnodePath.isValid(path)
-          && ZnodePath.isValid(first.path())
-          && !first.path().equals(ZnodePath.ROOT)
-          && ZnodePath.parent(first.path()).equals(ZnodePath.parent(path))) {
-        String detail =
-            ZnodePath.name(path).equals(ZnodePath.UNSAFE_BREAK_NAME) ? "unsafe" : "safe";
-        detail += ", %s with token %d".formatted(first.path(), first.expectedCzxid());
-        record(
-            source,
-            "break",
-            ZnodePath.parent(path),
-            List.of(),
-            name(result.answer()),
-            detail,
-            null);
-        return;
-      }
-    }
-  }
-
-  /** A busy lock sends hundreds of equal checks in a row, only to use up zxids for its tokens. */
+  /** Whether a write repeats a lone check of the same second. Such checks can flood the log. */
   private boolean repeatsCheck(Source source, List<WriteOp> ops) {
     if (!config.reads() || ops.size() != 1 || !(ops.get(0) instanceof WriteOp.CheckVersion check)) {
       return false;
@@ -281,7 +245,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       }
       isParent = applied.createsParent();
       JournalEntry.Change change = null;
-      if (hasConsole) {
+      if (hasConsole && isShown(applied.path(), ops.get(0))) {
         List<Acl> readers = applied.acl();
         if (readers != Acl.OPEN) {
           readersByAcl = readersByAcl == null ? new IdentityHashMap<>(1) : readersByAcl;
@@ -304,6 +268,21 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     recordReadsBefore(null, rest, source);
   }
 
+  /**
+   * Whether the console shows a change. Attachments would displace all other changes, and no purge
+   * could erase them. So it shows only rules, and an attachment that a writer names in a label.
+   *
+   * @param first the first operation of the transaction; null if no client has sent one
+   */
+  private static boolean isShown(String path, @Nullable WriteOp first) {
+    Attachments.Permission needed = Attachments.Permission.of(path);
+    boolean isLabelled = first instanceof WriteOp.Label && first.path().equals(path);
+    return !Attachments.contains(path)
+        || (Attachments.isEntry(path)
+            && (needed == Attachments.Permission.ADMIN
+                || (needed == Attachments.Permission.WRITE && isLabelled)));
+  }
+
   /** The reads and checks of a transaction have no changes, but keep their places in the log. */
   private void recordReadsBefore(@Nullable WriteOp end, Iterator<WriteOp> rest, Source source) {
     while (rest.hasNext()) {
@@ -319,8 +298,10 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     boolean reads = op instanceof WriteOp.Read || op.kind().permission() == Acl.READ;
     if (!reads || config.reads()) {
       String detail = "";
-      if (op instanceof WriteOp.Release release) {
-        detail = release.forced() ? "forced" : release.restores() >= 0 ? "rollback" : "";
+      if (op instanceof WriteOp.Label label) {
+        detail = label.name() + (label.text().isBlank() ? "" : ": " + label.text().strip());
+      } else if (op instanceof WriteOp.SetHistory set) {
+        detail = set.isOn() ? "on" : "off";
       }
       record(source, op.title(), op.path(), op.acl(), result, detail, null);
     }
@@ -350,7 +331,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     for (AppliedChange change : result.changes()) {
       if (change.type() == WatchEvent.Type.NODE_DELETED) {
         JournalEntry.Change deletion =
-            hasConsole
+            hasConsole && isShown(change.path(), null)
                 ? new JournalEntry.Change(change.type(), change.acl(), null, NO_DATA, false)
                 : null;
         record(source, "delete", change.path(), List.of(), OK, why, deletion);
@@ -404,33 +385,35 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   // ---- from the clients of this server
 
   @Override
-  public void connected(Caller caller) {
-    recordLocal(caller, "connect", "", OK, "");
+  public void connected(Requester requester) {
+    recordLocal(requester, "connect", "", OK, "");
   }
 
   @Override
-  public void answered(Caller caller, ClientMessage request, OpResult result, long arrivedNanos) {
+  public void answered(
+      Requester requester, ClientMessage request, OpResult result, long arrivedNanos) {
     if (request instanceof ClientMessage.Auth) {
-      recordLocal(caller, "login", "", name(result), "");
+      recordLocal(requester, "login", "", name(result), "");
     } else if (!config.reads()) {
       return;
     } else if (request instanceof ClientMessage.Read read) {
-      recordLocal(caller, read.op().title(), read.op().path(), name(result), "");
+      recordLocal(requester, read.op().title(), read.op().path(), name(result), "");
     } else if (request instanceof ClientMessage.AddWatch add) {
-      recordLocal(caller, "addWatch", add.path(), name(result), "");
+      recordLocal(requester, "addWatch", add.path(), name(result), "");
     } else if (request instanceof ClientMessage.ResumeWatches resume) {
       resume
           .watches()
-          .forEach(watch -> recordLocal(caller, "addWatch", watch.path(), name(result), "resumed"));
+          .forEach(
+              watch -> recordLocal(requester, "addWatch", watch.path(), name(result), "resumed"));
     }
   }
 
   @Override
-  public void refused(Caller caller, ErrorCode code, String reason, String remoteAddress) {
+  public void refused(Requester requester, ErrorCode code, String reason, String remoteAddress) {
     if (code == ErrorCode.AUTH_FAILED
         || code == ErrorCode.NO_AUTH
         || code == ErrorCode.SESSION_SECRET_MISMATCH) {
-      recordLocal(caller, "connect", "", name(code), reason);
+      recordLocal(requester, "connect", "", name(code), reason);
     }
   }
 
@@ -452,25 +435,25 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private void recordOrLogFailure(
       List<Identity> client, String operation, String result, String detail) {
     if (!failureLogger.run(
-        () -> recordLocal(new Caller(0, client), operation, "", result, detail))) {
+        () -> recordLocal(new Requester(0, client), operation, "", result, detail))) {
       failureLogger.run(this::missedEvent);
     }
   }
 
   private void recordLocal(
-      Caller caller, String operation, String path, String result, String detail) {
+      Requester requester, String operation, String path, String result, String detail) {
     if (file == null) {
       return;
     }
-    boolean isStranger = auth.lacksIdentity(caller.identities());
+    boolean isStranger = auth.lacksIdentity(requester.identities());
     if (!isStranger || strangerLimit.permits(clock.monotonicNanos())) {
       String text = isStranger ? (detail + strangerLimit.suppressed()).strip() : detail;
       // Logins are never excluded, because a failed one can claim an excluded identity.
       Source source =
           new Source(
-              Actor.of(caller.sessionId(), "", caller.identities()),
+              Actor.of(requester.sessionId(), "", requester.identities()),
               new Position(clock.wallMillis(), lastAudited.zxid()),
-              operation.equals("login") || !isExcluded(caller.identities()));
+              operation.equals("login") || !isExcluded(requester.identities()));
       record(source, operation, path, List.of(), result, text, null);
     }
   }
@@ -489,13 +472,8 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       String result,
       String detail,
       JournalEntry.@Nullable Change change) {
-    boolean isAudited = source.isAudited() && includes(Mirror.subjectOf(path));
-    // Reports would displace all other changes, and no purge could erase a candidate.
-    Mirror mirror = Mirror.of(path);
-    boolean isShown =
-        !Mirror.contains(path)
-            || (Mirror.isEntry(path) && (mirror == Mirror.ROLLOUTS || mirror == Mirror.POLICIES));
-    if (isAudited || (isShown && change != null)) {
+    boolean isAudited = source.isAudited() && includes(Attachments.subjectOf(path));
+    if (isAudited || change != null) {
       Position at = source.position();
       journal.add(
           new JournalEntry(
@@ -507,7 +485,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
               acl,
               result,
               detail,
-              isShown ? change : null),
+              change),
           isAudited);
     }
   }

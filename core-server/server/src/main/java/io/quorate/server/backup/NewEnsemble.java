@@ -92,7 +92,7 @@ public final class NewEnsemble {
   public static void begin(StateMachine state, long epoch) {
     long zxid = Zxid.of(epoch, 0);
     state.advance(zxid, state.logTimeMillis());
-    for (SessionInfo session : state.sessions()) {
+    for (SessionInfo session : state.sessions().all()) {
       state.apply(
           ++zxid,
           state.logTimeMillis(),

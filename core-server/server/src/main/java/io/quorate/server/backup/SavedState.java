@@ -307,6 +307,6 @@ public final class SavedState {
   @Override
   public String toString() {
     return "state at %s, digest %016x, %d znodes, %d sessions"
-        .formatted(position(), state.digest(), state.znodeCount(), state.sessionCount());
+        .formatted(position(), state.digest(), state.znodeCount(), state.sessions().count());
   }
 }

@@ -44,7 +44,7 @@ public final class StateDiff {
         lines.accept("~ history of releases");
       }
       TreeSet<Long> ids = new TreeSet<>();
-      Stream.concat(a.sessions().stream(), b.sessions().stream())
+      Stream.concat(a.sessions().all().stream(), b.sessions().all().stream())
           .forEach(each -> ids.add(each.id()));
       for (long id : ids) {
         compareSession(id, image(viewA, id), image(viewB, id), lines);

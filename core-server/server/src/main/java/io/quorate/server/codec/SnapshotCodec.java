@@ -25,7 +25,7 @@ import java.util.NoSuchElementException;
  *              last number, confirmed up to: long each, number of answers int
  *   ANSWER 4   zxid long, and a result as in {@code OperationFormat}
  *   END 5      nothing
- *   HISTORY 6  a znode of the history of releases, as in {@link TreeBuilder}
+ *   HISTORY 6  a znode of the history, as in {@link TreeBuilder}
  *
  *   snapshot: HEADER, ZNODE... (depth-first, names in order), HISTORY... (likewise),
  *             (SESSION, ANSWER...)... (by id), END

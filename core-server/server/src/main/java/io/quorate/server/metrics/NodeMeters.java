@@ -14,8 +14,8 @@ import io.quorate.server.replication.PeerStatus;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.statemachine.ApplyResult;
-import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.Requester;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
 import java.lang.management.ManagementFactory;
@@ -423,7 +423,8 @@ public final class NodeMeters implements NodeObserver {
   }
 
   @Override
-  public void answered(Caller caller, ClientMessage request, OpResult result, long arrivedNanos) {
+  public void answered(
+      Requester caller, ClientMessage request, OpResult result, long arrivedNanos) {
     requests.answered(request, result, arrivedNanos);
   }
 
@@ -438,7 +439,7 @@ public final class NodeMeters implements NodeObserver {
   }
 
   @Override
-  public void refused(Caller caller, ErrorCode code, String reason, String remoteAddress) {
+  public void refused(Requester caller, ErrorCode code, String reason, String remoteAddress) {
     refusals(code).increment();
   }
 }

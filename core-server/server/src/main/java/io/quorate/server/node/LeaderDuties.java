@@ -73,7 +73,7 @@ final class LeaderDuties {
   void stateLoaded() {
     leases.clear();
     if (leading && !applied.isLoading()) {
-      for (SessionInfo session : applied.machine().sessions()) {
+      for (SessionInfo session : applied.machine().sessions().all()) {
         touch(session);
       }
     }

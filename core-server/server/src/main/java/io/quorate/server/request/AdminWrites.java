@@ -5,7 +5,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.ServerList;
-import io.quorate.server.statemachine.Caller;
+import io.quorate.server.statemachine.Requester;
 import io.quorate.server.tree.SystemPaths;
 import java.util.List;
 
@@ -58,7 +58,7 @@ final class AdminWrites {
 
   private static boolean setsQuotaAsOperator(List<Identity> identities, WriteOp op) {
     byte[] data = op.data();
-    return identities.contains(Caller.OPERATOR)
+    return identities.contains(Requester.OPERATOR)
         && op.path().startsWith(QUOTAS)
         && (data == null || data.length <= QUOTA_BYTES_MAX);
   }

@@ -5,7 +5,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.Secret;
 import io.quorate.server.config.UserRole;
-import io.quorate.server.statemachine.Caller;
+import io.quorate.server.statemachine.Requester;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,7 +67,7 @@ final class Authenticator {
     if (role == UserRole.ADMIN || proven.stream().anyMatch(this::isSuperDigest)) {
       after.add(SUPER);
     } else if (role == UserRole.OPERATOR) {
-      after.add(Caller.OPERATOR);
+      after.add(Requester.OPERATOR);
     }
     if (after.stream().mapToInt(identity -> identity.text().length()).sum() <= IDENTITY_CHARS_MAX) {
       connection.setIdentities(List.copyOf(after));

@@ -5,8 +5,8 @@ import io.quorate.data.internal.ErrorCode;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
-import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.Requester;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
@@ -211,8 +211,8 @@ final class ClientState {
   }
 
   /** Returns the session, if there is one, and the present identities. */
-  Caller caller() {
-    return new Caller(sessionId, identities);
+  Requester caller() {
+    return new Requester(sessionId, identities);
   }
 
   void setIdentities(List<Identity> proven) {

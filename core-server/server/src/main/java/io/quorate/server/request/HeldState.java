@@ -3,7 +3,7 @@ package io.quorate.server.request;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
-import io.quorate.server.statemachine.Caller;
+import io.quorate.server.statemachine.Requester;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ final class HeldState {
   private @Nullable StateView view;
 
   /** Begins a series or continues it. All reads fail after the series has retained too much. */
-  OpResult read(StateMachine state, ReadOp op, Caller caller) {
+  OpResult read(StateMachine state, ReadOp op, Requester caller) {
     if (!hasBegun) {
       hasBegun = true;
       view = state.view();

@@ -3,7 +3,7 @@ package io.quorate.server.request;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
-import io.quorate.server.statemachine.Caller;
+import io.quorate.server.statemachine.Requester;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class Listing {
    *     shows the present children
    * @param caller must have the permission when the listing begins
    */
-  OpResult page(StateMachine state, ReadOp.Children op, Caller caller) {
+  OpResult page(StateMachine state, ReadOp.Children op, Requester caller) {
     StateView begun = view;
     boolean goesOn = !op.afterName().isEmpty() && op.path().equals(path);
     boolean hasLostView = goesOn && revoked;

@@ -12,7 +12,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.members.MembersZnode;
 import io.quorate.server.serving.AppliedState;
-import io.quorate.server.statemachine.Caller;
+import io.quorate.server.statemachine.Requester;
 import io.quorate.server.status.Shortage;
 import io.quorate.server.watch.WatchRegistry;
 import java.util.List;
@@ -165,7 +165,7 @@ final class ReadPath {
     if (!connection.client().isListening()) {
       return OpResult.Failure.of(ErrorCode.CLOSING); // nobody would get the copy of the data
     }
-    Caller caller = new Caller(connection.sessionId(), identities);
+    Requester caller = new Requester(connection.sessionId(), identities);
     OpResult found = find(connection, read.op(), caller);
     OpResult result = membersZnode.shown(connection.client().speaksZooKeeper(), read.op(), found);
     WatchKind kind = read.watchId() == 0 ? null : WatchKind.setBy(read.op(), result);
@@ -174,7 +174,7 @@ final class ReadPath {
         : leave(connection, read.watchId(), read.op().path(), kind, result);
   }
 
-  private OpResult find(ClientState connection, ReadOp op, Caller caller) {
+  private OpResult find(ClientState connection, ReadOp op, Requester caller) {
     if (connection.client().readsOneState()) {
       connection.endListing();
       return connection.heldState().read(applied.machine(), op, caller);

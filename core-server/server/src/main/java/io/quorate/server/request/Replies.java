@@ -5,8 +5,8 @@ import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.serving.AppliedState;
 import io.quorate.server.statemachine.ApplyResult;
-import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.Requester;
 import io.quorate.server.status.Observers;
 import io.quorate.server.watch.ChangeHistory;
 import org.jspecify.annotations.Nullable;
@@ -215,7 +215,7 @@ public final class Replies {
     connections.send(connection, answer);
     connection.traffic().countReply(arrivedNanos, clock.monotonicNanos(), answer.zxid());
     identityLimits.chargeReply(connection.client(), answer.result());
-    Caller caller = connection.caller();
+    Requester caller = connection.caller();
     observers.forEach(each -> each.answered(caller, request, answer.result(), arrivedNanos));
   }
 

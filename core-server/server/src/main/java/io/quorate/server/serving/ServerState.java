@@ -299,7 +299,7 @@ public final class ServerState {
             serves() && keepsUp() && !leaving,
             shown == null ? 0 : shown.appliedZxid(),
             shown == null ? 0 : applied.digest(),
-            shown == null ? 0 : shown.sessionCount(),
+            shown == null ? 0 : shown.sessions().count(),
             connections,
             watches,
             shown == null ? 0 : shown.znodeCount(),

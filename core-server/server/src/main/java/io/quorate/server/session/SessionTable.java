@@ -147,8 +147,8 @@ public final class SessionTable extends SessionsView {
    * half times the total, or the total and 1 KiB per session, and one answer.
    *
    * @param answerBytesMax maximum size of the answer to the write
-   * @return the stored answer if the write was applied before. Otherwise null; then the caller must
-   *     apply it and call {@link #settle}
+   * @return the stored answer if the write was applied before. Otherwise null; then the state
+   *     machine must apply it and call {@link #settle}
    */
   public byte @Nullable [] admit(
       long id, long attachZxid, long number, long confirmedUpTo, long answerBytesMax) {

@@ -66,4 +66,9 @@ public class SessionsView {
     Cursor<Session> cursor = pages.after(root, SessionPages.key(id), 0, Long.BYTES);
     return cursor.hasNext() ? cursor.next().image() : null;
   }
+
+  /** Returns all sessions in the order of their ids. */
+  public final List<SessionInfo> all() {
+    return infosAfter(0, Integer.MAX_VALUE);
+  }
 }

@@ -2,8 +2,8 @@ package io.quorate.server.statemachine;
 
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ErrorCode;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WatchEvent;
@@ -50,10 +50,10 @@ final class ApplyContext {
   private final QuotaIndex quotas;
   private final HistoryStore history;
   private final HistoryRecorder recorder;
-  private final Policies policies = new Policies(this);
+  private final Rooms rooms;
   private final long zxid;
   private final long timeMillis;
-  private final Caller caller;
+  private final Requester requester;
   private final List<AppliedChange> changes = new ArrayList<>(2);
   private int oldBytesLeft = OLD_BYTES_MAX;
 
@@ -77,23 +77,18 @@ final class ApplyContext {
 
   private ZnodeTree.@Nullable Savepoint savepoint;
 
-  ApplyContext(
-      ZnodeTree tree,
-      SessionTable sessions,
-      LifetimeIndex lifetimes,
-      QuotaIndex quotas,
-      HistoryStore history,
-      long zxid,
-      long timeMillis,
-      Caller caller) {
-    this.tree = tree;
-    this.sessions = sessions;
-    this.lifetimes = lifetimes;
-    this.quotas = quotas;
+  private WriteOp.@Nullable Label label;
+
+  ApplyContext(StateMachine state, long zxid, long timeMillis, Requester requester) {
+    tree = state.tree;
+    sessions = state.sessions;
+    lifetimes = state.lifetimes;
+    quotas = state.quotas;
+    rooms = state.rooms;
+    history = state.history;
     this.zxid = zxid;
     this.timeMillis = timeMillis;
-    this.caller = caller;
-    this.history = history;
+    this.requester = requester;
     recorder = new HistoryRecorder(this, history);
   }
 
@@ -101,16 +96,27 @@ final class ApplyContext {
     return recorder;
   }
 
-  Policies policies() {
-    return policies;
+  Rooms rooms() {
+    return rooms;
+  }
+
+  OpResult setLabel(WriteOp.Label op) {
+    Refusal.unless(label == null && changes.isEmpty() && op.isValid(), ErrorCode.BAD_ARGUMENTS);
+    label = op;
+    return new OpResult.Checked();
+  }
+
+  /** Returns the label that applies to a write; null if there is none. */
+  WriteOp.@Nullable Label labelOf(String path) {
+    return label != null && ZnodePath.isInSubtree(path, label.path()) ? label : null;
   }
 
   TreeView tree() {
     return tree;
   }
 
-  Caller caller() {
-    return caller;
+  Requester requester() {
+    return requester;
   }
 
   /** Log time of the entry. */
@@ -144,7 +150,8 @@ final class ApplyContext {
   }
 
   OpResult read(ReadOp op) {
-    return Reads.answer(tree, sessions, sessions.ephemerals(), op, caller, this::may);
+    return Reads.answer(
+        tree, history.tree, sessions, sessions.ephemerals(), op, requester, this::may);
   }
 
   // --- checks ------------------------------------------------------------------------------------
@@ -158,11 +165,11 @@ final class ApplyContext {
     return found;
   }
 
-  /** As above, and requires that the caller has the permission that the operation needs there. */
+  /** As above, and requires that the client has the permission that the operation needs there. */
   FoundZnode require(String path, WriteOp op) {
     FoundZnode found = require(path);
-    if (Mirror.contains(path)) {
-      Mirrors.requirePermission(this, op, found);
+    if (Attachments.contains(path)) {
+      AttachmentRules.requirePermission(this, op, found);
       return found;
     }
     Refusal.unless(may(op.kind().permission(), found.acl()), ErrorCode.NO_AUTH);
@@ -172,10 +179,10 @@ final class ApplyContext {
     return found;
   }
 
-  /** Whether the caller has a permission. A multi checks each list only once. */
+  /** Whether the client has a permission. A multi checks each list only once. */
   boolean may(int permission, List<Acl> acl) {
     if (savepoint == null || !(acl instanceof PackedAcl packed)) {
-      return caller.may(permission, acl);
+      return requester.may(permission, acl);
     }
     return known(packed)
         .allows()
@@ -183,14 +190,14 @@ final class ApplyContext {
             permission,
             wanted -> {
               work += WriteCost.ofAcl(packed.bytes());
-              return caller.may(wanted, packed);
+              return requester.may(wanted, packed);
             });
   }
 
   /** Refuses the operation if the growth at a path would exceed the limit of a subtree. */
   void requireQuota(String path, int moreZnodes, long moreBytes) {
     if (!quotas.isEmpty()) {
-      quotas.check(tree, path, moreZnodes, moreBytes, caller.isLimited(), warnings);
+      quotas.check(tree, path, moreZnodes, moreBytes, requester.isLimited(), warnings);
     }
   }
 
@@ -200,21 +207,23 @@ final class ApplyContext {
   }
 
   /**
-   * Whether the caller may give this data to a znode, as far as it holds the limits of a subtree.
+   * Whether the client may give this data to a znode, as far as it holds the limits of a subtree.
    *
    * <p>That takes ADMIN on the root of the subtree, or on the nearest znode above it. A hard limit
-   * binds all other clients too, so the subtree must exist and the caller must {@linkplain
-   * #administersAll administer all of it}. It takes an operator for {@code /}, and for a znode
-   * right below it on which everybody has ADMIN, because later applications will share these.
+   * binds all other clients too, so the subtree must exist and the client must {@linkplain
+   * #mayBelow administer all of it}. It takes an operator for {@code /}, and for a znode right
+   * below it on which everybody has ADMIN, because later applications will share these.
    *
-   * <p>Every caller may remove the limits of a subtree that no longer exists. Otherwise a client
+   * <p>Every client may remove the limits of a subtree that no longer exists. Otherwise a client
    * that deletes its subtree first could not remove its own limits.
    *
    * @param data null if the limits are removed
    */
   boolean mayLimit(String path, byte @Nullable [] data) {
     String subtree = QuotaIndex.limitedBy(path);
-    if (subtree == null || !caller.isLimited() || caller.identities().contains(Caller.OPERATOR)) {
+    if (subtree == null
+        || !requester.isLimited()
+        || requester.identities().contains(Requester.OPERATOR)) {
       return true;
     }
     String root = tree.nearest(subtree);
@@ -228,21 +237,23 @@ final class ApplyContext {
             || (root.lastIndexOf('/') == 0 && Access.allows(acl, Acl.ADMIN, List.of()));
     boolean becomesHard = QuotaLimits.parse(data).isHard();
     if (isShared && (becomesHard || quotas.isHard(subtree))) {
-      return caller.may(Acl.ADMIN, List.of());
+      return requester.may(Acl.ADMIN, List.of());
     }
-    return caller.may(Acl.ADMIN, acl)
+    return requester.may(Acl.ADMIN, acl)
         && (!becomesHard
-            || (root.equals(subtree) ? administersAll(subtree) : caller.may(Acl.ADMIN, List.of())));
+            || (root.equals(subtree)
+                ? mayBelow(Acl.ADMIN, subtree)
+                : requester.may(Acl.ADMIN, List.of())));
   }
 
   /**
-   * Whether the caller has ADMIN on each znode below a path. A rule for a subtree needs that, or
-   * the owner of an open ancestor could stop the owner of a protected znode. The check gives up in
-   * a large subtree, which then needs an admin.
+   * Whether the client has a permission on each znode below a path. A rule for a subtree needs
+   * that, or the owner of an open ancestor could stop the owner of a closed znode. The check gives
+   * up in a large subtree, which then needs an admin.
    */
-  boolean administersAll(String path) {
+  boolean mayBelow(int permission, String path) {
     FoundZnode top = tree.at(path);
-    if (top == null || caller.may(Acl.ADMIN, List.of())) {
+    if (top == null || requester.may(Acl.ADMIN, List.of())) {
       return true;
     }
     long workMax = work + WriteCost.WALK_WORK_MAX;
@@ -254,7 +265,7 @@ final class ApplyContext {
       }
       FoundZnode next = levels.element().next();
       work += WriteCost.ofVisit(next.pathBytes(), bytes(next.acl()));
-      if (work > workMax || !caller.may(Acl.ADMIN, next.acl())) {
+      if (work > workMax || !requester.may(permission, next.acl())) {
         return false;
       }
       if (next.childCount() > 0) {
@@ -266,39 +277,28 @@ final class ApplyContext {
 
   // --- changes -----------------------------------------------------------------------------------
 
-  /**
-   * Returns the stat of the new znode.
-   *
-   * @param cause the client's operation, which differs from {@code op} for a missing parent
-   */
-  ZnodeStat create(
-      WriteOp.Create op,
-      WriteOp cause,
-      String path,
-      String parent,
-      FoundZnode parentFound,
-      ZnodeTerms terms) {
-    long owner = op.mode().isEphemeral() ? caller.sessionId() : 0;
-    return create(cause, path, op.data(), owner, parent, parentFound, terms);
-  }
-
   /** Creates a znode that no client has asked for. Its parent must exist. */
   void createUnasked(String path, byte @Nullable [] data, ZnodeTerms terms) {
-    String parent = ZnodePath.parent(path);
-    create(null, path, data, 0, parent, existing(parent), terms);
+    create(null, path, data, false, existing(ZnodePath.parent(path)), terms);
   }
 
-  private ZnodeStat create(
+  /**
+   * Creates a znode, and returns its stat.
+   *
+   * @param cause the client's operation, which can also create missing parents; null for none
+   */
+  ZnodeStat create(
       @Nullable WriteOp cause,
       String path,
       byte @Nullable [] data,
-      long owner,
-      String parent,
+      boolean isEphemeral,
       FoundZnode parentFound,
       ZnodeTerms terms) {
-    if (owner == 0) {
-      recorder.changing(path, null, false);
+    long owner = isEphemeral ? requester.sessionId() : 0;
+    if (owner == 0 && cause != null) {
+      recorder.creating(path, data == null);
     }
+    String parent = ZnodePath.parent(path);
     List<Acl> parentAcl = aclOfEvent(parent, parentFound.acl());
     leaveLifetimes(parent, parentFound);
     ZnodeTerms packed = packed(terms);
@@ -312,6 +312,7 @@ final class ApplyContext {
       enterLifetimes(path, existing(path), null);
     }
     updateQuota(path);
+    charge(path, 1);
     changes.add(
         new AppliedChange(
             WatchEvent.Type.NODE_CREATED, path, zxid, acl, cause, cause == null ? null : NO_DATA));
@@ -333,16 +334,17 @@ final class ApplyContext {
     Invariant.check(!SystemPaths.isBuiltIn(path), "a built-in znode can't be deleted");
     String parent = ZnodePath.parent(path);
     List<Acl> acl = found.acl(); // keeps the record alive, but needs no new memory
-    // Every client that could read a candidate must hear of its end.
-    if (Mirror.contains(path) && !(Mirror.of(path) == Mirror.CANDIDATES && Mirror.isEntry(path))) {
+    // Every client that could read an attachment must hear of its end.
+    if (Attachments.contains(path) && !AttachmentRules.keepsAcl(path, found.owner() != 0)) {
       acl = aclOfEvent(path, acl);
     }
-    ByteBuffer oldData = op == null ? null : oldData(found);
+    ByteBuffer oldData = op == null ? null : oldData(path, found);
     long owner = found.owner();
     if (owner == 0) {
       recorder.changing(path, found, true);
     }
     leaveLifetimes(path, found);
+    charge(path, -1);
     FoundZnode parentFound = tree.delete(found, zxid);
     if (owner != 0) {
       sessions.ephemerals().remove(owner, path);
@@ -353,33 +355,35 @@ final class ApplyContext {
     List<Acl> parentAcl = aclOfEvent(parent, parentFound.acl());
     changes.add(new AppliedChange(WatchEvent.Type.NODE_DELETED, path, zxid, acl, op, oldData));
     childrenChanged(parent, parentAcl, path);
-    if (parentFound.childCount() == 0 && Mirror.contains(parent)) {
-      work += WriteCost.ofMirrorFolder(parent);
+    if (parentFound.childCount() == 0 && Attachments.contains(parent)) {
+      work += WriteCost.ofAttachmentFolder(parent);
       deleteExpired(parent);
     }
   }
 
   private void childrenChanged(String parent, List<Acl> acl, String child) {
-    if (!child.equals(Mirror.AREA)) {
+    if (!child.equals(Attachments.AREA)) {
       changes.add(new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, acl));
     }
   }
 
   private List<Acl> aclOfEvent(String path, List<Acl> own) {
-    return list(Mirror.contains(path) ? Mirrors.aclOf(tree, path) : own);
+    return list(Attachments.contains(path) ? AttachmentRules.aclOf(tree, path) : own);
   }
 
   /** Returns the stat after the change. */
-  ZnodeStat setData(WriteOp.SetData op, int dataVersion, FoundZnode found) {
+  ZnodeStat setData(WriteOp op, byte @Nullable [] data, int dataVersion, FoundZnode found) {
     String path = op.path();
     List<Acl> acl = aclOfEvent(path, found.acl());
-    ByteBuffer oldData = oldData(found);
+    ByteBuffer oldData = oldData(path, found);
     if (found.owner() == 0) {
       recorder.changing(path, found, false);
     }
     work += bytes(acl);
     LifetimeIndex.Entry former = leaveLifetimes(path, found);
-    ZnodeStat stat = tree.setData(found, op.data(), dataVersion, zxid, timeMillis);
+    charge(path, -1);
+    ZnodeStat stat = tree.setData(found, data, dataVersion, zxid, timeMillis);
+    charge(path, 1);
     if (former != null) {
       enterLifetimes(path, existing(path), former);
     }
@@ -403,7 +407,7 @@ final class ApplyContext {
   }
 
   /** Records are immutable, so a change can refer to the old data. Its reader makes the copy. */
-  private @Nullable ByteBuffer oldData(FoundZnode znode) {
+  private @Nullable ByteBuffer oldData(String path, FoundZnode znode) {
     int length = znode.stat().dataLength();
     if (length == 0) {
       return NO_DATA;
@@ -412,7 +416,11 @@ final class ApplyContext {
       return null;
     }
     oldBytesLeft -= znode.recordBytes();
-    return znode.dataView();
+    ByteBuffer data = znode.dataView();
+    if (Attachments.contains(path)) {
+      var unused = Attachments.Signed.readAuthor(data); // the new data is also without its author
+    }
+    return data;
   }
 
   /** Packs the list of terms that are about to be stored, and counts the work. */
@@ -425,7 +433,7 @@ final class ApplyContext {
     return terms.withAcl(acl, terms.aversion());
   }
 
-  private static int bytes(List<Acl> acl) {
+  static int bytes(List<Acl> acl) {
     return acl instanceof PackedAcl packed ? packed.bytes() : 0;
   }
 
@@ -482,6 +490,15 @@ final class ApplyContext {
     LifetimeIndex.Entry entry = lifetimes.remove(path, found.dueMillis(), found.isContainer());
     undoWith(() -> lifetimes.add(entry));
     return entry;
+  }
+
+  /** Charges a znode to its author if it is an attachment, or refunds it if {@code times} is -1. */
+  private void charge(String path, int times) {
+    if (Attachments.isEntry(path)) {
+      FoundZnode entry = existing(path); // the record of a leaf never changes
+      rooms.charge(path, entry, times);
+      undoWith(() -> rooms.charge(path, entry, -times));
+    }
   }
 
   /** Follows a change of a znode that may hold the limits of a subtree. */

@@ -2,6 +2,7 @@ package io.quorate.server.statemachine;
 
 import io.quorate.data.Identity;
 import io.quorate.data.internal.ErrorCode;
+import io.quorate.data.internal.WireNumbers;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.base.InvariantViolation;
 import java.util.List;
@@ -45,12 +46,7 @@ public sealed interface Command {
 
     /** Returns the kind with a number; fails if there is none. */
     public static Kind ofWireNumber(int number) {
-      for (Kind kind : ALL) {
-        if (kind.wireNumber == number) {
-          return kind;
-        }
-      }
-      throw new IllegalArgumentException("unknown command kind " + number);
+      return WireNumbers.find(values(), Kind::wireNumber, number, "unknown command kind");
     }
   }
 
@@ -91,13 +87,13 @@ public sealed interface Command {
   }
 
   /** Ends a session at the request of its client, and deletes its ephemeral znodes. */
-  record CloseSession(long sessionId, long attachZxid) implements Command {}
+  record CloseSession(long sessionId, long attachZxid) implements Command, EndOfSession {}
 
   /**
    * Ends a session that was silent for its timeout. Has no effect if the session was attached again
    * after {@code attachZxid}.
    */
-  record ExpireSession(long sessionId, long attachZxid) implements Command {}
+  record ExpireSession(long sessionId, long attachZxid) implements Command, EndOfSession {}
 
   /**
    * A write of a client. {@code ClientMessage.Write} explains the numbers.
@@ -127,22 +123,6 @@ public sealed interface Command {
 
     public Write {
       identities = List.copyOf(identities);
-    }
-
-    /** Creates a write that keeps its answer, obeys quotas and has no memory ceiling. */
-    public Write(
-        long sessionId,
-        long attachZxid,
-        long number,
-        long confirmedUpTo,
-        List<Identity> identities,
-        WriteOp op) {
-      this(sessionId, attachZxid, number, confirmedUpTo, identities, op, true, true, NO_CEILING);
-    }
-
-    /** Creates a write of a connection without identities. */
-    public Write(long sessionId, long attachZxid, long number, long confirmedUpTo, WriteOp op) {
-      this(sessionId, attachZxid, number, confirmedUpTo, List.of(), op);
     }
   }
 
@@ -189,4 +169,11 @@ public sealed interface Command {
    * ever changed.
    */
   record CloseRoot() implements Command {}
+
+  /** A command that ends a session, unless the session has attached again since. */
+  interface EndOfSession {
+    long sessionId();
+
+    long attachZxid();
+  }
 }

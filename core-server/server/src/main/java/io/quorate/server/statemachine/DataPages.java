@@ -2,7 +2,7 @@ package io.quorate.server.statemachine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.ZnodePath;
@@ -30,7 +30,8 @@ final class DataPages {
 
   private DataPages() {}
 
-  static OpResult read(TreeView tree, FoundZnode parent, ReadOp.ChildrenData op, Caller caller) {
+  static OpResult read(
+      TreeView tree, FoundZnode parent, ReadOp.ChildrenData op, Requester requester) {
     List<OpResult.ChildZnodes.Child> page = new ArrayList<>();
     Iterator<FoundZnode> children = parent.childrenAfter(op.afterName());
     long bytes = 0;
@@ -38,19 +39,20 @@ final class DataPages {
       FoundZnode child = children.next();
       String name = child.name();
       String path = ZnodePath.child(op.path(), name);
-      if (path.equals(Mirror.AREA)) {
+      if (path.equals(Attachments.AREA)) {
         continue;
       }
-      if (Mirror.contains(path) && Mirrors.aclOf(tree, path) instanceof PackedAcl acl) {
+      if (Attachments.contains(path)
+          && AttachmentRules.aclOf(tree, path) instanceof PackedAcl acl) {
         bytes += acl.bytes();
       }
       // Clients do not see the built-in znodes as the tree stores them.
       boolean hasData =
           child.recordBytes() <= CHILD_BYTES_MAX
               && !SystemPaths.isOfZooKeeper(path)
-              && Mirrors.mayRead(tree, path, child, caller.sessionId(), caller::may);
+              && AttachmentRules.mayRead(tree, path, child, requester.sessionId(), requester::may);
       page.add(new OpResult.ChildZnodes.Child(name, hasData ? child.data() : null));
-      bytes += bytesOf(child, op) + (long) IDENTITY_BYTES * caller.identities().size();
+      bytes += bytesOf(child, op) + (long) IDENTITY_BYTES * requester.identities().size();
     }
     return new OpResult.ChildZnodes(page, children.hasNext());
   }

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** The children that ZooKeeper's clients do not see, see {@link ZnodePath#HIDDEN_PREFIX}. */
 final class HiddenFolders {
-  /** A service has one for missing instances and one for overrides. */
+  /** A znode with more hidden children is not empty. */
   private static final int FOLDERS_MAX = 2;
 
   /** The work to delete a znode, without its data and its path. See {@link WriteCost}. */
@@ -58,7 +58,7 @@ final class HiddenFolders {
   }
 
   /**
-   * Refuses a change of a hidden znode unless the caller may write the visible znode above it. The
+   * Refuses a change of a hidden znode unless the client may write the visible znode above it. The
    * tools of ZooKeeper cannot take a permission away from a folder that they do not see.
    */
   static void requireWriteAbove(ApplyContext context, String path) {

@@ -4,7 +4,6 @@ import static io.quorate.server.session.Refusal.unless;
 
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.HistoryEntry;
@@ -26,13 +25,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@link HistoryStore} for one caller.
+ * Reads the {@link HistoryStore} for one client.
  *
- * <p>An old value has no permissions of its own. The caller needs the permission on the present
+ * <p>An old value has no permissions of its own. The client needs the permission on the present
  * znode, or on the nearest ancestor of a missing one. It also needs it on each znode that was
  * deleted at that path since.
  */
-record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller) {
+record HistoryReads(TreeView values, TreeView history, Reads.Permissions requester) {
   /** A page ends before the next value when it has caused this much work. */
   private static final int PAGE_BYTES_MAX = 128 << 10;
 
@@ -44,30 +43,16 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
   /** Whether a path can have a history. */
   static boolean isPossible(String path) {
     return path.length() > 1
-        && path.length() <= DataLimits.RELEASE_PATH_CHARS_MAX
+        && path.length() <= DataLimits.HISTORY_PATH_CHARS_MAX
         && ZnodePath.isValid(path)
         && TreeLimits.depth(path) <= DEPTH_MAX
-        && !ZnodePath.isHidden(path)
+        && !(path + "/").contains("/" + HistoryStore.VERSIONS + "/")
         && !SystemPaths.isSystem(path);
   }
 
-  /** Returns the stat of a value; null for a missing or ephemeral znode, and for a folder. */
-  static @Nullable ZnodeStat statOfValue(@Nullable FoundZnode znode) {
-    if (znode == null || !znode.hasData() || znode.owner() != 0) {
-      return null;
-    }
-    ZnodeStat stat = znode.stat();
-    return ConfigZnodes.isFolder(stat, false) ? null : stat;
-  }
-
-  static boolean answers(ReadOp op) {
-    return op instanceof ReadOp.History || op instanceof ReadOp.ValueAt;
-  }
-
-  /** Estimates the work of a read. */
-  static long answerBytes(TreeView history, ReadOp op) {
-    return Math.min(
-        DataLimits.DATA_BYTES_MAX, HistoryStore.weight(history.at(HistoryStore.TOP + op.path())));
+  /** Whether a znode exists, has data, and is not ephemeral. A history records only such znodes. */
+  static boolean isValue(@Nullable FoundZnode znode) {
+    return znode != null && znode.hasData() && znode.owner() == 0;
   }
 
   OpResult answer(ReadOp op) {
@@ -101,11 +86,11 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
   }
 
   boolean mayNow(int permission, String path) {
-    return caller.may(permission, nearest(values, path).acl());
+    return requester.may(permission, nearest(values, path).acl());
   }
 
   boolean mayThen(int permission, Version version) {
-    return version.deletedAcl() == null || caller.may(permission, version.deletedAcl());
+    return version.deletedAcl() == null || requester.may(permission, version.deletedAcl());
   }
 
   static FoundZnode nearest(TreeView tree, String path) {
@@ -139,7 +124,7 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
     unless(number >= nearestSummary(path).dropped(), ErrorCode.NO_NODE);
     if (next == null) {
       FoundZnode now = values.at(path);
-      return now == null || statOfValue(now) == null ? NO_VALUE : now.data();
+      return now != null && isValue(now) ? now.data() : NO_VALUE;
     }
     ZnodeStat stat = next.entry().before();
     if (stat == null) {
@@ -171,7 +156,8 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
       if (op.versions() > 0) {
         visit(op.path(), op.fromKey());
       }
-      return new OpResult.HistoryPage(entries, nextKey, newest, completeAfter);
+      return new OpResult.HistoryPage(
+          entries, nextKey, newest, completeAfter, HistoryStore.isOn(history, op.path()));
     }
 
     /**
@@ -185,7 +171,7 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
       }
       List<Acl> acl = nearest(values, path).acl();
       work += from.isEmpty() ? HistoryStore.ZNODE_BYTES + path.length() + workOf(acl) : 0;
-      if (!caller.may(Acl.READ, acl)) {
+      if (!requester.may(Acl.READ, acl)) {
         completeAfter = Math.max(completeAfter, Summary.of(znode).newest());
         return;
       }
@@ -199,19 +185,19 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions caller)
       Iterator<FoundZnode> children = znode.childrenAfter(parts[0]);
       while (nextKey.isEmpty() && children.hasNext()) {
         String child = path + "/" + children.next().name();
-        if (ZnodePath.isHidden(child)) {
+        if (child.endsWith("/" + HistoryStore.VERSIONS)) {
           continue;
         }
         if (work < PAGE_BYTES_MAX) {
           visit(child, "");
         } else {
-          nextKey = ConfigZnodes.keyOf(op.path(), child);
+          nextKey = ZnodePath.keyOf(op.path(), child);
         }
       }
     }
 
     private void addEntries(String path) {
-      List<Version> versions = versions(path, ConfigZnodes.keyOf(op.path(), path));
+      List<Version> versions = versions(path, ZnodePath.keyOf(op.path(), path));
       work += versions.stream().mapToLong(version -> version.entry().bytes()).sum();
       for (Version version : versions.subList(0, Math.min(op.versions(), versions.size()))) {
         work += workOf(version.deletedAcl());

@@ -5,20 +5,16 @@ import static io.quorate.server.session.Refusal.unless;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.ConfigZnodes;
-import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.Utf8Size;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.server.session.Refusal;
-import io.quorate.server.statemachine.HistoryStore.Summary;
 import io.quorate.server.statemachine.HistoryStore.Version;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.PackedAcl;
 import io.quorate.server.tree.TreeLimits;
-import io.quorate.server.tree.TreeView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,31 +24,31 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Collects the values that one transaction replaces, and stores them when it has succeeded. Below
- * the memory ceiling, the history never makes a plain write fail.
- */
+/** Collects the values that one transaction replaces, and stores them when it has succeeded. */
 final class HistoryRecorder {
 
-  /** The replaced data of one transaction. A larger release fails; a plain write loses the rest. */
+  /** The replaced data of one transaction. A larger multi fails, and a sweep loses the rest. */
   private static final int OLD_BYTES_MAX = 8 << 20;
 
-  /** The memory of a version without its message and its data. */
+  /** The memory of a version without its label and its data. */
   private static final int VERSION_BYTES = 640 + Identity.AUTHOR_CHARS_MAX;
 
   /** The work for one step along a path, see {@link WriteCost}. */
   static final int STEP_WORK = 32;
 
-  private static final int SEQUENCE_DIGITS = 10;
-
   private final ApplyContext context;
   private final HistoryStore store;
   private final Map<String, Replaced> replaced = new TreeMap<>();
   private final List<String> purged = new ArrayList<>(0);
-  private WriteOp.@Nullable Release release;
-  private @Nullable String knownAuthor;
+
+  /** The marks that the transaction has changed. */
+  private final Map<String, Integer> marks = new TreeMap<>();
+
+  private WriteOp.@Nullable KeepHistory keep;
+
   private long oldBytes;
   private long extraBytes;
 
@@ -71,47 +67,50 @@ final class HistoryRecorder {
     return new HistoryReads(context.tree(), store.tree, context::may);
   }
 
-  /** Applies the first operation of a multi. */
-  OpResult begin(WriteOp.Release op, List<WriteOp> all) {
-    try {
-      // Without a change, a client would learn the number without having any permission.
-      unless(
-          HistoryReads.isPossible(op.path())
-              && op.textBytes() <= DataLimits.RELEASE_TEXT_BYTES_MAX
-              && writesValuesBelow(op.path(), all),
-          ErrorCode.BAD_ARGUMENTS);
-      if (op.after() >= 0) {
-        long newest = reads().newest(op.path());
-        unless(newest <= op.after(), ErrorCode.BAD_VERSION, op.after(), newest);
-      }
-    } catch (Refusal refusal) {
-      return refusal.answer();
+  OpResult begin(WriteOp.KeepHistory op) {
+    unless(keep == null && HistoryReads.isPossible(op.path()), ErrorCode.BAD_ARGUMENTS);
+    if (op.after() >= 0) {
+      long newest = reads().newest(op.path());
+      unless(newest <= op.after(), ErrorCode.BAD_VERSION, op.after(), newest);
     }
-    release = op;
-    return new OpResult.Released(
-        store.nextNumber(topOf(op.path())), context.timeMillis(), author());
+    keep = op;
+    return result();
   }
 
-  /** Whether there are writes below a path, and the history can hold each of them. */
-  private static boolean writesValuesBelow(String path, List<WriteOp> ops) {
-    boolean writes = false;
-    for (WriteOp op : ops) {
-      if (writesBelow(path, op)) {
-        if (!HistoryReads.isPossible(op.path())) {
-          return false;
-        }
-        writes = true;
-      }
-    }
-    return writes;
+  OpResult set(WriteOp.SetHistory op) {
+    unless(HistoryReads.isPossible(op.path()), ErrorCode.BAD_ARGUMENTS);
+    List<Acl> acl = context.require(op.path(), op).acl();
+    unless(
+        op.isOn()
+            ? context.mayBelow(op.kind().permission(), op.path())
+            : context.may(Acl.ADMIN, acl),
+        ErrorCode.NO_AUTH);
+    mark(op.path(), op.isOn() ? HistoryStore.SUBTREE : HistoryStore.OFF);
+    return new OpResult.Checked();
   }
 
-  private static boolean writesBelow(String path, WriteOp op) {
-    return (op instanceof WriteOp.Create
-            || op instanceof WriteOp.SetData
-            || op instanceof WriteOp.Delete)
-        && ZnodePath.isInSubtree(op.path(), path)
-        && !ZnodePath.isHidden(op.path());
+  private void mark(String path, int scope) {
+    extraBytes += HistoryStore.ZNODE_BYTES;
+    context.addWork((long) TreeLimits.depth(path) * TreeLimits.depth(path) * STEP_WORK);
+    marks.put(path, scope);
+  }
+
+  /** Whether a write of a path is recorded. A history ends only after the commit. */
+  boolean isOn(String path) {
+    if (keeps(path) || (store.bytes() > 0 && HistoryStore.isOn(store.tree, path))) {
+      return true;
+    }
+    context.addWork((long) marks.size() * STEP_WORK);
+    return !marks.isEmpty()
+        && marks.entrySet().stream()
+            .anyMatch(
+                it ->
+                    it.getValue() == HistoryStore.SUBTREE
+                        && ZnodePath.isInSubtree(path, it.getKey()));
+  }
+
+  private boolean keeps(String path) {
+    return keep != null && ZnodePath.isInSubtree(path, keep.path());
   }
 
   OpResult purge(WriteOp.PurgeHistory op) {
@@ -142,8 +141,8 @@ final class HistoryRecorder {
    * @param acl the list that the znode has or would get otherwise
    */
   List<Acl> aclFor(WriteOp op, String path, List<Acl> acl) {
-    WriteOp.Release rollback = releaseOf(path);
-    if (rollback == null || rollback.restores() < 0 || op.data() == null) {
+    WriteOp.KeepHistory rollback = keep;
+    if (rollback == null || rollback.restores() < 0 || !keeps(path) || op.data() == null) {
       return acl;
     }
     List<Acl> restored = op instanceof WriteOp.Create ? null : acl;
@@ -178,34 +177,42 @@ final class HistoryRecorder {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /** Must precede each creation of a znode that is not ephemeral. */
+  void creating(String path, boolean isFolder) {
+    if (isFolder && keep != null && HistoryReads.isPossible(path)) {
+      boolean isAbove = ZnodePath.isInSubtree(keep.path(), path);
+      if (isAbove
+          ? TreeLimits.depth(keep.path()) - TreeLimits.depth(path) < keep.levels()
+          : keeps(path)) {
+        mark(path, HistoryStore.SUBTREE);
+      }
+    }
+    changing(path, null, false);
+  }
+
   /**
    * Must precede each change of the data of a znode that is not ephemeral.
    *
    * @param found null for a creation
    */
   void changing(String path, @Nullable FoundZnode found, boolean deletes) {
-    WriteOp.Release op = releaseOf(path);
-    if ((op == null && (store.bytes() == 0 || !isFollowed(store.tree, path)))
-        || !HistoryReads.isPossible(path)) {
+    if (!isOn(path) || !HistoryReads.isPossible(path)) {
       return;
     }
     Replaced old = replaced.get(path);
     if (old == null) {
-      ZnodeStat stat = HistoryReads.statOfValue(found);
-      oldBytes += stat == null ? 0 : stat.dataLength();
+      ZnodeStat stat = found != null && HistoryReads.isValue(found) ? found.stat() : null;
+      int length = stat == null ? 0 : stat.dataLength();
+      oldBytes += length;
       boolean fits = oldBytes <= OLD_BYTES_MAX;
+      unless(fits || !context.isMulti(), ErrorCode.REQUEST_TOO_LARGE, OLD_BYTES_MAX, oldBytes);
       String folder = HistoryStore.versionsOf(path);
       long depth = TreeLimits.depth(folder);
       long missing = depth + 1 - store.tree.sizesAlong(folder).size();
-      extraBytes +=
-          VERSION_BYTES
-              + missing * HistoryStore.ZNODE_BYTES
-              + (stat == null ? 0 : stat.dataLength());
-      if (op != null) {
-        extraBytes += op.textBytes();
-        unless(fits, ErrorCode.REQUEST_TOO_LARGE, OLD_BYTES_MAX, oldBytes);
-        context.addWork(op.textBytes() + depth * depth * STEP_WORK);
-      }
+      WriteOp.Label label = context.labelOf(path);
+      long labelBytes = label == null ? 0 : Utf8Size.of(label.text());
+      extraBytes += VERSION_BYTES + missing * HistoryStore.ZNODE_BYTES + length + labelBytes;
+      context.addWork(labelBytes + depth * depth * STEP_WORK);
       old =
           new Replaced(stat, found != null && stat != null && fits ? found.dataView() : null, null);
     }
@@ -214,39 +221,7 @@ final class HistoryRecorder {
         path, ends && found != null ? new Replaced(old.stat(), old.data(), found.acl()) : old);
   }
 
-  WriteOp.@Nullable Release releaseOf(String path) {
-    return release != null && ZnodePath.isInSubtree(path, release.path()) ? release : null;
-  }
-
-  /** Whether a plain write is recorded. */
-  static boolean isFollowed(TreeView history, String path) {
-    // A hidden name could lead into the versions of a value, which are no summaries.
-    if (!history.exists(HistoryStore.TOP + topOf(path)) || ZnodePath.isHidden(path)) {
-      return false;
-    }
-    if (history.exists(HistoryStore.versionsOf(path))) {
-      return true;
-    }
-    for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
-      FoundZnode folder = history.at(HistoryStore.TOP + path.substring(0, end));
-      if (folder == null) {
-        return false;
-      }
-      if (folder.name().equals(ConfigZnodes.ROOT_NAME) || Summary.of(folder).isFollowed()) {
-        // Such znodes belong to other recipes.
-        return !ConfigZnodes.isSkipped(path.substring(end)) && !isSequential(path);
-      }
-    }
-    return false;
-  }
-
-  static boolean isSequential(String path) {
-    return path.substring(Math.max(0, path.length() - SEQUENCE_DIGITS))
-        .chars()
-        .allMatch(c -> c >= '0' && c <= '9');
-  }
-
-  static String topOf(String path) {
+  private static String topOf(String path) {
     int end = path.indexOf('/', 1);
     return end < 0 ? path : path.substring(0, end);
   }
@@ -256,28 +231,30 @@ final class HistoryRecorder {
     return extraBytes;
   }
 
-  /** Returns the final result of a release. It uses its number only if it has changed a value. */
-  OpResult end(OpResult.Released begun) {
-    for (Map.Entry<String, Replaced> each : replaced.entrySet()) {
-      if (releaseOf(each.getKey()) != null && isRecorded(each.getKey(), each.getValue())) {
-        return begun;
-      }
-    }
-    return new OpResult.Released(0, begun.timeMillis(), begun.author());
+  /** Returns the result of {@link #begin}, which has a number only if a value has changed. */
+  OpResult result() {
+    long number =
+        replaced.entrySet().stream()
+            .filter(it -> keeps(it.getKey()) && isRecorded(it.getKey(), it.getValue()))
+            .findAny()
+            .map(it -> store.nextNumber(topOf(it.getKey())))
+            .orElse(0L);
+    return new OpResult.Recorded(number, context.timeMillis(), author());
   }
 
   private boolean isRecorded(String path, Replaced old) {
     // The list of a deleted folder still protects the values that it once had.
     return old.stat() != null
-        || HistoryReads.statOfValue(context.tree().at(path)) != null
+        || HistoryReads.isValue(context.tree().at(path))
         || (old.deletedAcl() != null && store.tree.exists(HistoryStore.versionsOf(path)));
   }
 
   /** Stores the changes of a transaction that has succeeded. */
   void commit(long zxid) {
-    if (replaced.isEmpty() && purged.isEmpty()) {
+    if (replaced.isEmpty() && purged.isEmpty() && marks.isEmpty()) {
       return;
     }
+    marks.forEach(store::mark);
     Map<String, List<String>> byTop = new TreeMap<>();
     replaced.forEach(
         (path, old) -> {
@@ -291,9 +268,8 @@ final class HistoryRecorder {
           long number = store.nextNumber(top);
           paths.forEach(path -> add(path, number, zxid, author, paths.size()));
         });
-    if (release != null && release.after() >= 0 && release.restores() < 0) {
-      store.follow(release.path()); // its client manages the whole folder
-    }
+    Stream.concat(replaced.keySet().stream(), marks.keySet().stream())
+        .forEach(path -> store.dropUnusedMark(path, context.tree()));
     for (String path : purged) {
       for (Version version : versions(path)) {
         if (version.entry().purgedBy().isEmpty()) {
@@ -306,7 +282,10 @@ final class HistoryRecorder {
 
   private void add(String path, long number, long zxid, String author, int values) {
     Replaced old = Objects.requireNonNull(replaced.get(path));
-    WriteOp.Release op = releaseOf(path);
+    if (keeps(path) && HistoryStore.markAt(store.tree, path) == HistoryStore.OFF) {
+      store.mark(path, HistoryStore.ZNODE);
+    }
+    WriteOp.Label label = context.labelOf(path);
     HistoryEntry entry =
         new HistoryEntry(
             "",
@@ -314,21 +293,15 @@ final class HistoryRecorder {
             zxid,
             context.timeMillis(),
             author,
-            op == null ? "" : op.message(),
-            op == null ? "" : op.commit(),
-            op == null,
-            op != null && op.forced(),
+            label == null ? "" : label.name(),
+            label == null ? "" : label.text(),
             values,
             old.stat(),
-            HistoryReads.statOfValue(context.tree().at(path)),
             "");
     store.add(path, new Version(entry, old.deletedAcl()), old.data());
   }
 
   private String author() {
-    if (knownAuthor == null) {
-      knownAuthor = Identity.authorOf(context.caller().identities());
-    }
-    return knownAuthor;
+    return Identity.authorOf(context.requester().identities());
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.server.statemachine;
 
 import io.quorate.data.Acl;
-import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.ZnodePath;
@@ -19,25 +18,33 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The old values of configuration, see ADR 0042. They are in a second tree, which no path of a
- * client reaches. So listings, watches, quotas and containers do not notice them.
+ * The old data of the znodes whose history is on, see ADR 0053. They are in a second tree, which no
+ * path of a client reaches. So listings, watches, quotas and containers do not notice them.
  *
  * <pre>
- *   /h/config/a.yml                                 a {@link Summary}; each ancestor has one too
- *   /h/config/a.yml/.quorate-versions/NUMBER        a {@link Version}
- *   /h/config/a.yml/.quorate-versions/NUMBER/data   the data that it replaced, unless purged
+ *   /h/shop/limits                                  a {@link Summary}; each ancestor has one too
+ *   /h/shop/limits/.quorate-versions/NUMBER         a {@link Version}
+ *   /h/shop/limits/.quorate-versions/NUMBER/data    the data that it replaced, unless purged
+ *   /m/shop                                         a mark, which says that a history is on
  * </pre>
  *
- * <p>The store changes only after a transaction has succeeded, so it needs no savepoint.
+ * <p>No flood of changes displaces a mark. It needs a znode or a recorded change at its path, which
+ * bounds their number. The store changes only after a transaction has succeeded, so it needs no
+ * savepoint.
  */
 final class HistoryStore {
   static final String TOP = "/h";
   static final String VERSIONS = ZnodePath.HIDDEN_PREFIX + "versions";
   static final String DATA = "/data";
+  static final String MARKS = "/m";
+
+  // The data of a mark has this length.
+  static final int OFF = 0;
+  static final int ZNODE = 1;
+  static final int SUBTREE = 2;
 
   /** The largest {@link #weight} of the whole history. */
   static final int BYTES_MAX = 32 << 20;
@@ -58,15 +65,14 @@ final class HistoryStore {
    * @param newest the number of the newest change at or below the path
    * @param dropped the newest dropped change of this value, or of a descendant without a summary
    * @param withheld the zxid of the newest such change that was purged or restricted
-   * @param isFollowed whether plain writes of new values below the path are recorded
    */
-  record Summary(long newest, long dropped, long withheld, boolean isFollowed) {
+  record Summary(long newest, long dropped, long withheld) {
     static Summary of(@Nullable FoundZnode znode) {
       if (znode == null) {
-        return new Summary(0, 0, 0, false);
+        return new Summary(0, 0, 0);
       }
       ByteBuffer in = znode.dataView();
-      return new Summary(in.getLong(), in.getLong(), in.getLong(), in.get() != 0);
+      return new Summary(in.getLong(), in.getLong(), in.getLong());
     }
   }
 
@@ -85,11 +91,8 @@ final class HistoryStore {
               in.readString(),
               in.readString(),
               in.readString(),
-              in.readBoolean(),
-              in.readBoolean(),
               in.readInt(),
-              in.readBoolean() ? OperationFormat.readStat(in) : null,
-              in.readBoolean() ? OperationFormat.readStat(in) : null,
+              OperationFormat.readStatOrNull(in),
               in.readString());
       return new Version(entry, in.readBoolean() ? znode.acl() : null);
     }
@@ -97,19 +100,10 @@ final class HistoryStore {
     private byte[] encode(String purgedBy) {
       ByteWriter out = new ByteWriter(ZNODE_BYTES);
       out.putLongs(entry.number(), entry.zxid(), entry.timeMillis());
-      out.putString(entry.author()).putString(entry.message()).putString(entry.commit());
-      out.putBoolean(entry.isOutside()).putBoolean(entry.isForced()).putInt(entry.values());
-      putStat(out, entry.before());
-      putStat(out, entry.after());
+      out.putString(entry.author()).putString(entry.kind()).putString(entry.text());
+      OperationFormat.putStatOrNull(out.putInt(entry.values()), entry.before());
       out.putString(purgedBy).putBoolean(deletedAcl != null);
       return out.toBytes();
-    }
-
-    private static void putStat(ByteWriter out, @Nullable ZnodeStat stat) {
-      out.putBoolean(stat != null);
-      if (stat != null) {
-        OperationFormat.putStat(out, stat);
-      }
     }
   }
 
@@ -147,9 +141,7 @@ final class HistoryStore {
     long number = version.entry().number();
     raise(TOP + path, number);
     String folder = versionsOf(path);
-    if (!tree.exists(folder)) {
-      put(folder, new byte[0]);
-    }
+    put(folder, new byte[0]);
     List<Acl> acl = Objects.requireNonNullElse(version.deletedAcl(), Acl.OPEN);
     String at = versionOf(path, number);
     tree.create(at, version.encode(""), 0, ZnodeTerms.USUAL.withAcl(acl, 0), 1, 0);
@@ -158,7 +150,7 @@ final class HistoryStore {
       oldData.get(data);
       put(at + DATA, data);
     }
-    dropVersions(folder, VALUE_BYTES_MAX, 1);
+    dropVersions(folder, VALUE_BYTES_MAX);
   }
 
   private Summary raise(String at, long number) {
@@ -169,16 +161,9 @@ final class HistoryStore {
     }
     Summary above = at.equals(TOP) ? old : raise(ZnodePath.parent(at), number);
     Summary lost = found == null ? above : old;
-    Summary raised = new Summary(number, lost.dropped(), lost.withheld(), old.isFollowed());
+    Summary raised = new Summary(number, lost.dropped(), lost.withheld());
     putSummary(at, raised);
     return raised;
-  }
-
-  void follow(String path) {
-    Summary old = summary(TOP + path);
-    if (old.newest() > 0) {
-      putSummary(TOP + path, new Summary(old.newest(), old.dropped(), old.withheld(), true));
-    }
   }
 
   void purge(String path, Version version, String author) {
@@ -194,24 +179,19 @@ final class HistoryStore {
     }
   }
 
-  /**
-   * Frees an eighth or more of a full history, so that the search for the largest parts is rare.
-   */
+  /** Frees a quarter of a full history, so that the search for the largest parts is rare. */
   void trim(TreeView values) {
     if (weight(tree.at(TOP)) > BYTES_MAX) {
-      shrink(TOP, BYTES_MAX - BYTES_MAX / 4, values::exists);
-      shrink(TOP, BYTES_MAX - BYTES_MAX / 8, path -> false);
+      shrink(TOP, BYTES_MAX - BYTES_MAX / 4, values);
     }
   }
 
   /**
    * Gives each child an equal share, and passes the unused part on to the larger ones. So a folder
    * that needs less than its share loses nothing.
-   *
-   * @param keepsNewest whether the value at a path keeps its newest change in any case
    */
-  private void shrink(String at, long budget, Predicate<String> keepsNewest) {
-    record Child(String name, long weight, int children) {}
+  private void shrink(String at, long budget, TreeView values) {
+    record Child(String name, long weight) {}
     FoundZnode found = existing(at);
     if (weight(found) <= budget) {
       return;
@@ -219,39 +199,70 @@ final class HistoryStore {
     List<Child> children = new ArrayList<>();
     found
         .childrenAfter("")
-        .forEachRemaining(
-            child -> children.add(new Child(child.name(), weight(child), child.childCount())));
+        .forEachRemaining(child -> children.add(new Child(child.name(), weight(child))));
     children.sort(Comparator.comparingLong(Child::weight));
     long left = budget - weight(found) + children.stream().mapToLong(Child::weight).sum();
     int count = children.size();
     for (Child child : children) {
       long share = left / count--;
-      boolean isVersions = child.name().equals(VERSIONS);
-      int kept = isVersions && keepsNewest.test(at.substring(TOP.length())) ? 1 : 0;
-      if (child.weight() <= share || child.children() == kept) {
+      String below = at + "/" + child.name();
+      if (child.weight() <= share) {
         left -= child.weight();
         continue;
       }
-      String below = at + "/" + child.name();
-      if (isVersions) {
-        dropVersions(below, share, kept);
+      if (child.name().equals(VERSIONS)) {
+        dropVersions(below, share);
       } else {
-        shrink(below, share, keepsNewest);
+        shrink(below, share, values);
       }
       left -= weight(tree.at(below));
     }
     if (existing(at).childCount() == 0 && !at.equals(TOP)) {
       noteDropped(ZnodePath.parent(at), summary(at).newest(), summary(at).withheld());
       tree.delete(existing(at), 1);
+      dropUnusedMark(at.substring(TOP.length()), values);
     }
   }
 
-  private void dropVersions(String folder, long budget, int kept) {
+  /** Whether the history of a valid path is on. */
+  static boolean isOn(TreeView history, String path) {
+    for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
+      FoundZnode above = history.at(MARKS + path.substring(0, end));
+      if (above == null || above.stat().dataLength() == SUBTREE) {
+        return above != null;
+      }
+    }
+    return markAt(history, path) != OFF;
+  }
+
+  static int markAt(TreeView history, String path) {
+    FoundZnode mark = history.at(MARKS + path);
+    return mark == null ? OFF : mark.stat().dataLength();
+  }
+
+  void mark(String path, int scope) {
+    if (markAt(tree, path) != scope) {
+      put(MARKS + path, new byte[scope]);
+      FoundZnode unused = existing(MARKS + path);
+      while (unused.childCount() == 0 && unused.stat().dataLength() == OFF) {
+        unused = tree.delete(unused, 1); // the root has the built-in children
+      }
+    }
+  }
+
+  /** Ends the history of a path that has neither a znode nor a recorded change. */
+  void dropUnusedMark(String path, TreeView values) {
+    if (!values.exists(path) && !tree.exists(TOP + path)) {
+      mark(path, OFF);
+    }
+  }
+
+  private void dropVersions(String folder, long budget) {
     FoundZnode found = existing(folder);
     long dropped = 0;
     long withheld = 0;
     while (found.childCount() > DataLimits.HISTORY_VERSIONS_MAX
-        || (found.childCount() > kept && weight(found) > budget)) {
+        || (found.childCount() > 0 && weight(found) > budget)) {
       FoundZnode first = found.childrenAfter("").next();
       String oldest = first.name();
       HistoryEntry entry = Version.of("", first).entry();
@@ -274,10 +285,7 @@ final class HistoryStore {
       putSummary(
           at,
           new Summary(
-              old.newest(),
-              Math.max(number, old.dropped()),
-              Math.max(withheld, old.withheld()),
-              old.isFollowed()));
+              old.newest(), Math.max(number, old.dropped()), Math.max(withheld, old.withheld())));
     }
   }
 
@@ -288,13 +296,16 @@ final class HistoryStore {
   private void putSummary(String at, Summary summary) {
     ByteWriter out =
         new ByteWriter(0).putLongs(summary.newest(), summary.dropped(), summary.withheld());
-    put(at, out.putBoolean(summary.isFollowed()).toBytes());
+    put(at, out.toBytes());
   }
 
   /** Nothing reads the zxids, times and versions of this tree. */
   private void put(String at, byte[] data) {
     FoundZnode found = tree.at(at);
     if (found == null) {
+      if (!tree.exists(ZnodePath.parent(at))) {
+        put(ZnodePath.parent(at), new byte[0]);
+      }
       tree.create(at, data, 0, ZnodeTerms.USUAL, 1, 0);
     } else {
       tree.setData(found, data, 0, 1, 0);

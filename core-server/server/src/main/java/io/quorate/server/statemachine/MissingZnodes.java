@@ -12,14 +12,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of {@link CreateMode#EPHEMERAL_TTL}, which tell an instance that has left from one that
- * has lost contact. See ADR 0041.
+ * The rules of {@link CreateMode#EPHEMERAL_TTL}, which tell a znode that its owner has removed from
+ * one whose owner has lost contact. See ADR 0041.
  *
  * <p>When its session expires, {@code /a/b} moves to {@code /a/.quorate-missing/b}. It is forgotten
  * after its time to live, or when {@code /a/b} is created again.
  *
- * <p>Crashes must not add up, so each new znode replaces a missing one. A departure also forgets
- * one if at least as many present ones remain.
+ * <p>Repeated expiries must not fill the tree, so each new znode replaces a missing one. A deletion
+ * also forgets one if at least as many present ones remain. These steps belong to the transaction
+ * that causes them, because a client may not delete the znodes of another.
  */
 final class MissingZnodes {
   /** Limits the search for a predecessor. */
@@ -71,7 +72,7 @@ final class MissingZnodes {
   }
 
   /**
-   * Deletes a znode that will not be missed.
+   * Deletes a znode without keeping it as missing.
    *
    * @param op null unless a client deletes it
    */
@@ -104,7 +105,7 @@ final class MissingZnodes {
         : null;
   }
 
-  /** Returns the path of a missing znode that can be forgotten; null if there is none. */
+  /** Returns the missing sibling that a creation or deletion replaces; null if there is none. */
   private static @Nullable String spareBeside(ApplyContext context, String path, boolean leaves) {
     FoundZnode folder = context.tree().at(ZnodePath.parent(movedPath(path)));
     if (folder == null || folder.childCount() == 0) {
@@ -113,7 +114,7 @@ final class MissingZnodes {
     FoundZnode parent = context.existing(ZnodePath.parent(path));
     int present = parent.childCount() - HiddenFolders.of(parent).size();
     int missing = folder.childCount();
-    // A newcomer may not take requests yet, so it never remains alone.
+    // The last missing znode stays until two present ones exist, or its time to live ends.
     boolean isSpare = leaves ? present > missing : present + missing > 2;
     return isSpare ? predecessor(context, ZnodePath.parent(path), folder) : null;
   }

@@ -35,8 +35,10 @@ import org.jspecify.annotations.Nullable;
  *     9 Read          kind byte, then 1 Get, 2 Exists, 4 GetAcl: path string;
  *                     5 SubtreeCount: path string, at most long;
  *                     3 Children, 6 Ephemerals: path string, after string, limit int; 7 WhoAmI
- *    10 Release       path, message, commit: string each, after long, restores long, forced boolean
+ *    10 KeepHistory   path string, levels int, after long, restores long
  *    11 PurgeHistory  path string
+ *    12 SetHistory    path string, on boolean
+ *    13 Label         path, kind, text: string each
  *
  *   result: kind byte, then
  *     1 Created  path string, stat     2 Deleted      3 DataSet    stat        4 Checked
@@ -45,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *     7 AclSet   stat                  8 ExpirySet   stat          9 Data  data bytes or null, stat
  *    10 Existence  boolean, stat if true            11 ChildNames  list of names, more boolean, stat
  *    12 AclRead  acl, stat            13 Count  long              14 Paths  list of paths, more boolean
- *    15 Identities  identities        16 Released  number long, time long, author string
+ *    15 Identities  identities        16 Recorded  number long, time long, author string
  *
  *   identities: list of (scheme string, id string)
  *   acl:        list of (permissions int, scheme string, id string)
@@ -99,9 +101,12 @@ public final class OperationFormat {
       putAcl(out.putString(set.path()), set.acl()).putInt(set.expectedAversion());
     } else if (op instanceof WriteOp.SetExpiry set) {
       out.putString(set.path()).putLong(set.expireAfterMillis());
-    } else if (op instanceof WriteOp.Release release) {
-      out.putString(release.path()).putString(release.message()).putString(release.commit());
-      out.putLongs(release.after(), release.restores()).putBoolean(release.forced());
+    } else if (op instanceof WriteOp.KeepHistory keep) {
+      out.putString(keep.path()).putInt(keep.levels()).putLongs(keep.after(), keep.restores());
+    } else if (op instanceof WriteOp.SetHistory set) {
+      out.putString(set.path()).putBoolean(set.isOn());
+    } else if (op instanceof WriteOp.Label label) {
+      out.putString(label.path()).putString(label.name()).putString(label.text());
     } else if (op instanceof WriteOp.PurgeHistory) {
       out.putString(op.path());
     } else {
@@ -130,14 +135,10 @@ public final class OperationFormat {
       }
       case SET_ACL -> new WriteOp.SetAcl(in.readString(), readAcl(in), in.readInt());
       case SET_EXPIRY -> new WriteOp.SetExpiry(in.readString(), in.readLong());
-      case RELEASE ->
-          new WriteOp.Release(
-              in.readString(),
-              in.readString(),
-              in.readString(),
-              in.readLong(),
-              in.readLong(),
-              in.readBoolean());
+      case KEEP_HISTORY ->
+          new WriteOp.KeepHistory(in.readString(), in.readInt(), in.readLong(), in.readLong());
+      case SET_HISTORY -> new WriteOp.SetHistory(in.readString(), in.readBoolean());
+      case LABEL -> new WriteOp.Label(in.readString(), in.readString(), in.readString());
       case PURGE_HISTORY -> new WriteOp.PurgeHistory(in.readString());
       case READ -> new WriteOp.Read(readReadOperation(in));
     };
@@ -242,11 +243,7 @@ public final class OperationFormat {
     } else if (result instanceof OpResult.Data data) {
       putStat(out.putByte(9).putBytes(data.data()), data.stat());
     } else if (result instanceof OpResult.Existence existence) {
-      ZnodeStat stat = existence.stat();
-      out.putByte(10).putBoolean(stat != null);
-      if (stat != null) {
-        putStat(out, stat);
-      }
+      putStatOrNull(out.putByte(10), existence.stat());
     } else if (result instanceof OpResult.ChildNames names) {
       putStat(putStrings(out.putByte(11), names.names()).putBoolean(names.more()), names.stat());
     } else if (result instanceof OpResult.AclRead read) {
@@ -257,10 +254,10 @@ public final class OperationFormat {
       putStrings(out.putByte(14), paths.paths()).putBoolean(paths.more());
     } else if (result instanceof OpResult.Identities identities) {
       putIdentities(out.putByte(15), identities.identities());
-    } else if (result instanceof OpResult.Released released) {
+    } else if (result instanceof OpResult.Recorded recorded) {
       out.putByte(16)
-          .putLongs(released.number(), released.timeMillis())
-          .putString(released.author());
+          .putLongs(recorded.number(), recorded.timeMillis())
+          .putString(recorded.author());
     } else {
       throw new InvariantViolation("not an answer to a write: " + result);
     }
@@ -286,13 +283,13 @@ public final class OperationFormat {
       case 7 -> new OpResult.AclSet(readStat(in));
       case 8 -> new OpResult.ExpirySet(readStat(in));
       case 9 -> new OpResult.Data(in.readBytesOrNull(), readStat(in));
-      case 10 -> new OpResult.Existence(in.readBoolean() ? readStat(in) : null);
+      case 10 -> new OpResult.Existence(readStatOrNull(in));
       case 11 -> new OpResult.ChildNames(readStrings(in), in.readBoolean(), readStat(in));
       case 12 -> new OpResult.AclRead(readAcl(in), readStat(in));
       case 13 -> new OpResult.Count(in.readLong());
       case 14 -> new OpResult.Paths(readStrings(in), in.readBoolean());
       case 15 -> new OpResult.Identities(readIdentities(in));
-      case 16 -> new OpResult.Released(in.readLong(), in.readLong(), in.readString());
+      case 16 -> new OpResult.Recorded(in.readLong(), in.readLong(), in.readString());
       default -> throw in.malformed("kind of a result expected, found " + kind);
     };
   }
@@ -360,14 +357,25 @@ public final class OperationFormat {
     return in.readList(STRING_BYTES_MIN, ByteReader::readString);
   }
 
-  static void putStat(ByteWriter out, ZnodeStat stat) {
+  static void putStatOrNull(ByteWriter out, @Nullable ZnodeStat stat) {
+    out.putBoolean(stat != null);
+    if (stat != null) {
+      putStat(out, stat);
+    }
+  }
+
+  static @Nullable ZnodeStat readStatOrNull(ByteReader in) {
+    return in.readBoolean() ? readStat(in) : null;
+  }
+
+  private static void putStat(ByteWriter out, ZnodeStat stat) {
     out.putLongs(stat.czxid(), stat.mzxid(), stat.pzxid(), stat.ctimeMillis(), stat.mtimeMillis());
     out.putInt(stat.version()).putInt(stat.cversion()).putInt(stat.aversion());
     out.putLong(stat.ephemeralOwner()).putInt(stat.dataLength()).putInt(stat.numChildren());
     out.putLong(stat.expiresAtMillis());
   }
 
-  static ZnodeStat readStat(ByteReader in) {
+  private static ZnodeStat readStat(ByteReader in) {
     return new ZnodeStat(
         in.readLong(),
         in.readLong(),

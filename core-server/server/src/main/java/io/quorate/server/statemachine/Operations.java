@@ -6,9 +6,9 @@ import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ErrorCode;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.ZnodePath;
@@ -43,7 +43,7 @@ final class Operations {
   static long answerBytesMax(WriteOp op) {
     return switch (op.kind()) {
       case CREATE -> OpResult.FIXED_BYTES + (long) CHAR_BYTES_MAX * op.path().length();
-      case RELEASE -> OpResult.FIXED_BYTES + (long) CHAR_BYTES_MAX * Identity.AUTHOR_CHARS_MAX;
+      case KEEP_HISTORY -> OpResult.FIXED_BYTES + (long) CHAR_BYTES_MAX * Identity.AUTHOR_CHARS_MAX;
       case READ -> ANSWER_BYTES_MAX;
       case MULTI -> {
         long bytes = OpResult.FIXED_BYTES;
@@ -86,7 +86,10 @@ final class Operations {
         case SET_EXPIRY -> setExpiry(context, (WriteOp.SetExpiry) op);
         case MULTI -> multi(context, (WriteOp.Multi) op, Long.MAX_VALUE);
         case PURGE_HISTORY -> context.recorder().purge((WriteOp.PurgeHistory) op);
-        case READ, RELEASE -> OpResult.Failure.of(ErrorCode.BAD_ARGUMENTS); // legal in a multi only
+        case SET_HISTORY -> context.recorder().set((WriteOp.SetHistory) op);
+        case KEEP_HISTORY -> context.recorder().begin((WriteOp.KeepHistory) op);
+        case LABEL -> context.setLabel((WriteOp.Label) op);
+        case READ -> OpResult.Failure.of(ErrorCode.BAD_ARGUMENTS); // legal in a multi only
       };
     } catch (Refusal refusal) {
       return refusal.answer();
@@ -106,15 +109,14 @@ final class Operations {
     // Only ZooKeeper's clients send more operations, and the size of their answers is not limited.
     long bytesMax = ops.size() > DataLimits.MULTI_OPS_MAX ? Integer.MAX_VALUE : ANSWER_BYTES_MAX;
     context.begin();
-    context.policies().begin(ops);
+
     List<OpResult> results = new ArrayList<>(ops.size());
     long bytes = 0;
     for (int i = 0; i < ops.size(); i++) {
-      WriteOp op = ops.get(i);
       OpResult result =
-          i == 0 && op instanceof WriteOp.Release release
-              ? context.recorder().begin(release, ops)
-              : op instanceof WriteOp.Read read ? context.read(read.op()) : apply(context, op);
+          ops.get(i) instanceof WriteOp.Read read
+              ? context.read(read.op())
+              : apply(context, ops.get(i));
       bytes += result.bytes();
       if (bytes > bytesMax) {
         result = new OpResult.Failure(ErrorCode.RESULT_TOO_LARGE, i, bytesMax, bytes);
@@ -135,10 +137,18 @@ final class Operations {
       return new OpResult.Failure(ErrorCode.OVERLOADED, 0, stateBytesMax, bytesAfter);
     }
     context.keep();
-    if (!results.isEmpty() && results.get(0) instanceof OpResult.Released begun) {
-      results.set(0, context.recorder().end(begun));
-    }
+    results.replaceAll(
+        each -> each instanceof OpResult.Recorded ? context.recorder().result() : each);
     return new OpResult.MultiDone(results);
+  }
+
+  /**
+   * Refuses a change of data that a protection does not accept, or that a history cannot record.
+   */
+  private static void checkChange(ApplyContext context, String path) {
+    Protections.check(context, path);
+    unless(
+        !context.recorder().isOn(path) || HistoryReads.isPossible(path), ErrorCode.BAD_ARGUMENTS);
   }
 
   /**
@@ -155,12 +165,12 @@ final class Operations {
     unless(
         isDataValid(op.data()) && isLifetimeValid(op) && slash >= 0 && given.indexOf('\0') < 0,
         ErrorCode.BAD_ARGUMENTS);
-    if (Mirror.contains(given)) {
-      return Mirrors.create(context, op, length(op.data()));
+    if (Attachments.contains(given)) {
+      return AttachmentRules.create(context, op);
     }
     List<Acl> own = op.inheritsAcl() ? null : aclToStore(context, op.acl());
     String parent = slash == 0 ? ZnodePath.ROOT : given.substring(0, slash);
-    unless(!isCallersAlready(context, op), ErrorCode.NODE_EXISTS);
+    unless(!isAlreadyOwn(context, op), ErrorCode.NODE_EXISTS);
     if (op.parents() > 0 && context.tree().at(parent) == null) {
       createParent(context, parent, op.parents() - 1, cause);
     }
@@ -171,7 +181,10 @@ final class Operations {
     unless(!exists, ErrorCode.NODE_EXISTS);
     unless(parentFound.owner() == 0, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
     unless(context.mayLimit(path, op.data()), ErrorCode.NO_AUTH);
-    context.policies().check(op, path, null);
+    // A sequential ephemeral znode can neither take the name of a value nor outlast its session.
+    if (op.data() != null && op.mode() != CreateMode.EPHEMERAL_SEQUENTIAL) {
+      checkChange(context, path);
+    }
     List<Acl> acl = own == null ? parentFound.acl() : own;
     acl = context.recorder().aclFor(op, path, acl);
     boolean canBeMissed = op.mode() == CreateMode.EPHEMERAL_TTL;
@@ -183,7 +196,9 @@ final class Operations {
       long freed = replaced.stat().dataLength() + context.excessBytes(path, replaced.acl());
       context.requireQuota(path, 0, bytes - freed);
     }
-    ZnodeStat stat = context.create(op, cause, path, parent, parentFound, terms(context, op, acl));
+    ZnodeStat stat =
+        context.create(
+            cause, path, op.data(), op.mode().isEphemeral(), parentFound, terms(context, op, acl));
     if (canBeMissed) {
       MissingZnodes.arrived(context, path);
     }
@@ -203,16 +218,16 @@ final class Operations {
   }
 
   /**
-   * Whether a create without a list names an existing znode on which the caller has a permission.
-   * The caller then needs none on the parent, so that "create it unless it exists" works for the
+   * Whether a create without a list names an existing znode on which the client has a permission.
+   * The client then needs none on the parent, so that "create it unless it exists" works for the
    * top of its subtree. A create with a list keeps ZooKeeper's order of checks.
    */
-  private static boolean isCallersAlready(ApplyContext context, WriteOp.Create op) {
+  private static boolean isAlreadyOwn(ApplyContext context, WriteOp.Create op) {
     if (!op.inheritsAcl() || op.mode().isSequential()) {
       return false;
     }
     FoundZnode found = context.tree().at(op.path());
-    return found != null && context.caller().may(Acl.ALL, found.acl());
+    return found != null && context.requester().may(Acl.ALL, found.acl());
   }
 
   /** Formats the number in a sequential name as ZooKeeper does. */
@@ -248,11 +263,21 @@ final class Operations {
         slash >= 0 && path.indexOf('\0') < 0 && !SystemPaths.isBuiltIn(path),
         ErrorCode.BAD_ARGUMENTS);
     String parent = slash == 0 ? ZnodePath.ROOT : path.substring(0, slash);
-    context.require(Mirror.contains(path) ? path : parent, op);
+    FoundZnode above = context.require(Attachments.contains(path) ? path : parent, op);
     FoundZnode found = context.require(path);
     unless(context.mayLimit(path, null), ErrorCode.NO_AUTH);
     requireVersion(op.expectedVersion(), found.stat().version());
-    context.policies().check(op, path, found);
+    if (HistoryReads.isValue(found)) {
+      checkChange(context, path);
+    } else if (found.childCount() > 0) {
+      Protections.check(context, path); // its hidden folders can have data
+    }
+    if (above.hasLifetime()
+        && above.childCount() == 1
+        && HistoryReads.isValue(above)
+        && found.owner() == 0) {
+      Protections.check(context, parent); // a sweep would delete it next
+    }
     if (found.childCount() > 0) {
       HiddenFolders.deleteBelow(context, path, found);
       found = context.existing(path);
@@ -268,13 +293,15 @@ final class Operations {
     ZnodeStat stat = found.stat();
     context.requireQuota(op.path(), 0, length(op.data()) - stat.dataLength());
     requireVersion(op.expectedVersion(), stat.version());
-    if (Mirror.contains(op.path())) {
-      Mirrors.requireRoom(context.tree(), op.path(), stat, length(op.data()));
+    byte[] data = op.data();
+    if (Attachments.contains(op.path())) {
+      data = AttachmentRules.sign(context, op, found, found.acl());
+    } else if (found.owner() == 0 && (data != null || found.hasData())) {
+      checkChange(context, op.path());
     }
-    context.policies().check(op, op.path(), found);
     context.recorder().aclFor(op, op.path(), found.acl());
     int version = nextVersion(stat.version());
-    return new OpResult.DataSet(context.setData(op, version, found));
+    return new OpResult.DataSet(context.setData(op, data, version, found));
   }
 
   private static OpResult checkVersion(ApplyContext context, WriteOp.CheckVersion op) {
@@ -315,7 +342,9 @@ final class Operations {
     if (deletesEarlier) {
       context.require(
           ZnodePath.parent(op.path()), new WriteOp.Delete(op.path(), WriteOp.ANY_VERSION));
-      context.policies().check(op, op.path(), context.existing(op.path()));
+      if (HistoryReads.isValue(context.existing(op.path()))) {
+        checkChange(context, op.path());
+      }
     }
     return new OpResult.ExpirySet(
         context.setTerms(op, terms.withExpiry(expiresAt, op.expireAfterMillis())));
@@ -365,7 +394,7 @@ final class Operations {
 
   /** If a single entry is at fault, the answer names its position, starting at 1. */
   private static List<Acl> aclToStore(ApplyContext context, List<Acl> given) {
-    List<Identity> identities = context.caller().identities();
+    List<Identity> identities = context.requester().identities();
     List<Acl> acl = AclRules.toStore(given, identities);
     if (acl == null) {
       throw new Refusal(ErrorCode.INVALID_ACL, 0, AclRules.firstNotValid(given, identities));
@@ -377,7 +406,7 @@ final class Operations {
     return length(data) <= DataLimits.DATA_BYTES_MAX;
   }
 
-  private static int length(byte @Nullable [] data) {
+  static int length(byte @Nullable [] data) {
     return data == null ? 0 : data.length;
   }
 

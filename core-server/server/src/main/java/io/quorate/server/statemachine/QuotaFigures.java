@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The current size of a subtree with a quota. A special znode shows it instead of its own data.
  *
  * @param text as ZooKeeper writes it
- * @param acl of the root of the subtree, which a caller must be allowed to read
+ * @param acl of the root of the subtree, which a client must be allowed to read
  */
 record QuotaFigures(byte[] text, List<Acl> acl) {
   /** The size that the znode at a path shows; null for all other znodes. */
@@ -21,13 +21,13 @@ record QuotaFigures(byte[] text, List<Acl> acl) {
       return null;
     }
     FoundZnode root = tree.at(subtree);
-    TreeView.Size mirrors = Mirrors.sizeBelow(tree, subtree);
+    TreeView.Size attachments = AttachmentRules.sizeBelow(tree, subtree);
     return root == null
         ? new QuotaFigures(QuotaLimits.stats(0, 0), Acl.OPEN)
         : new QuotaFigures(
             QuotaLimits.stats(
-                root.descendants() + 1 - mirrors.znodes(),
-                root.subtreeBytes() - mirrors.dataBytes()),
+                root.descendants() + 1 - attachments.znodes(),
+                root.subtreeBytes() - attachments.dataBytes()),
             root.acl());
   }
 

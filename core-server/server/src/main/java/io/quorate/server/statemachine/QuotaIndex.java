@@ -97,9 +97,9 @@ final class QuotaIndex {
         long znodes = size.znodes();
         long bytes = size.dataBytes() + size.excessBytes();
         if (depth == 0) {
-          TreeView.Size mirrors = Mirrors.sizeBelow(tree, ZnodePath.ROOT);
-          znodes -= mirrors.znodes();
-          bytes -= mirrors.dataBytes() + mirrors.excessBytes();
+          TreeView.Size attachments = AttachmentRules.sizeBelow(tree, ZnodePath.ROOT);
+          znodes -= attachments.znodes();
+          bytes -= attachments.dataBytes() + attachments.excessBytes();
         }
         if (enforced) {
           refuse(moreZnodes, znodes, found.countHard());

@@ -3,8 +3,9 @@ package io.quorate.server.statemachine;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.Attachments;
+import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ErrorCode;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.ZnodePath;
@@ -21,37 +22,36 @@ import java.util.List;
 
 /**
  * Answers the reads of connections and of transactions. The first check that fails determines the
- * error: first whether the znode exists (NO_NODE), then whether the caller may READ it (NO_AUTH).
+ * error: first whether the znode exists (NO_NODE), then whether the client may READ it (NO_AUTH).
  *
  * <p>As in ZooKeeper, an invalid path is a znode that does not exist; only exists refuses a NUL.
  * The access control list needs READ or ADMIN, and shows the hashes of digest identities only to
- * callers with ADMIN. A caller may always read its own ephemeral znodes and identities.
+ * clients with ADMIN. A client may always read its own ephemeral znodes and identities.
  */
 final class Reads {
   private Reads() {}
 
-  static OpResult answer(
-      TreeView tree, SessionsView sessions, EphemeralIndex ephemerals, ReadOp op, Caller caller) {
-    return answer(tree, sessions, ephemerals, op, caller, caller::may);
-  }
-
-  /** Decides whether the caller has a permission. */
+  /** Decides whether the client has a permission. */
   interface Permissions {
     boolean may(int permission, List<Acl> acl);
   }
 
   static OpResult answer(
       TreeView tree,
+      TreeView history,
       SessionsView sessions,
       EphemeralIndex ephemerals,
       ReadOp op,
-      Caller caller,
+      Requester requester,
       Permissions permissions) {
+    if (op instanceof ReadOp.History || op instanceof ReadOp.ValueAt) {
+      return new HistoryReads(tree, history, permissions).answer(op);
+    }
     if (op instanceof ReadOp.WhoAmI) {
-      return whoAmI(caller);
+      return whoAmI(requester);
     }
     if (op instanceof ReadOp.Ephemerals own) {
-      return ephemerals.page(caller.sessionId(), own.path(), own.afterPath(), own.limit());
+      return ephemerals.page(requester.sessionId(), own.path(), own.afterPath(), own.limit());
     }
     boolean exists = op instanceof ReadOp.Exists;
     if (exists && op.path().indexOf('\0') >= 0) {
@@ -61,16 +61,16 @@ final class Reads {
     if (found == null) {
       return exists ? new OpResult.Existence(null) : OpResult.Failure.of(ErrorCode.NO_NODE);
     }
-    boolean readsOwnList = op instanceof ReadOp.GetAcl && !Mirror.contains(op.path());
+    boolean readsOwnList = op instanceof ReadOp.GetAcl && !Attachments.contains(op.path());
     boolean may =
         readsOwnList
             ? permissions.may(Acl.READ | Acl.ADMIN, found.acl())
-            : Mirrors.mayRead(tree, op.path(), found, caller.sessionId(), permissions);
+            : AttachmentRules.mayRead(tree, op.path(), found, requester.sessionId(), permissions);
     if (!may) {
       return OpResult.Failure.of(ErrorCode.NO_AUTH);
     }
     if (op instanceof ReadOp.ChildrenData page) {
-      return DataPages.read(tree, found, page, caller);
+      return DataPages.read(tree, found, page, requester);
     }
     if (op instanceof ReadOp.GetLifetime) {
       ZnodeTerms terms = found.terms();
@@ -84,9 +84,9 @@ final class Reads {
     return answer(tree, op, found, permissions);
   }
 
-  /** Lists {@code /zookeeper} without the mirrors. */
+  /** Lists {@code /zookeeper} without the attachments. */
   private static OpResult systemChildren(FoundZnode found, ReadOp.Children op, ZnodeStat stat) {
-    String area = ZnodePath.name(Mirror.AREA);
+    String area = ZnodePath.name(Attachments.AREA);
     OpResult.ChildNames page = found.children(op.afterName(), op.limit());
     if (page.more() && page.names().equals(List.of(area))) {
       page = found.children(area, op.limit());
@@ -95,10 +95,11 @@ final class Reads {
         page.names().stream().filter(name -> !name.equals(area)).toList(), page.more(), stat);
   }
 
-  private static OpResult answer(TreeView tree, ReadOp op, FoundZnode found, Permissions caller) {
+  private static OpResult answer(
+      TreeView tree, ReadOp op, FoundZnode found, Permissions requester) {
     QuotaFigures figures = QuotaFigures.shownBy(op.path(), tree);
     ZnodeStat stat = figures == null ? found.stat() : figures.in(found.stat());
-    boolean hidesChild = op.path().equals(SystemPaths.ROOT) && tree.exists(Mirror.AREA);
+    boolean hidesChild = op.path().equals(SystemPaths.ROOT) && tree.exists(Attachments.AREA);
     if (hidesChild) {
       stat = QuotaFigures.resized(stat, stat.dataLength(), stat.numChildren() - 1);
     }
@@ -106,7 +107,7 @@ final class Reads {
       if (figures == null) {
         return hidesChild ? new OpResult.Data(found.data().data(), stat) : found.data();
       }
-      return caller.may(Acl.READ, figures.acl())
+      return requester.may(Acl.READ, figures.acl())
           ? new OpResult.Data(figures.text(), stat)
           : OpResult.Failure.of(ErrorCode.NO_AUTH);
     }
@@ -121,20 +122,26 @@ final class Reads {
       return new OpResult.ChildNames(page.names(), page.more(), stat);
     }
     if (op instanceof ReadOp.SubtreeCount count) {
-      long below = found.descendants() - Mirrors.sizeBelow(tree, op.path()).znodes();
+      long below = found.descendants() - AttachmentRules.sizeBelow(tree, op.path()).znodes();
       return below > count.atMost()
           ? new OpResult.Failure(ErrorCode.QUOTA_EXCEEDED, 0, count.atMost(), below)
           : new OpResult.Count(below);
     }
     List<Acl> acl = found.acl();
     return new OpResult.AclRead(
-        caller.may(Acl.ADMIN, acl) ? List.copyOf(acl) : Access.masked(acl), stat);
+        requester.may(Acl.ADMIN, acl) ? List.copyOf(acl) : Access.masked(acl), stat);
   }
 
   /** Returns 0 for the operations whose result is always small. */
-  static long answerBytes(TreeView tree, ReadOp op) {
+  static long answerBytes(TreeView tree, TreeView history, ReadOp op) {
+    if (op instanceof ReadOp.History || op instanceof ReadOp.ValueAt) {
+      long old = HistoryStore.weight(history.at(HistoryStore.TOP + op.path()));
+      long present =
+          op instanceof ReadOp.ValueAt ? answerBytes(tree, history, new ReadOp.Get(op.path())) : 0;
+      return Math.max(present, Math.min(DataLimits.DATA_BYTES_MAX, old));
+    }
     if (op instanceof ReadOp.Ephemerals) {
-      return TreeLimits.PAGE_BYTES_MAX / 16; // rare, and it depends on the caller
+      return TreeLimits.PAGE_BYTES_MAX / 16; // rare, and it depends on the requester
     }
     boolean mayBeLarge =
         op instanceof ReadOp.Get
@@ -153,7 +160,7 @@ final class Reads {
         : found.recordBytes();
   }
 
-  private static OpResult whoAmI(Caller caller) {
-    return new OpResult.Identities(caller.identities().stream().map(Identity::masked).toList());
+  private static OpResult whoAmI(Requester requester) {
+    return new OpResult.Identities(requester.identities().stream().map(Identity::masked).toList());
   }
 }

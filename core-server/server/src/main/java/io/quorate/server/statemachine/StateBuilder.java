@@ -1,5 +1,6 @@
 package io.quorate.server.statemachine;
 
+import io.quorate.data.internal.Attachments;
 import io.quorate.server.session.SessionImage;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.SystemPaths;
@@ -56,6 +57,10 @@ public final class StateBuilder {
       state.history.tree.become(history);
     }
     tree.forEachListed(this::index);
+    FoundZnode attachments = state.tree.at(Attachments.AREA);
+    if (attachments != null) {
+      state.rooms.chargeAll(Attachments.AREA, attachments);
+    }
     state.restore(version, zxid, logTimeMillis);
     return state;
   }

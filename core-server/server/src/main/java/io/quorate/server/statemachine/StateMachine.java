@@ -1,6 +1,7 @@
 package io.quorate.server.statemachine;
 
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.server.base.Generations;
@@ -10,6 +11,7 @@ import io.quorate.server.session.Refusal;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.session.SessionLimits;
 import io.quorate.server.session.SessionTable;
+import io.quorate.server.session.SessionsView;
 import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.tree.TreeView;
 import io.quorate.server.tree.ZnodeTree;
@@ -18,8 +20,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state, which consists of the tree, the history of releases and the sessions.
- * {@link #apply} executes the commands of the log, and {@link #advance} skips all other entries.
+ * The replicated state, which consists of the tree, its history and the sessions. {@link #apply}
+ * executes the commands of the log, and {@link #advance} skips all other entries.
  *
  * <p>Confined to the node thread. Other threads read a {@link #view}.
  */
@@ -42,6 +44,7 @@ public final class StateMachine {
   final SessionTable sessions;
   final LifetimeIndex lifetimes = new LifetimeIndex();
   final QuotaIndex quotas = new QuotaIndex();
+  final Rooms rooms = new Rooms();
   private final long emptyTreeDigest = tree.digest();
   private final int supportedVersion;
   private int version = FIRST_VERSION;
@@ -93,24 +96,17 @@ public final class StateMachine {
    * @return whether znodes were deleted, so that there may be more
    */
   public boolean prepare(long zxid, long timeMillis, Command command, int znodesMax) {
-    long sessionId;
-    long attachZxid;
-    if (command instanceof Command.CloseSession close) {
-      sessionId = close.sessionId();
-      attachZxid = close.attachZxid();
-    } else if (command instanceof Command.ExpireSession expire) {
-      sessionId = expire.sessionId();
-      attachZxid = expire.attachZxid();
-    } else {
+    if (!(command instanceof Command.EndOfSession end)) {
       return false;
     }
+    long sessionId = end.sessionId();
     SessionInfo session = session(sessionId);
     if (session == null
-        || session.attachZxid() != attachZxid
+        || session.attachZxid() != end.attachZxid()
         || sessions.ephemerals().count(sessionId) <= znodesMax) {
       return false;
     }
-    ApplyContext context = context(zxid, timeMillis, Caller.ENSEMBLE);
+    ApplyContext context = new ApplyContext(this, zxid, timeMillis, Requester.ENSEMBLE);
     for (String path : sessions.ephemerals().page(sessionId, "", "", znodesMax).paths()) {
       MissingZnodes.endWithSession(context, path, command instanceof Command.ExpireSession);
     }
@@ -160,28 +156,27 @@ public final class StateMachine {
         sessions.attach(attach.sessionId(), attach.secretHash(), zxid);
         yield done(zxid, List.of());
       }
-      case CLOSE_SESSION -> {
-        Command.CloseSession close = (Command.CloseSession) command;
-        yield end(zxid, timeMillis, close.sessionId(), close.attachZxid(), false);
-      }
-      case EXPIRE_SESSION -> {
-        Command.ExpireSession expire = (Command.ExpireSession) command;
-        yield end(zxid, timeMillis, expire.sessionId(), expire.attachZxid(), true);
-      }
+      case CLOSE_SESSION, EXPIRE_SESSION -> end(zxid, timeMillis, (Command.EndOfSession) command);
       case WRITE -> write(zxid, timeMillis, (Command.Write) command);
       case REFUSED_WRITE -> refusedWrite(zxid, (Command.RefusedWrite) command);
       case SWEEP -> {
-        ApplyContext context = context(zxid, timeMillis, Caller.ENSEMBLE);
+        ApplyContext context = new ApplyContext(this, zxid, timeMillis, Requester.ENSEMBLE);
         Operations.sweep(context, ((Command.Sweep) command).targets());
         context.recorder().commit(zxid);
         yield done(zxid, context.changes());
       }
       case CLOSE_ROOT -> {
-        Operations.closeRoot(context(zxid, timeMillis, Caller.ENSEMBLE));
+        Operations.closeRoot(new ApplyContext(this, zxid, timeMillis, Requester.ENSEMBLE));
         yield done(zxid, List.of());
       }
       case RAISE_VERSION -> {
-        raise(zxid, ((Command.RaiseVersion) command).version());
+        Invariant.check(
+            supports(command),
+            "%s at 0x%x, but only version %d is known here",
+            command,
+            zxid,
+            supportedVersion);
+        version = Math.max(version, ((Command.RaiseVersion) command).version());
         yield done(zxid, List.of());
       }
     };
@@ -196,18 +191,20 @@ public final class StateMachine {
   }
 
   /**
-   * Answers a read for a caller, without an exception. {@code TreeLimits} may end a page of names
+   * Answers a read for a client, without an exception. {@code TreeLimits} may end a page of names
    * or paths before its limit; {@code more} is set then.
    */
-  public OpResult read(ReadOp op, Caller caller) {
-    return HistoryReads.answers(op)
-        ? new HistoryReads(tree, history.tree, caller::may).answer(op)
-        : Reads.answer(tree, sessions, sessions.ephemerals(), op, caller);
+  public OpResult read(ReadOp op, Requester requester) {
+    if (op instanceof ReadOp.Get && op.path().startsWith(Attachments.USAGE)) {
+      return rooms.answer(op.path(), requester);
+    }
+    return Reads.answer(
+        tree, history.tree, sessions, sessions.ephemerals(), op, requester, requester::may);
   }
 
   /** Answers a read of the server itself, which has all permissions. */
   public OpResult read(ReadOp op) {
-    return read(op, Caller.ENSEMBLE);
+    return read(op, Requester.ENSEMBLE);
   }
 
   /** The newest applied or skipped entry; 0 before the first. */
@@ -225,11 +222,15 @@ public final class StateMachine {
    * the state was reached.
    */
   public long digest() {
+    return digestOf(tree, history.tree, sessions, version);
+  }
+
+  static long digestOf(TreeView tree, TreeView history, SessionsView sessions, int version) {
     return tree.digest()
+        + history.digest()
+        - HistoryStore.EMPTY_DIGEST
         + sessions.digest()
-        + digestPart(version)
-        + history.tree.digest()
-        - HistoryStore.EMPTY_DIGEST;
+        + digestPart(version);
   }
 
   static long digestPart(int version) {
@@ -258,7 +259,7 @@ public final class StateMachine {
 
   /** Whether each change of this znode adds a version to the history. The path must be valid. */
   public boolean keepsHistoryOf(String path) {
-    return HistoryRecorder.isFollowed(history.tree, path);
+    return HistoryStore.isOn(history.tree, path);
   }
 
   static long bytesOf(
@@ -281,23 +282,14 @@ public final class StateMachine {
     return tree.znodeCount();
   }
 
-  public int sessionCount() {
-    return sessions.count();
-  }
-
   /** The session with that id; null if it is not open. */
   public @Nullable SessionInfo session(long id) {
     return sessions.info(id);
   }
 
-  /** Open sessions in id order. */
-  public List<SessionInfo> sessions() {
-    return sessionsAfter(0, Integer.MAX_VALUE);
-  }
-
-  /** Returns up to {@code max} open sessions with ids above {@code id}, in order. */
-  public List<SessionInfo> sessionsAfter(long id, int max) {
-    return sessions.infosAfter(id, max);
+  /** Returns the open sessions. They change with each command, so only the node thread may read. */
+  public SessionsView sessions() {
+    return sessions;
   }
 
   /** Number of all ephemeral znodes. */
@@ -313,11 +305,6 @@ public final class StateMachine {
   /** Returns a page of the ephemeral znodes of a session with paths above a path, in order. */
   public OpResult.Paths ephemeralsAfter(long sessionId, String path, int max) {
     return sessions.ephemerals().page(sessionId, "", path, max);
-  }
-
-  /** The paths of all ephemeral znodes of a session, in order; empty if it is not open. */
-  public List<String> ephemerals(long sessionId) {
-    return sessions.ephemerals().paths(sessionId);
   }
 
   /**
@@ -391,13 +378,7 @@ public final class StateMachine {
 
   /** Estimates the size of the result of a read in bytes, with much less work than the read. */
   public long answerBytes(ReadOp op) {
-    if (op instanceof ReadOp.ValueAt) { // it can be the present value
-      return Math.max(
-          HistoryReads.answerBytes(history.tree, op), answerBytes(new ReadOp.Get(op.path())));
-    }
-    return HistoryReads.answers(op)
-        ? HistoryReads.answerBytes(history.tree, op)
-        : Reads.answerBytes(tree, op);
+    return Reads.answerBytes(tree, history.tree, op);
   }
 
   /** A view of the current state, which must be closed. It costs O(1). */
@@ -417,12 +398,12 @@ public final class StateMachine {
   }
 
   /** Ends a session and deletes its ephemeral znodes, in path order. */
-  private ApplyResult end(
-      long zxid, long timeMillis, long sessionId, long attachZxid, boolean hasExpired) {
-    sessions.requireAttached(sessionId, attachZxid);
-    ApplyContext context = context(zxid, timeMillis, Caller.ENSEMBLE);
+  private ApplyResult end(long zxid, long timeMillis, Command.EndOfSession command) {
+    long sessionId = command.sessionId();
+    sessions.requireAttached(sessionId, command.attachZxid());
+    ApplyContext context = new ApplyContext(this, zxid, timeMillis, Requester.ENSEMBLE);
     for (String path : sessions.ephemerals().paths(sessionId)) {
-      MissingZnodes.endWithSession(context, path, hasExpired);
+      MissingZnodes.endWithSession(context, path, command instanceof Command.ExpireSession);
     }
     sessions.remove(sessionId);
     List<AppliedChange> changes = new ArrayList<>(prepared);
@@ -443,8 +424,9 @@ public final class StateMachine {
     if (repeated != null) {
       return OperationFormat.decodeAnswer(repeated);
     }
-    Caller caller = new Caller(write.sessionId(), write.identities(), write.enforcesQuotas());
-    ApplyContext context = context(zxid, timeMillis, caller);
+    Requester requester =
+        new Requester(write.sessionId(), write.identities(), write.enforcesQuotas());
+    ApplyContext context = new ApplyContext(this, zxid, timeMillis, requester);
     OpResult result = Operations.write(context, write.op(), write.memoryCeiling());
     if (!(result instanceof OpResult.Failure)) {
       context.recorder().commit(zxid);
@@ -486,20 +468,6 @@ public final class StateMachine {
     version = savedVersion;
     appliedZxid = zxid;
     logTimeMillis = timeMillis;
-  }
-
-  private void raise(long zxid, int next) {
-    Invariant.check(
-        next <= supportedVersion,
-        "version %d at 0x%x, but only %d is known here",
-        next,
-        zxid,
-        supportedVersion);
-    version = Math.max(version, next);
-  }
-
-  private ApplyContext context(long zxid, long timeMillis, Caller caller) {
-    return new ApplyContext(tree, sessions, lifetimes, quotas, history, zxid, timeMillis, caller);
   }
 
   private static ApplyResult done(long zxid, List<AppliedChange> changes) {

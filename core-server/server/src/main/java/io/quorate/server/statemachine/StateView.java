@@ -1,9 +1,9 @@
 package io.quorate.server.statemachine;
 
 import io.quorate.data.Acl;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
-import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.Generations;
 import io.quorate.server.session.EphemeralIndex;
 import io.quorate.server.session.SessionsView;
@@ -12,7 +12,6 @@ import io.quorate.server.tree.TreeView;
 import io.quorate.server.tree.ZnodeCursor;
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state as of one zxid. Any thread may read and close it. Until it is closed, it keeps a copy
@@ -35,11 +34,7 @@ public record StateView(
     implements AutoCloseable {
 
   public long digest() {
-    return tree.digest()
-        + history.digest()
-        - HistoryStore.EMPTY_DIGEST
-        + sessions.digest()
-        + StateMachine.digestPart(version);
+    return StateMachine.digestOf(tree, history, sessions, version);
   }
 
   /**
@@ -57,34 +52,29 @@ public record StateView(
     return sum - HistoryStore.EMPTY_DIGEST;
   }
 
-  /** Whether a path is valid for a value or a root of releases. */
+  /** Whether a path can have a history. */
   public static boolean canHaveHistory(String path) {
     return HistoryReads.isPossible(path);
   }
 
-  /** Whether a znode exists, and is neither ephemeral nor a folder. */
-  public static boolean isValue(@Nullable FoundZnode znode) {
-    return HistoryReads.statOfValue(znode) != null;
-  }
-
-  /** Whether a user may read a znode. In a mirror, its own list does not tell that. */
+  /** Whether a user may read a znode. For an attachment, its own list does not tell that. */
   public boolean mayRead(String path, FoundZnode znode, Predicate<List<Acl>> mayRead) {
-    return Mirrors.mayRead(tree, path, znode, 0, (permission, acl) -> mayRead.test(acl));
+    return AttachmentRules.mayRead(tree, path, znode, 0, (permission, acl) -> mayRead.test(acl));
   }
 
-  /** Whether the history records a plain write to a path. */
-  public boolean isFollowed(String path) {
-    return HistoryRecorder.isFollowed(history, path);
+  /** Whether the history of a valid path is on. */
+  public boolean keepsHistoryOf(String path) {
+    return HistoryStore.isOn(history, path);
   }
 
-  /** Whether the history has a value at or below a path. */
+  /** Whether a history is on at or below a path. */
   public boolean hasHistory(String path) {
-    return path.equals(ZnodePath.ROOT) ? hasHistory() : history.exists(HistoryStore.TOP + path);
+    return keepsHistoryOf(path) || history.exists(Attachments.absolute(HistoryStore.MARKS, path));
   }
 
-  /** Whether there has ever been a release. */
+  /** Whether a snapshot needs the tree of the history. */
   public boolean hasHistory() {
-    return history.exists(HistoryStore.TOP);
+    return history.digest() != HistoryStore.EMPTY_DIGEST;
   }
 
   /**
@@ -98,14 +88,13 @@ public record StateView(
 
   /** Like {@link StateMachine#read(ReadOp)}, but finds no ephemeral znodes of a session. */
   public OpResult read(ReadOp op) {
-    return read(op, Caller.ENSEMBLE);
+    return read(op, Requester.ENSEMBLE);
   }
 
-  /** Like {@link #read(ReadOp)}, with the permissions that the caller had in this state. */
-  public OpResult read(ReadOp op, Caller caller) {
-    return HistoryReads.answers(op)
-        ? new HistoryReads(tree, history, caller::may).answer(op)
-        : Reads.answer(tree, sessions, new EphemeralIndex(), op, caller);
+  /** Like {@link #read(ReadOp)}, with the permissions that the client had in this state. */
+  public OpResult read(ReadOp op, Requester requester) {
+    return Reads.answer(
+        tree, history, sessions, new EphemeralIndex(), op, requester, requester::may);
   }
 
   /** Frees the copies that only this view needs. May be called repeatedly. */

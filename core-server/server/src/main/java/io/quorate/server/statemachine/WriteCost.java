@@ -1,8 +1,8 @@
 package io.quorate.server.statemachine;
 
 import io.quorate.data.Identity;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.DataLimits;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.access.AclRules;
@@ -76,10 +76,12 @@ public final class WriteCost {
     return VISIT_WORK + 4L * pathBytes + ofAcl(aclBytes);
   }
 
-  /** Whether an operation may check a whole subtree, see {@link ApplyContext#administersAll}. */
+  /** Whether an operation may check a whole subtree, see {@link ApplyContext#mayBelow}. */
   private static boolean walksSubtree(WriteOp op) {
     return (op.data() != null && QuotaIndex.limitedBy(op.path()) != null)
-        || (op instanceof WriteOp.Create && Mirror.of(op.path()) == Mirror.POLICIES);
+        || op instanceof WriteOp.SetHistory
+        || (op instanceof WriteOp.Create
+            && Attachments.Permission.of(op.path()) == Attachments.Permission.ADMIN);
   }
 
   /** Returns the work to create a missing parent, which has no operation in the request. */
@@ -87,8 +89,8 @@ public final class WriteCost {
     return PARENT_WORK + (long) PATH_WORK_PER_CHAR * path.length();
   }
 
-  /** Returns the work to create or delete a folder of a mirror. */
-  static long ofMirrorFolder(String path) {
+  /** Returns the work to create or delete a folder of attachments. */
+  static long ofAttachmentFolder(String path) {
     return PARENT_WORK + (long) PATH_WORK_PER_CHAR * TreeLimits.depth(path);
   }
 
@@ -137,7 +139,8 @@ public final class WriteCost {
     }
     return switch (op.kind()) {
       case SET_ACL, SET_EXPIRY, READ, PURGE_HISTORY -> DataLimits.DATA_BYTES_MAX;
-      case CREATE, DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, MULTI, RELEASE -> 0;
+      case CREATE, DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, MULTI -> 0;
+      case KEEP_HISTORY, SET_HISTORY, LABEL -> 0;
     };
   }
 
@@ -172,15 +175,14 @@ public final class WriteCost {
    * @param writtenBytes the largest earlier operation of the multi, which may have made the znode
    */
   private static long copiedNow(StateMachine state, WriteOp op, long writtenBytes) {
-    return switch (op.kind()) {
-      case READ -> Math.max(writtenBytes, state.answerBytes(((WriteOp.Read) op).op()));
-      case PURGE_HISTORY -> DataLimits.DATA_BYTES_MAX;
-      case SET_ACL, SET_EXPIRY -> {
-        FoundZnode found = state.tree.at(op.path());
-        yield Math.max(writtenBytes, found == null ? 0 : found.recordBytes());
-      }
-      case CREATE, DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, MULTI, RELEASE -> 0;
-    };
+    if (op instanceof WriteOp.Read read) {
+      return Math.max(writtenBytes, state.answerBytes(read.op()));
+    }
+    if (op instanceof WriteOp.SetAcl || op instanceof WriteOp.SetExpiry) {
+      FoundZnode found = state.tree.at(op.path());
+      return Math.max(writtenBytes, found == null ? 0 : found.recordBytes());
+    }
+    return op instanceof WriteOp.PurgeHistory ? DataLimits.DATA_BYTES_MAX : 0;
   }
 
   /** Estimates the work of a single operation with the access control lists of the present tree. */
@@ -189,10 +191,10 @@ public final class WriteCost {
     String path = checksParent ? above(op.path()) : op.path();
     FoundZnode checked = state.tree.at(path);
     long work = namesCreator(op) ? (long) ACL_WORK_PER_ENTRY * identities.size() : 0;
-    if (Mirror.contains(op.path()) && ZnodePath.isValid(op.path())) {
+    if (Attachments.contains(op.path()) && ZnodePath.isValid(op.path())) {
       boolean changesFolders = checksParent && (checked == null || checked.childCount() == 1);
-      work += changesFolders ? TreeLimits.depth(path) * ofMirrorFolder(path) : 0;
-      checked = HistoryReads.nearest(state.tree, Mirror.subjectOf(path));
+      work += changesFolders ? TreeLimits.depth(path) * ofAttachmentFolder(path) : 0;
+      checked = HistoryReads.nearest(state.tree, Attachments.subjectOf(path));
     }
     int missing = 0;
     while (checked == null && missing < op.parents()) {
@@ -215,7 +217,7 @@ public final class WriteCost {
   public static boolean mayAmplify(WriteOp op) {
     return switch (op.kind()) {
       case MULTI -> ((WriteOp.Multi) op).ops().stream().anyMatch(WriteCost::mayAmplify);
-      case READ, RELEASE -> true;
+      case READ, KEEP_HISTORY, SET_HISTORY, LABEL -> true;
       case CREATE -> ((WriteOp.Create) op).inheritsAcl() || op.parents() > 0 || namesCreator(op);
       case SET_ACL -> namesCreator(op);
       case DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, SET_EXPIRY, PURGE_HISTORY -> false;

@@ -10,8 +10,8 @@ import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.statemachine.ApplyResult;
-import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.Requester;
 import io.quorate.server.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -66,14 +66,15 @@ public interface NodeObserver {
   // --- clients -----------------------------------------------------------------------------------
 
   /** A client has opened its session at this server, or has moved it here. */
-  default void connected(Caller caller) {}
+  default void connected(Requester caller) {}
 
   /**
    * A request was answered.
    *
    * @param arrivedNanos when it came to this server, on the node's monotonic clock
    */
-  default void answered(Caller caller, ClientMessage request, OpResult result, long arrivedNanos) {}
+  default void answered(
+      Requester caller, ClientMessage request, OpResult result, long arrivedNanos) {}
 
   /** A ping was answered: it was confirmed by a quorum round. */
   default void ponged() {}
@@ -82,7 +83,7 @@ public interface NodeObserver {
   default void fired(int watches) {}
 
   /** A client was told why it is not served any more, and closed. */
-  default void refused(Caller caller, ErrorCode code, String reason, String remoteAddress) {}
+  default void refused(Requester caller, ErrorCode code, String reason, String remoteAddress) {}
 
   // --- storage -----------------------------------------------------------------------------------
 

@@ -1,6 +1,6 @@
 package io.quorate.server.tree;
 
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 
 /** The paths that ZooKeeper reserves for its own znodes. */
@@ -24,9 +24,9 @@ public final class SystemPaths {
     return ZnodePath.isInSubtree(path, ROOT);
   }
 
-  /** Whether a system path is outside the mirrors, which have their own rules. */
+  /** Whether a system path is outside the attachments, which have their own rules. */
   public static boolean isOfZooKeeper(String path) {
-    return isSystem(path) && !Mirror.contains(path);
+    return isSystem(path) && !Attachments.contains(path);
   }
 
   /** Whether a znode exists from the start and cannot be deleted. */

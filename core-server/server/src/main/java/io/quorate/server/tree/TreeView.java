@@ -3,7 +3,7 @@ package io.quorate.server.tree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.base.XxHash64;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public class TreeView {
   private static final long PATH_SEED = 0x9D3A_51C7_20E4_B86FL;
 
-  private static final byte[] POLICIES = Mirror.POLICIES.folder(ZnodePath.ROOT).getBytes(UTF_8);
+  private static final byte[] PROTECTIONS = Protection.ALL.folder(ZnodePath.ROOT).getBytes(UTF_8);
 
   final ZnodePages pages;
   InnerZnode root;
@@ -87,9 +87,9 @@ public class TreeView {
     return at(path) != null;
   }
 
-  /** Whether any policy exists. Each write asks, so this allocates nothing. */
-  public final boolean hasPolicies() {
-    return find(POLICIES) != null;
+  /** Whether any protection exists. Each write asks, so this allocates nothing. */
+  public final boolean hasProtections() {
+    return find(PROTECTIONS) != null;
   }
 
   /** Returns a valid path if it exists, and otherwise its nearest ancestor that exists. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.ByteWriter;
@@ -168,7 +169,7 @@ final class ZnodeRecord {
     return data(record, dataLength(record));
   }
 
-  /** Returns the data without decoding the fields, for a caller that knows its length. */
+  /** Returns the data without decoding the fields, if its length is known. */
   static byte @Nullable [] data(byte[] record, int length) {
     return (flags(record) & DATA) == 0
         ? null
@@ -304,7 +305,8 @@ final class ZnodeRecord {
       int kinds = (owner != 0 || ttl != 0 ? 1 : 0) + (container ? 1 : 0);
       return aclTo >= aclFrom
           && dataLength >= 0
-          && dataLength <= (hasData ? DataLimits.DATA_BYTES_MAX : 0)
+          && dataLength
+              <= (hasData ? DataLimits.DATA_BYTES_MAX + Attachments.SIGNATURE_BYTES_MAX : 0)
           && expiresAt >= 0
           && expiresAfter >= 0
           && expiresAfter <= TreeLimits.LIFETIME_MILLIS_MAX

@@ -1,6 +1,6 @@
 package io.quorate.server.watch;
 
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.WatchKind;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.tree.PathTrie;
@@ -142,11 +142,15 @@ final class WatchIndex {
     return byPath.get(path);
   }
 
-  /** Returns the recursive watches from the root to a path. The caller may remove elements. */
+  /**
+   * Returns the recursive watches from the root to a path. Elements may be removed from the list.
+   */
   List<@Nullable WatchList> recursiveAlong(String path) {
     List<@Nullable WatchList> found = recursive.isEmpty() ? List.of() : recursive.along(path);
-    // The watches of / and /zookeeper do not see the mirrors.
-    return Mirror.contains(path) ? found.subList(Math.min(2, found.size()), found.size()) : found;
+    // The watches of / and /zookeeper do not see the attachments.
+    return Attachments.contains(path)
+        ? found.subList(Math.min(2, found.size()), found.size())
+        : found;
   }
 
   /** Returns the watches of a path, and then the recursive ones from there up to the root. */

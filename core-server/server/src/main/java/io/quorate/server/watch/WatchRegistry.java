@@ -75,7 +75,7 @@ public final class WatchRegistry {
   /**
    * The events of one entry for one connection.
    *
-   * @param cut whether there were too many events, so that {@code fired} is empty. The caller must
+   * @param cut whether there were too many events, so that {@code fired} is empty. The server must
    *     close the connection. Its client connects again and resumes its watches from before this
    *     entry.
    */

@@ -11,6 +11,7 @@ import io.quorate.server.node.IsolatedObservers;
 import io.quorate.server.node.RealClock;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.UsualWrite;
 import io.quorate.server.status.Observers;
 import io.quorate.server.tree.AppliedChange;
 import java.io.IOException;
@@ -29,7 +30,7 @@ class AuditGapTest {
   void writeThatCannotBeRecorded_leavesAGap() throws IOException {
     Path file = directory.resolve("audit.log");
     WriteOp op = new WriteOp.Delete("/a", -1);
-    Command write = new Command.Write(7, 7, 1, 0, List.of(), op);
+    Command write = UsualWrite.of(7, 7, 1, 0, List.of(), op);
     List<Acl> damaged = Collections.singletonList(null); // makes the recorder throw
     AppliedChange change =
         new AppliedChange(WatchEvent.Type.NODE_DELETED, "/a", 8, damaged, op, null);

@@ -11,6 +11,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.node.RealClock;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.UsualWrite;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,7 +40,7 @@ class JournalRecorderTest {
   private static List<JournalEntry> recordedOf(WriteOp multi, Object... settings) {
     StateMachine state = new StateMachine();
     state.apply(1, 1, new Command.OpenSession(1, 1, new byte[32], 5_000, "app"));
-    Command write = new Command.Write(1, 1, 1, 0, multi);
+    Command write = UsualWrite.of(1, 1, 1, 0, multi);
     try (JournalRecorder recorder =
         new JournalRecorder(ServerConfig.of(settings), new RealClock())) {
       recorder.commandApplying(write, state);
@@ -77,18 +78,15 @@ class JournalRecorderTest {
   }
 
   @Test
-  void breakOfALock_hasALineOfItsOwn_evenIfItFails() {
+  void label_hasALineOfItsOwn_evenIfItsTransactionFails() {
     WriteOp multi =
         new WriteOp.Multi(
-            List.of(
-                new WriteOp.CheckCzxid("/l/lock-0000000000", 7),
-                new WriteOp.Delete("/l/lock-0000000000", -1),
-                new WriteOp.Create("/l/~broken.unsafe", null, CreateMode.PERSISTENT)));
+            List.of(new WriteOp.Label("/l", "break", "token 7"), new WriteOp.Delete("/l/a", -1)));
 
     assertThat(recordedOf(multi, "audit.file", directory.resolve("audit.log")).get(0))
         .extracting(
             JournalEntry::operation, JournalEntry::path, JournalEntry::result, JournalEntry::detail)
-        .containsExactly("break", "/l", "no_node", "unsafe, /l/lock-0000000000 with token 7");
+        .containsExactly("label", "/l", "multi_aborted", "break: token 7");
   }
 
   @Test
@@ -101,7 +99,7 @@ class JournalRecorderTest {
           ServerConfig.of("audit.file", directory.resolve(reads), "audit.reads", reads);
       try (JournalRecorder recorder = new JournalRecorder(config, new RealClock())) {
         for (long zxid = 2; zxid < 200; zxid++) {
-          Command write = new Command.Write(1, 1, zxid - 1, zxid - 2, empty);
+          Command write = UsualWrite.of(1, 1, zxid - 1, zxid - 2, empty);
           recorder.commandApplied(zxid, 10 * zxid, write, state.apply(zxid, 10 * zxid, write));
         }
 
@@ -136,29 +134,5 @@ class JournalRecorderTest {
   @Test
   void withoutAReader_nothingIsRecorded() {
     assertThat(recorded("admin.port", "off")).isEmpty();
-  }
-
-  @Test
-  void transactionThatRemovesNothingFromTheLock_isNoBreak() {
-    for (String checked : List.of("/l/lock-0000000000", "/own/znode")) {
-      for (WriteOp second :
-          List.of(new WriteOp.CheckVersion(checked, -1), new WriteOp.Delete("/own/znode", -1))) {
-        WriteOp multi =
-            new WriteOp.Multi(
-                List.of(
-                    new WriteOp.CheckCzxid(checked, 7),
-                    second,
-                    new WriteOp.Create("/l/~broken.unsafe", null, CreateMode.PERSISTENT)));
-
-        assertThat(
-                recordedOf(
-                    multi,
-                    "audit.file",
-                    directory.resolve(checked.length() + second.title() + ".log")))
-            .extracting(JournalEntry::operation)
-            .contains("create")
-            .doesNotContain("break");
-      }
-    }
   }
 }

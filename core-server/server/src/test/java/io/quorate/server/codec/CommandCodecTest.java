@@ -14,6 +14,7 @@ import io.quorate.data.internal.WriteOp;
 import io.quorate.seeds.SeededTest;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.UsualWrite;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -39,7 +40,7 @@ class CommandCodecTest {
   private static final String USUAL_LIMITS = "01 01 7fffffffffffffff";
 
   private static Command write(WriteOp op) {
-    return new Command.Write(0x1_0000_000AL, 0x1_0000_000BL, 3, 2, op);
+    return UsualWrite.of(0x1_0000_000AL, 0x1_0000_000BL, 3, 2, op);
   }
 
   static Stream<Arguments> golden() {
@@ -105,7 +106,7 @@ class CommandCodecTest {
                 + "06 00000002 02 00000002 2f61 00000001 04 00000002 2f62 00000002"
                 + USUAL_LIMITS),
         arguments(
-            new Command.Write(
+            UsualWrite.of(
                 0x1_0000_000AL,
                 0x1_0000_000BL,
                 3,
@@ -123,11 +124,17 @@ class CommandCodecTest {
             write(new WriteOp.SetAcl("/a", List.of(), 5)),
             "01 05 " + IDS + NOBODY + "07 00000002 2f61 00000000 00000005" + USUAL_LIMITS),
         arguments(
-            write(new WriteOp.Release("/a", "b", "", 1, -1, false)),
+            write(new WriteOp.Label("/a", "b", "")),
+            "01 05 " + IDS + NOBODY + "0d 00000002 2f61 00000001 62 00000000" + USUAL_LIMITS),
+        arguments(
+            write(new WriteOp.SetHistory("/a", true)),
+            "01 05 " + IDS + NOBODY + "0c 00000002 2f61 01" + USUAL_LIMITS),
+        arguments(
+            write(new WriteOp.KeepHistory("/a", 2, 1, -1)),
             "01 05 "
                 + IDS
                 + NOBODY
-                + "0a 00000002 2f61 00000001 62 00000000 0000000000000001 ffffffffffffffff 00"
+                + "0a 00000002 2f61 00000002 0000000000000001 ffffffffffffffff"
                 + USUAL_LIMITS),
         arguments(
             write(new WriteOp.PurgeHistory("/a")),
@@ -199,7 +206,7 @@ class CommandCodecTest {
     for (String names : List.of("a", "a", "a b", "a", "", "", "b", "a b", "a b")) {
       List<Identity> identities =
           Arrays.stream(names.split(" ")).map(name -> new Identity("x", name)).toList();
-      commands.add(new Command.Write(1, 2, 3, 2, identities, new WriteOp.Delete("/a", 4)));
+      commands.add(UsualWrite.of(1, 2, 3, 2, identities, new WriteOp.Delete("/a", 4)));
     }
     commands.add(4, new Command.CloseSession(1, 2));
     assertThat(CommandCodec.decode(encoded(commands))).isEqualTo(commands);

@@ -12,6 +12,7 @@ import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.RandomOps;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
+import io.quorate.server.statemachine.UsualWrite;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ class SnapshotCodecTest {
         long number = dice == 3 ? Math.max(1, session[2] - 1) : ++session[2];
         long confirmed = Math.max(0, number - 1 - random.nextInt(8));
         commands.add(
-            new Command.Write(
+            UsualWrite.of(
                 session[0], session[1], number, confirmed, ops.identities(), ops.next(zxid)));
       }
     }
@@ -99,7 +100,9 @@ class SnapshotCodecTest {
     assertThat(loaded.appliedZxid()).isEqualTo(straight.appliedZxid());
     assertThat(loaded.logTimeMillis()).isEqualTo(straight.logTimeMillis());
     assertThat(lifetimes(loaded)).isEqualTo(lifetimes(straight));
-    assertThat(loaded.sessions()).usingRecursiveComparison().isEqualTo(straight.sessions());
+    assertThat(loaded.sessions().all())
+        .usingRecursiveComparison()
+        .isEqualTo(straight.sessions().all());
     for (Command command : commands.subList(before, before + after)) {
       assertThat(apply(loaded, command))
           .usingRecursiveComparison()
@@ -143,7 +146,7 @@ class SnapshotCodecTest {
       path.append("/d");
       byte[] each = i < 3 ? data : null;
       WriteOp op = new WriteOp.Create(path.toString(), each, CreateMode.PERSISTENT);
-      apply(machine, new Command.Write(1, 1, ++number, Math.max(0, number - 100), op));
+      apply(machine, UsualWrite.of(1, 1, ++number, Math.max(0, number - 100), op));
     }
     assertThat(machine.znodeCount()).isEqualTo(4_100);
     List<ByteBuffer> blocks = snapshot(machine);

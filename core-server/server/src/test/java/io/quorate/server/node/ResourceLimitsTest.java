@@ -448,7 +448,7 @@ class ResourceLimitsTest {
   void historyOfAValue_doesNotGrowUntilSessionsAreRefused() {
     TestEnsemble ensemble = ensemble(1, "limits.memory.budget", BUDGET);
     TestClient client = TestClient.open(ensemble, ensemble.server(1));
-    WriteOp release = new WriteOp.Release("/a", "", "", -1, -1, false);
+    WriteOp release = new WriteOp.KeepHistory("/a", 0, -1, -1);
     String value = "x".repeat(2_000);
     write(ensemble, client, new WriteOp.Multi(List.of(release, TestClient.create("/a", value))));
 

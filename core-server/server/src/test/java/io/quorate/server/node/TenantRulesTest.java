@@ -154,13 +154,18 @@ class TenantRulesTest {
       case SET_ACL -> existing.map(path -> new WriteOp.SetAcl(path, OF_ANN, -1));
       case SET_EXPIRY -> Stream.of(QUOTA, LIMITS).map(path -> new WriteOp.SetExpiry(path, 1));
       case PURGE_HISTORY -> existing.map(WriteOp.PurgeHistory::new);
-      case RELEASE ->
+      case SET_HISTORY -> existing.map(path -> new WriteOp.SetHistory(path, true));
+      case KEEP_HISTORY ->
           existing.map(
               path ->
                   new WriteOp.Multi(
                       List.of(
-                          new WriteOp.Release(path, "", "", -1, -1, false),
-                          TestClient.set(path, "x"))));
+                          new WriteOp.KeepHistory(path, 0, -1, -1), TestClient.set(path, "x"))));
+      case LABEL ->
+          existing.map(
+              path ->
+                  new WriteOp.Multi(
+                      List.of(new WriteOp.Label(path, "a", ""), TestClient.set(path, "x"))));
       case CHECK_VERSION, CHECK_CZXID, READ -> Stream.of();
       case MULTI ->
           Stream.of(new WriteOp.Multi(List.of(create("/t/a", ""), new WriteOp.Delete(LIMITS, -1))));

@@ -7,9 +7,10 @@ import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
-import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.Requester;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.UsualWrite;
 import io.quorate.server.tree.TreeLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,7 @@ class ListingTest {
   private void write(WriteOp op) {
     long zxid = machine.appliedZxid() + 1;
     number++;
-    assertThat(machine.apply(zxid, zxid, new Command.Write(1, 1, number, number - 1, op)).answer())
+    assertThat(machine.apply(zxid, zxid, UsualWrite.of(1, 1, number, number - 1, op)).answer())
         .isNotInstanceOf(OpResult.Failure.class);
   }
 
@@ -39,7 +40,7 @@ class ListingTest {
 
   private OpResult.ChildNames page(String after, int limit) {
     ReadOp.Children op = new ReadOp.Children("/wide", after, limit);
-    return (OpResult.ChildNames) listing.page(machine, op, Caller.ENSEMBLE);
+    return (OpResult.ChildNames) listing.page(machine, op, Requester.ENSEMBLE);
   }
 
   @BeforeEach
@@ -74,7 +75,7 @@ class ListingTest {
     machine.views().limitTo(0);
 
     ReadOp.Children next = new ReadOp.Children("/wide", last, Integer.MAX_VALUE);
-    assertThat(listing.page(machine, next, Caller.ENSEMBLE))
+    assertThat(listing.page(machine, next, Requester.ENSEMBLE))
         .isEqualTo(OpResult.Failure.of(ErrorCode.OVERLOADED));
     assertThat(page("", Integer.MAX_VALUE).more()).isTrue();
   }
@@ -83,16 +84,16 @@ class ListingTest {
   void heldStateThatRetainsTooMuch_failsUntilItsEnd() {
     HeldState held = new HeldState();
     ReadOp count = new ReadOp.SubtreeCount("/wide");
-    OpResult first = held.read(machine, count, Caller.ENSEMBLE);
+    OpResult first = held.read(machine, count, Requester.ENSEMBLE);
     write(create("/wide/z"));
-    assertThat(held.read(machine, count, Caller.ENSEMBLE)).isEqualTo(first);
+    assertThat(held.read(machine, count, Requester.ENSEMBLE)).isEqualTo(first);
 
     machine.views().limitTo(0);
-    assertThat(held.read(machine, count, Caller.ENSEMBLE))
+    assertThat(held.read(machine, count, Requester.ENSEMBLE))
         .isEqualTo(OpResult.Failure.of(ErrorCode.OVERLOADED));
 
     held.end();
-    assertThat(held.read(machine, count, Caller.ENSEMBLE))
+    assertThat(held.read(machine, count, Requester.ENSEMBLE))
         .isEqualTo(new OpResult.Count(CHILDREN + 1));
     write(create("/wide/zz"));
     held.end();

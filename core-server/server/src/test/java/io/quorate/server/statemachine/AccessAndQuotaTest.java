@@ -9,8 +9,8 @@ import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ErrorCode;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.data.internal.WriteOp;
@@ -43,7 +43,7 @@ class AccessAndQuotaTest {
   }
 
   private OpResult read(ReadOp op, Identity... who) {
-    return subject.machine.read(op, new Caller(subject.session, List.of(who)));
+    return subject.machine.read(op, new Requester(subject.session, List.of(who)));
   }
 
   private void limit(String subtree, String text) {
@@ -222,7 +222,7 @@ class AccessAndQuotaTest {
             new WriteOp.SetExpiry("/c", 5),
             new WriteOp.Read(new ReadOp.Get("/none")));
     assertThat(failed).isEqualTo(new OpResult.Failure(ErrorCode.NO_NODE, 3, 0, 0));
-    assertThat(subject.machine.ephemerals(subject.session)).containsExactly("/e");
+    assertThat(subject.machine.sessions.ephemerals().paths(subject.session)).containsExactly("/e");
     assertThat(subject.machine.emptyContainers("", 9, Long.MAX_VALUE).targets()).hasSize(1);
     assertThat(subject.machine.dueAt(Long.MAX_VALUE, 9)).isEmpty();
     assertThat(subject.machine.digest()).isEqualTo(subject.machine.digestAnew());
@@ -332,7 +332,7 @@ class AccessAndQuotaTest {
   private OpResult setPolicy(String path, Identity who) {
     return subject.write(
         List.of(who),
-        new WriteOp.Create(Mirror.policyOf(path), new byte[1], CreateMode.PERSISTENT));
+        new WriteOp.Create(Protection.pathOf(path), new byte[1], CreateMode.PERSISTENT));
   }
 
   @Test

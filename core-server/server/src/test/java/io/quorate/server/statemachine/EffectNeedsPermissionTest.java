@@ -41,7 +41,13 @@ class EffectNeedsPermissionTest {
       case SET_ACL -> Stream.of(new WriteOp.SetAcl(ZNODE, Acl.OPEN, -1));
       case SET_EXPIRY ->
           Stream.of(0L, SOON, 2 * LATER).map(after -> new WriteOp.SetExpiry(ZNODE, after));
-      case RELEASE ->
+      case LABEL ->
+          Stream.of(
+              new WriteOp.Multi(
+                  List.of(new WriteOp.Label(ZNODE, "a", ""), new WriteOp.Delete(ZNODE, -1))));
+      case SET_HISTORY ->
+          Stream.of(new WriteOp.SetHistory(ZNODE, false), new WriteOp.SetHistory(PARENT, true));
+      case KEEP_HISTORY ->
           Stream.of(
               release(new WriteOp.SetData(ZNODE, new byte[3], -1)),
               release(new WriteOp.Delete(ZNODE, -1)));
@@ -73,10 +79,10 @@ class EffectNeedsPermissionTest {
 
   private static boolean judge(WriteOp op, int onParent, int onZnode, long expiry) {
     Subject subject = new Subject();
-    subject.write(Caller.ENSEMBLE.identities(), create(PARENT, onParent, 0));
-    subject.write(Caller.ENSEMBLE.identities(), create(ZNODE, onZnode, expiry));
+    subject.write(Requester.ENSEMBLE.identities(), create(PARENT, onParent, 0));
+    subject.write(Requester.ENSEMBLE.identities(), create(ZNODE, onZnode, expiry));
     subject.write(
-        Caller.ENSEMBLE.identities(), release(new WriteOp.SetData(ZNODE, new byte[1], -1)));
+        Requester.ENSEMBLE.identities(), release(new WriteOp.SetData(ZNODE, new byte[1], -1)));
     ZnodeStat before = subject.stat(ZNODE);
 
     OpResult result = subject.write(List.of(ANN), op);
@@ -90,8 +96,12 @@ class EffectNeedsPermissionTest {
     neededOnZnode |=
         subject.machine.read(new ReadOp.History(ZNODE, "", 1)) instanceof OpResult.HistoryPage page
                 && page.entries().get(0).purgedBy().isEmpty()
+                && page.isOn()
             ? 0
             : Acl.ADMIN;
+    if (subject.machine.keepsHistoryOf(ZNODE + "/other")) {
+      neededOnZnode |= (onZnode & Acl.ADMIN) == 0 ? Acl.WRITE : 0;
+    }
     if (after != null) {
       neededOnZnode |= after.mzxid() != before.mzxid() || end(after) != end(before) ? Acl.WRITE : 0;
       neededOnZnode |= after.aversion() != before.aversion() ? Acl.ADMIN : 0;
@@ -113,6 +123,6 @@ class EffectNeedsPermissionTest {
   }
 
   private static WriteOp release(WriteOp op) {
-    return new WriteOp.Multi(List.of(new WriteOp.Release(PARENT, "", "", -1, -1, false), op));
+    return new WriteOp.Multi(List.of(new WriteOp.KeepHistory(PARENT, 0, -1, -1), op));
   }
 }

@@ -34,7 +34,7 @@ class ExactlyOnceTest {
   private final long session = subject.session;
 
   private ApplyResult write(long number, long confirmed, WriteOp op) {
-    return subject.entry(new Command.Write(session, session, number, confirmed, op));
+    return subject.entry(UsualWrite.of(session, session, number, confirmed, op));
   }
 
   private static WriteOp create(String path) {
@@ -163,8 +163,8 @@ class ExactlyOnceTest {
     assertThat(info().attachZxid()).isEqualTo(attach).isEqualTo(subject.zxid());
     for (Command old :
         List.of(
-            new Command.Write(session, session, 1, 0, create("/a")),
-            new Command.Write(session, session, 2, 0, create("/a")),
+            UsualWrite.of(session, session, 1, 0, create("/a")),
+            UsualWrite.of(session, session, 2, 0, create("/a")),
             overloaded(session, 2),
             new Command.CloseSession(session, session),
             new Command.ExpireSession(session, session))) {
@@ -172,10 +172,10 @@ class ExactlyOnceTest {
       assertThat(Subject.code(subject.entry(old).answer())).isEqualTo(SESSION_MOVED);
       assertThat(subject.machine.digest()).isEqualTo(digest);
     }
-    ApplyResult resent = subject.entry(new Command.Write(session, attach, 1, 0, create("/a")));
+    ApplyResult resent = subject.entry(UsualWrite.of(session, attach, 1, 0, create("/a")));
     assertThat(resent.answer()).isEqualTo(first.answer());
     assertThat(resent.answerZxid()).isEqualTo(first.answerZxid());
-    assertThat(subject.entry(new Command.Write(session, attach, 2, 1, create("/a"))).answer())
+    assertThat(subject.entry(UsualWrite.of(session, attach, 2, 1, create("/a"))).answer())
         .isInstanceOf(OpResult.Created.class);
   }
 
@@ -195,7 +195,7 @@ class ExactlyOnceTest {
   @Test
   void unknownSession_isExpired() {
     for (long unknown : new long[] {0, 99, -1, Long.MIN_VALUE}) {
-      assertThat(subject.entry(new Command.Write(unknown, unknown, 1, 0, create("/a"))).answer())
+      assertThat(subject.entry(UsualWrite.of(unknown, unknown, 1, 0, create("/a"))).answer())
           .isEqualTo(Subject.failure(SESSION_EXPIRED));
       assertThat(subject.entry(new Command.CloseSession(unknown, unknown)).answer())
           .isEqualTo(Subject.failure(SESSION_EXPIRED));
@@ -217,7 +217,7 @@ class ExactlyOnceTest {
     }
     subject.open();
     subject.open();
-    assertThat(subject.machine.sessionCount()).isEqualTo(3);
+    assertThat(subject.machine.sessions().count()).isEqualTo(3);
     subject.open();
     assertThat(subject.last.answer()).isEqualTo(Subject.failure(ErrorCode.QUOTA_EXCEEDED));
   }

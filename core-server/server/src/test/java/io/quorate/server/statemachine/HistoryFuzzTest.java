@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.codec.SnapshotCodec;
@@ -32,7 +32,7 @@ class HistoryFuzzTest {
       StateMachine twin = copy(subject.machine);
       for (int step = 1; step <= 3_000; step++) {
         Command.Write command =
-            new Command.Write(subject.session, subject.session, step, step - 1L, request());
+            UsualWrite.of(subject.session, subject.session, step, step - 1L, request());
         WriteCost.workExpected(twin, command.op(), List.of());
         subject.entry(command);
         twin.apply(subject.zxid(), Subject.time(subject.zxid()), command);
@@ -68,30 +68,33 @@ class HistoryFuzzTest {
   }
 
   private WriteOp op() {
-    String path = random.nextInt(4) == 0 ? mirrored(path()) : path();
+    String path = random.nextInt(4) == 0 ? attached(path()) : path();
     byte[] data = random.nextInt(6) == 0 ? null : new byte[random.nextInt(4)];
     CreateMode mode = pick(List.of(CreateMode.values()));
-    return switch (random.nextInt(12)) {
+    return switch (random.nextInt(14)) {
       case 0 -> new WriteOp.Create(path, data, mode, Acl.OPEN, mode.hasTtl() ? 20 : 0, 0, false, 0);
       case 1 ->
-          new WriteOp.Create(path, data, Mirror.contains(path) ? mode : CreateMode.PERSISTENT);
+          new WriteOp.Create(path, data, Attachments.contains(path) ? mode : CreateMode.PERSISTENT);
       case 2, 3 -> new WriteOp.Create(path, data, CreateMode.PERSISTENT).withParents(9);
       case 4, 5, 6, 7 -> new WriteOp.SetData(path, data, -1);
       case 8, 9 -> new WriteOp.Delete(path, -1);
       case 10 -> new WriteOp.PurgeHistory(path);
+      case 11 -> new WriteOp.SetHistory(path, random.nextBoolean());
+      case 12 -> new WriteOp.Label(path, "a", "why");
       default -> release(path);
     };
   }
 
   private WriteOp release(String path) {
     List<Long> numbers = List.of(-1L, -1L, -1L, 0L, Long.MIN_VALUE, Long.MAX_VALUE);
-    return new WriteOp.Release(path, "why", "", pick(numbers), pick(numbers), random.nextBoolean());
+    return new WriteOp.KeepHistory(path, random.nextInt(-1, 5), pick(numbers), pick(numbers));
   }
 
-  private String mirrored(String path) {
-    return pick(List.of(Mirror.values())).folder("/")
+  private String attached(String path) {
+    return Attachments.AREA
+        + pick(List.of("", "/read", "/read/a", "/write/a", "/admin/protections"))
         + path
-        + pick(List.of("", "/.quorate-policy"));
+        + pick(List.of("", "/.quorate-protection"));
   }
 
   private String path() {

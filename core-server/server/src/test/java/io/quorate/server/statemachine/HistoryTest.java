@@ -24,7 +24,7 @@ class HistoryTest {
   private final Subject subject = new Subject();
 
   private static WriteOp release(String path) {
-    return new WriteOp.Release(path, "why", "", -1, -1, false);
+    return new WriteOp.KeepHistory(path, 0, -1, -1);
   }
 
   private WriteOp write(String path, int bytes) {
@@ -35,7 +35,7 @@ class HistoryTest {
 
   private long publish(String path, int bytes) {
     OpResult.MultiDone done = (OpResult.MultiDone) subject.multi(release(path), write(path, bytes));
-    return ((OpResult.Released) done.results().get(0)).number();
+    return ((OpResult.Recorded) done.results().get(0)).number();
   }
 
   private List<HistoryEntry> entries(String path) {
@@ -105,8 +105,7 @@ class HistoryTest {
     assertThat(entries("/c/app")).isEmpty();
 
     OpResult late =
-        subject.multi(
-            new WriteOp.Release("/c/app", "", "", stale, -1, false), write("/c/app/b", 1));
+        subject.multi(new WriteOp.KeepHistory("/c/app", 0, stale, -1), write("/c/app/b", 1));
 
     assertThat(Subject.code(late)).isEqualTo(ErrorCode.BAD_VERSION);
     try (StateView view = subject.machine.view()) {
@@ -123,7 +122,10 @@ class HistoryTest {
   void releaseThatRecordsNothing_hasNoNumber() {
     subject.create("/ephemeral", CreateMode.EPHEMERAL);
 
+    publish("/c", 1);
+
     assertThat(publish("/ephemeral", 1)).isZero();
+    assertThat(((OpResult.Recorded) subject.write(release("/c"))).number()).isZero();
   }
 
   @Test
@@ -149,13 +151,12 @@ class HistoryTest {
                     set,
                     new WriteOp.PurgeHistory("/c/a"),
                     new WriteOp.Delete("/none", -1)),
-                subject.multi(new WriteOp.Release("/c", "", "", 0, -1, false), set),
+                subject.multi(new WriteOp.KeepHistory("/c", 0, 0, -1), set),
                 subject.writeAboveCeiling(
                     new WriteOp.Multi(List.of(release("/c"), write("/c/b", 1)))),
-                subject.multi(release("/c")),
-                subject.multi(set, release("/c")),
-                subject.multi(
-                    new WriteOp.Release("/c", "x".repeat(1_025), "", -1, -1, false), set)))
+                subject.multi(release("/c"), release("/c"), set),
+                subject.multi(release("/"), set),
+                subject.multi(new WriteOp.Label("/c", "a", "x".repeat(2_049)), set)))
         .map(Subject::code)
         .containsExactly(
             ErrorCode.NO_NODE,
@@ -177,19 +178,49 @@ class HistoryTest {
   }
 
   @Test
-  void watchesQuotasAndOtherRecipes_doNotNoticeTheHistory() {
+  void watchesAndQuotas_doNotNoticeTheHistory() {
     publish("/config/a", 1);
     publish("/config/a", 1);
+
     assertThat(subject.events()).map(AppliedChange::path).containsExactly("/config/a");
     assertThat(subject.machine.tree.sizesAlong("/config")).endsWith(new TreeView.Size(2, 1, 0));
+  }
 
-    subject.create("/config/lock", CreateMode.EPHEMERAL);
-    subject.create("/config/item-", CreateMode.PERSISTENT_SEQUENTIAL);
-    subject.create("/config/.kept");
-    publish("/app/a", 1);
-    subject.create("/app/counter");
-    assertThat(entries("/config")).hasSize(2);
-    assertThat(entries("/app")).hasSize(1);
+  @Test
+  void noName_turnsAHistoryOn() {
+    publish("/config/a", 1);
+    subject.write(write("/config/users/alice", 1));
+    subject.write(new WriteOp.Delete("/config/users/alice", -1));
+
+    assertThat(entries("/config")).map(HistoryEntry::key).containsExactly("a");
+  }
+
+  @Test
+  void newFolders_getAHistory_upToTheStatedLevel() {
+    subject.multi(new WriteOp.KeepHistory("/a/b/c", 2, -1, -1), write("/a/b/c/d/e", 1));
+
+    assertThat(List.of("/a/x", "/a/b/x", "/a/b/c/d/x"))
+        .map(subject.machine::keepsHistoryOf)
+        .containsExactly(false, true, true);
+  }
+
+  @Test
+  void flood_turnsNoHistoryOff_andLeavesNoMarkOfADeletedZnode() {
+    publish("/c/kept", 1_000_000);
+    publish("/c/kept", 1);
+    publish("/c/gone", 1_000_000);
+    subject.write(new WriteOp.Delete("/c/gone", -1));
+    subject.write(new WriteOp.Create("/c/empty", null, CreateMode.PERSISTENT));
+    subject.write(new WriteOp.SetHistory("/c/empty", true));
+    subject.write(new WriteOp.Delete("/c/empty", -1));
+
+    IntStream.range(0, 160).forEach(i -> publish("/c/" + i / 2, 500_000));
+
+    assertThat(entries("/c/kept")).isEmpty();
+    assertThat(List.of("/c/kept", "/c/gone", "/c/empty"))
+        .map(subject.machine::keepsHistoryOf)
+        .containsExactly(true, false, false);
+    assertSurvivesASnapshot();
   }
 
   @Test
@@ -216,11 +247,13 @@ class HistoryTest {
   }
 
   @Test
-  void pathsThatImitateTheStore_areOrdinaryZnodes() {
+  void pathsThatImitateTheStore_areOrdinaryZnodes_unlessTheyNeedAHistory() {
     String version = HistoryStore.versionOf("/c/a", publish("/c/a", 1));
     String path = version.substring(HistoryStore.TOP.length()) + HistoryStore.DATA;
 
     assertThat(subject.write(write(path, 1))).isInstanceOf(OpResult.Created.class);
+    subject.write(new WriteOp.SetHistory("/c", true));
+    assertThat(Subject.code(subject.write(write(path, 2)))).isEqualTo(ErrorCode.BAD_ARGUMENTS);
     assertThat(entries("/c")).hasSize(1);
   }
 

@@ -100,7 +100,7 @@ class LifetimeTest {
             new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid));
     assertThat(subject.stat("/p").cversion()).isEqualTo(2);
     assertThat(subject.stat("/p").pzxid()).isEqualTo(zxid);
-    assertThat(subject.machine.ephemerals(subject.session)).isEmpty();
+    assertThat(subject.machine.sessions.ephemerals().paths(subject.session)).isEmpty();
     assertThat(due(Long.MAX_VALUE)).isEmpty();
   }
 

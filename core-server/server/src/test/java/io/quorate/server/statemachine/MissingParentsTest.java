@@ -73,7 +73,7 @@ class MissingParentsTest {
     byte[] limits = "count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=2".getBytes(UTF_8);
     subject.create("/t");
     subject.write(
-        List.of(Caller.OPERATOR),
+        List.of(Requester.OPERATOR),
         new WriteOp.Create("/zookeeper/quota/t/zookeeper_limits", limits, CreateMode.PERSISTENT)
             .withParents(1));
 

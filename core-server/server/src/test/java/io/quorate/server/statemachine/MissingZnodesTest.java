@@ -97,7 +97,7 @@ class MissingZnodesTest {
   @Test
   void fullQuota_letsAMissingZnodeReturn() {
     subject.write(
-        List.of(Caller.OPERATOR),
+        List.of(Requester.OPERATOR),
         new WriteOp.Create(
                 "/zookeeper/quota/s/zookeeper_limits",
                 "countHardLimit=3".getBytes(UTF_8),

@@ -68,7 +68,7 @@ class MultiTest {
   void failure_namesTheFirstFailingOperation_andUndoesAll() {
     subject.create("/e", EPHEMERAL);
     subject.create("/dir");
-    List<String> ephemerals = subject.machine.ephemerals(subject.session);
+    List<String> ephemerals = subject.machine.sessions.ephemerals().paths(subject.session);
     List<String> children = subject.children("/");
     OpResult failed =
         subject.multi(
@@ -83,7 +83,7 @@ class MultiTest {
     assertThat(subject.children("/")).isEqualTo(children);
     assertThat(subject.stat("/dir").cversion()).isZero();
     assertThat(subject.stat("/").version()).isZero();
-    assertThat(subject.machine.ephemerals(subject.session)).isEqualTo(ephemerals);
+    assertThat(subject.machine.sessions.ephemerals().paths(subject.session)).isEqualTo(ephemerals);
     assertThat(subject.machine.digest()).isEqualTo(subject.machine.digestAnew());
     assertThat(subject.create("/dir/x")).isInstanceOf(OpResult.Created.class);
   }

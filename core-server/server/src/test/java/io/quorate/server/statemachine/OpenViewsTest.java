@@ -28,7 +28,7 @@ class OpenViewsTest {
   private void write(WriteOp op) {
     long zxid = machine.appliedZxid() + 1;
     number++;
-    machine.apply(zxid, zxid, new Command.Write(1, 1, number, number - 1, op));
+    machine.apply(zxid, zxid, UsualWrite.of(1, 1, number, number - 1, op));
   }
 
   private static WriteOp create(String path) {

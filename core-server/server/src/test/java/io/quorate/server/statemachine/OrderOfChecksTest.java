@@ -219,7 +219,7 @@ class OrderOfChecksTest {
    */
   @Test
   void ownEphemeralsAndIdentities_areAnsweredWithoutAnyCheck() {
-    Caller caller = new Caller(subject.session, List.of());
+    Requester caller = new Requester(subject.session, List.of());
     assertThat(subject.machine.read(new ReadOp.Ephemerals("/shut/e", "", 9), caller))
         .isEqualTo(new OpResult.Paths(List.of("/shut/e"), false));
     assertThat(subject.machine.read(new ReadOp.Ephemerals("/none", "", 9), caller))
@@ -231,11 +231,11 @@ class OrderOfChecksTest {
   @ParameterizedTest
   @MethodSource("reads")
   void firstFailingCheckOfARead_givesTheError_aloneAndInAMulti(ReadOp op, ErrorCode wins) {
-    assertThat(code(subject.machine.read(op, new Caller(subject.session, List.of()))))
+    assertThat(code(subject.machine.read(op, new Requester(subject.session, List.of()))))
         .isEqualTo(wins);
     assertThat(code(subject.multi(new WriteOp.Read(op)))).isEqualTo(wins);
     if (wins == NO_AUTH) {
-      assertThat(subject.machine.read(op, new Caller(subject.session, List.of(ANN))))
+      assertThat(subject.machine.read(op, new Requester(subject.session, List.of(ANN))))
           .isNotInstanceOf(OpResult.Failure.class);
     }
   }

@@ -29,7 +29,8 @@ class SessionEndTest {
     subject.create("/gone", EPHEMERAL);
     subject.write(new WriteOp.Delete("/gone", -1));
     subject.writeAs(other, 1, new WriteOp.Create("/dir/theirs", null, EPHEMERAL));
-    assertThat(subject.machine.ephemerals(session)).containsExactly("/dir/a", "/dir/b", "/z");
+    assertThat(subject.machine.sessions.ephemerals().paths(session))
+        .containsExactly("/dir/a", "/dir/b", "/z");
     subject.entry(
         expiry
             ? new Command.ExpireSession(session, session)
@@ -48,15 +49,14 @@ class SessionEndTest {
     assertThat(subject.stat("/dir").cversion()).isEqualTo(5);
     assertThat(subject.stat("/dir").pzxid()).isEqualTo(zxid);
     assertThat(subject.machine.session(session)).isNull();
-    assertThat(subject.machine.ephemerals(session)).isEmpty();
+    assertThat(subject.machine.sessions.ephemerals().paths(session)).isEmpty();
     assertThat(subject.machine.digest()).isEqualTo(subject.machine.digestAnew());
     for (Command late :
         List.of(
             new Command.CloseSession(session, session),
             new Command.ExpireSession(session, session),
             new Command.AttachSession(1, 1, session, Subject.SECRET),
-            new Command.Write(
-                session, session, 7, 6, new WriteOp.Create("/late", null, EPHEMERAL)))) {
+            UsualWrite.of(session, session, 7, 6, new WriteOp.Create("/late", null, EPHEMERAL)))) {
       assertThat(subject.entry(late).answer())
           .isEqualTo(Subject.failure(ErrorCode.SESSION_EXPIRED));
       assertThat(subject.last.changes()).isEmpty();
@@ -131,6 +131,6 @@ class SessionEndTest {
     long zxid = subject.zxid() + 1;
 
     assertThat(subject.machine.prepare(zxid, Subject.time(zxid), stale, 10)).isFalse();
-    assertThat(subject.machine.ephemerals(subject.session)).hasSize(25);
+    assertThat(subject.machine.sessions.ephemerals().paths(subject.session)).hasSize(25);
   }
 }

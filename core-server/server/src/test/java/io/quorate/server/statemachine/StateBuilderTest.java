@@ -104,7 +104,7 @@ class StateBuilderTest {
     add("/x", 0, 7, terms(Acl.READ_ONLY, 0, 900, false));
     addBuiltIn(ZnodeTerms.USUAL);
     StateMachine state = finish();
-    assertThat(state.ephemerals(7)).containsExactly("/x");
+    assertThat(state.sessions.ephemerals().paths(7)).containsExactly("/x");
     assertThat(state.dueAt(899, 9)).isEmpty();
     assertThat(state.dueAt(900, 9)).extracting(Command.Sweep.Target::path).containsExactly("/x");
     assertThat(state.read(new ReadOp.GetAcl("/x")))

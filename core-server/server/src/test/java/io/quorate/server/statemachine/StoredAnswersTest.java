@@ -45,7 +45,7 @@ class StoredAnswersTest {
   /** Writes without confirming until a write is refused. Returns the number of accepted writes. */
   private int fill(long session, WriteOp op) {
     for (int number = 1; number <= LIMITS.storedAnswersMax(); number++) {
-      OpResult answer = subject.entry(new Command.Write(session, session, number, 0, op)).answer();
+      OpResult answer = subject.entry(UsualWrite.of(session, session, number, 0, op)).answer();
       if (answer instanceof OpResult.Failure failure) {
         assertThat(failure.code()).isEqualTo(TOO_MANY_IN_FLIGHT);
         return number - 1;
@@ -77,11 +77,10 @@ class StoredAnswersTest {
     for (int number = 1; number <= 100; number++) {
       int unconfirmed = 20;
       Command write =
-          new Command.Write(
-              modest, modest, number, Math.max(0, number - unconfirmed), shortAnswer());
+          UsualWrite.of(modest, modest, number, Math.max(0, number - unconfirmed), shortAnswer());
       assertThat(subject.entry(write).answer()).isInstanceOf(OpResult.Created.class);
     }
-    Command read = new Command.Write(modest, modest, 101, 100, longAnswer());
+    Command read = UsualWrite.of(modest, modest, 101, 100, longAnswer());
     assertThat(subject.entry(read).answer()).isInstanceOf(OpResult.MultiDone.class);
   }
 
@@ -99,7 +98,7 @@ class StoredAnswersTest {
     assertThat(stored).isLessThan(TOTAL_BYTES + ANSWER_BYTES);
     long late = subject.open();
     for (int number = 1; number <= 100; number++) {
-      Command write = new Command.Write(late, late, number, number - 1, shortAnswer());
+      Command write = UsualWrite.of(late, late, number, number - 1, shortAnswer());
       assertThat(subject.entry(write).answer()).isInstanceOf(OpResult.Created.class);
     }
   }
@@ -110,7 +109,7 @@ class StoredAnswersTest {
     long session = subject.open();
     int taken = fill(session, longAnswer());
 
-    Command next = new Command.Write(session, session, taken + 1, taken, longAnswer());
+    Command next = UsualWrite.of(session, session, taken + 1, taken, longAnswer());
 
     assertThat(subject.entry(next).answer()).isInstanceOf(OpResult.MultiDone.class);
   }

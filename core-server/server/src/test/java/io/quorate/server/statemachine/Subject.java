@@ -77,7 +77,7 @@ final class Subject {
   /** The next write of the first session, from a connection with these identities. */
   OpResult write(List<Identity> identities, WriteOp op) {
     number++;
-    return entry(new Command.Write(session, attach, number, number - 1, identities, op)).answer();
+    return entry(UsualWrite.of(session, attach, number, number - 1, identities, op)).answer();
   }
 
   /** The next write of the first session, from a server with these limits. */
@@ -102,7 +102,7 @@ final class Subject {
   }
 
   OpResult writeAs(long other, long otherNumber, WriteOp op) {
-    return entry(new Command.Write(other, other, otherNumber, otherNumber - 1, op)).answer();
+    return entry(UsualWrite.of(other, other, otherNumber, otherNumber - 1, op)).answer();
   }
 
   OpResult create(String path) {

@@ -65,14 +65,14 @@ final class TwinRun {
     long confirmed = Math.max(0, number - 1 - random.nextInt(5));
     List<Identity> who = ops.identities();
     ApplyResult applied =
-        machine.apply(zxid, time, new Command.Write(session, session, number, confirmed, who, op));
+        machine.apply(zxid, time, UsualWrite.of(session, session, number, confirmed, who, op));
     OpResult wanted = twin.apply(op, session, who, zxid, time);
     assertThat(ReferenceTree.text(applied.answer()))
         .as("%s", op)
         .isEqualTo(ReferenceTree.text(wanted));
     if (random.nextInt(4) == 0) {
       ReadOp read = ops.read();
-      assertThat(ReferenceTree.text(machine.read(read, new Caller(session, who))))
+      assertThat(ReferenceTree.text(machine.read(read, new Requester(session, who))))
           .as("%s", read)
           .isEqualTo(ReferenceTree.text(twin.read(read, who, session)));
     }
@@ -150,7 +150,7 @@ final class TwinRun {
                       .count()));
     }
     for (long session : sessions) {
-      assertThat(machine.ephemerals(session)).isEqualTo(twin.ephemerals(session));
+      assertThat(machine.sessions.ephemerals().paths(session)).isEqualTo(twin.ephemerals(session));
     }
   }
 

@@ -3,9 +3,10 @@ package io.quorate.recipes.sim;
 import static io.quorate.recipes.sim.RandomStream.MILLI;
 
 import io.quorate.client.ConnectionState;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Stages;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.sim.SimEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
@@ -262,12 +263,12 @@ final class RolloutChecker implements AutoCloseable {
 
   private boolean hasReported(RolloutJob process) {
     long session = process.context.client().sessionId();
-    return ownersIn(Mirror.READERS).stream().filter(owner -> owner == session).count()
+    return ownersIn(Topics.READERS).stream().filter(owner -> owner == session).count()
         == process.readers.size();
   }
 
-  private List<Long> ownersIn(Mirror mirror) {
-    return environment.ownersBelow(mirror.folder(SimEnvironment.ROOT));
+  private List<Long> ownersIn(Attachments topic) {
+    return environment.ownersBelow(topic.folder(SimEnvironment.ROOT));
   }
 
   /** Looks at the znodes of the values, which are all that a ZooKeeper client reads. */
@@ -335,7 +336,7 @@ final class RolloutChecker implements AutoCloseable {
           processes.values().stream()
               .filter(it -> !hasReported(it) || !it.readers.stream().allMatch(Reader::isCurrent))
               .findFirst();
-      int leftovers = ownersIn(Mirror.CANDIDATES).size() + ownersIn(Mirror.ROLLOUTS).size();
+      int leftovers = ownersIn(Topics.CANDIDATES).size() + ownersIn(Topics.ROLLOUTS).size();
       hasAgreed = behind.isEmpty() && leftovers == 0;
       if (restNanos > 2 * BUSY_NANOS) {
         throw environment.violation(

@@ -1,6 +1,6 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.statemachine.ApplyResult;
@@ -34,7 +34,7 @@ final class ExactlyOnce extends Checker {
         && command instanceof Command.Write write
         && write.op() instanceof WriteOp.Create create
         && create.data() != null
-        && !Mirror.subjectOf(create.path()).startsWith(SimEnvironment.ROOT)) {
+        && !Attachments.subjectOf(create.path()).startsWith(SimEnvironment.ROOT)) {
       String tag = new String(create.data(), StandardCharsets.UTF_8);
       created.computeIfAbsent(tag, key -> new ArrayList<>()).add(zxid);
       require(

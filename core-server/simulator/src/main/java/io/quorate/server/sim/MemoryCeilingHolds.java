@@ -1,5 +1,6 @@
 package io.quorate.server.sim;
 
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WriteOp;
@@ -22,7 +23,7 @@ final class MemoryCeilingHolds extends Checker {
   private static final long OPERATION_BYTES_MAX = 1 << 10;
 
   /** The first release of a value also creates its folders in the history. */
-  private static final long RELEASE_OPERATIONS = 3;
+  private static final long HIDDEN_OPERATIONS = 3;
 
   private final Simulation simulation;
   private long stateBytes;
@@ -71,7 +72,11 @@ final class MemoryCeilingHolds extends Checker {
     simulation.scheduler().coverage().hit(CoveragePoint.CEILING_REACHED);
     long operations =
         write.op().ops().stream()
-            .mapToLong(op -> op instanceof WriteOp.Release ? RELEASE_OPERATIONS : 1L + op.parents())
+            .mapToLong(
+                op ->
+                    op instanceof WriteOp.KeepHistory || Attachments.contains(op.path())
+                        ? HIDDEN_OPERATIONS
+                        : 1L + op.parents())
             .sum();
     long growthMax = oracle.model().withheld().bytes() + OPERATION_BYTES_MAX * operations;
     require(

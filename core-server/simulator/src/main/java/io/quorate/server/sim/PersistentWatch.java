@@ -1,6 +1,6 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.data.internal.WatchKind;
 import io.quorate.server.tree.AppliedChange;
@@ -41,7 +41,7 @@ final class PersistentWatch {
     boolean below =
         change.path().equals(path) || path.equals("/") || change.path().startsWith(path + "/");
     return below
-        && Mirror.contains(path) == Mirror.contains(change.path())
+        && Attachments.contains(path) == Attachments.contains(change.path())
         && change.type() != WatchEvent.Type.NODE_CHILDREN_CHANGED;
   }
 

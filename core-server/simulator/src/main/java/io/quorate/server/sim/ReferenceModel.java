@@ -4,9 +4,10 @@ import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ErrorCode;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.data.internal.WriteOp;
@@ -154,15 +155,20 @@ final class ReferenceModel {
   private List<AppliedChange> changes = new ArrayList<>();
 
   /** The number of the newest recorded change of each value. The model drops no history. */
-  private final Map<String, Long> released = new TreeMap<>();
+  private final Map<String, Long> newest = new TreeMap<>();
 
-  /** The folders in which the history records plain writes. */
-  private final Set<String> followed = new TreeSet<>();
+  /** The paths whose history is on, and whether it includes their subtrees. */
+  private Map<String, Boolean> marks = new TreeMap<>();
 
-  /** The last lists of the deleted values in {@link #released}. */
+  /** The last lists of the deleted values in {@link #newest}. */
   private final Map<String, List<Acl>> deletedAcls = new TreeMap<>();
 
-  private List<WriteOp> transaction = List.of();
+  private WriteOp.@Nullable Label label;
+  private WriteOp.@Nullable KeepHistory keep;
+
+  /** The changes of the transaction that happened while their history was on. */
+  private final Set<String> recorded = new TreeSet<>();
+
   private OpResult withheld = new OpResult.Done();
   private long zxid;
   private long time;
@@ -399,7 +405,8 @@ final class ReferenceModel {
   private OpResult write(Session session, Command.Write write, boolean lacksMemory) {
     Asker asker = new Asker(session.id, write.identities());
     TreeMap<String, Znode> before = new TreeMap<>(tree);
-    transaction = write.op().ops();
+    Map<String, Boolean> marksBefore = new TreeMap<>(marks);
+    recorded.clear();
     OpResult result = operations(asker, write.op());
     if (lacksMemory && !(result instanceof OpResult.Failure)) {
       withheld = result;
@@ -407,10 +414,13 @@ final class ReferenceModel {
     }
     if (result instanceof OpResult.Failure) {
       tree = before;
+      marks = marksBefore;
       changes.clear();
     } else {
       recordHistory(before);
     }
+    label = null;
+    keep = null;
     return result;
   }
 
@@ -419,69 +429,79 @@ final class ReferenceModel {
     for (AppliedChange change : changes) {
       String path = change.path();
       if (change.type() != WatchEvent.Type.NODE_CHILDREN_CHANGED
-          && !path.contains("/.")
           && (isValue(before.get(path)) || isValue(tree.get(path)))
-          && (releaseOf(path) != null
-              || released.containsKey(path)
-              || followed.stream().anyMatch(folder -> isWithin(path, folder)))) {
-        numbers.put(path, nextRelease(path));
+          && recorded.contains(path)) {
+        numbers.put(path, nextNumber(path));
         deletedAcls.compute(path, (key, old) -> tree.containsKey(path) ? null : change.acl());
-        int config = path.indexOf("/config/");
-        if (config >= 0) {
-          followed.add(path.substring(0, config) + "/config");
+        if (keep != null && isWithin(path, keep.path())) {
+          marks.putIfAbsent(path, false);
         }
       }
     }
-    released.putAll(numbers);
-    if (transaction.get(0) instanceof WriteOp.Release it && it.after() >= 0 && it.restores() < 0) {
-      followed.add(it.path());
-    }
+    newest.putAll(numbers);
+    marks.keySet().removeIf(path -> !tree.containsKey(path) && newestNumber(path) == 0);
   }
 
   private static boolean isValue(@Nullable Znode znode) {
     return znode != null && znode.owner() == 0 && znode.data() != null;
   }
 
-  private WriteOp.@Nullable Release releaseOf(String path) {
-    return transaction.get(0) instanceof WriteOp.Release it && isWithin(path, it.path())
-        ? it
-        : null;
+  private boolean hasHistory(String path) {
+    return (keep != null && isWithin(path, keep.path()))
+        || marks.containsKey(path)
+        || marks.entrySet().stream().anyMatch(it -> it.getValue() && isWithin(path, it.getKey()));
   }
 
-  private long newestRelease(String root) {
-    return released.entrySet().stream()
+  private long newestNumber(String root) {
+    return newest.entrySet().stream()
         .filter(each -> isWithin(each.getKey(), root))
         .mapToLong(Map.Entry::getValue)
         .max()
         .orElse(0);
   }
 
-  private long nextRelease(String path) {
-    return newestRelease(path.substring(0, (path + "/").indexOf('/', 1))) + 1;
+  private long nextNumber(String path) {
+    return newestNumber(path.substring(0, (path + "/").indexOf('/', 1))) + 1;
   }
 
-  private void requireRollout(String path, boolean changesValue) {
-    WriteOp.Release release = releaseOf(path);
-    if (!changesValue
-        || path.contains("/.")
-        || (release != null && (release.forced() || release.restores() >= 0))) {
-      return;
-    }
-    for (String at = path; !at.equals(ZnodePath.ROOT); at = ZnodePath.parent(at)) {
-      refuseUnless(
-          !tree.containsKey(Mirror.policyOf(at))
-              || transaction.stream()
-                  .anyMatch(
-                      op ->
-                          op instanceof WriteOp.Delete
-                              && op.path().startsWith(Mirror.CANDIDATES.entry(path, ""))),
-          ErrorCode.ROLLOUT_REQUIRED);
+  /** Each protection at or above the path must accept the label. */
+  private void requireKind(String path, boolean changesData) {
+    String kind = label != null && isWithin(path, label.path()) ? label.name() : null;
+    for (String at = path; changesData && !at.equals(ZnodePath.ROOT); at = ZnodePath.parent(at)) {
+      Znode rule = tree.get(Protection.pathOf(at));
+      if (rule != null) {
+        List<String> words =
+            List.of(
+                new String(rule.data(), StandardCharsets.UTF_8).split("\n", -1)[1].split(" ", -1));
+        refuseUnless(
+            words.lastIndexOf(String.valueOf(kind)) > 0
+                || (words.get(0).equals("recorded") && !hasHistory(path)),
+            ErrorCode.PROTECTED);
+      }
     }
   }
 
-  /** Returns the znode whose permissions apply to a path in a mirror. */
+  /** Returns the data of an attachment with its author. The simulated clients have no logins. */
+  private static byte[] signed(Asker asker, WriteOp op) {
+    String author =
+        asker.identities().stream()
+            .filter(it -> it.scheme().equals("ip"))
+            .findFirst()
+            .orElse(Identity.ANYONE)
+            .text();
+    return (author + "\n" + new String(op.data(), StandardCharsets.ISO_8859_1))
+        .getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  private boolean mayInSubtree(Asker asker, int permissions, String root) {
+    return tree.entrySet().stream()
+        .filter(it -> isWithin(it.getKey(), root))
+        .allMatch(it -> may(asker, permissions, it.getValue()));
+  }
+
+  /** Returns the znode whose permissions apply to an attachment or its folder. */
   private static Znode subjectOf(String path, Map<String, Znode> in) {
-    String at = Mirror.subjectOf(path);
+    String at = Attachments.subjectOf(path);
     while (!in.containsKey(at)) {
       at = ZnodePath.parent(at);
     }
@@ -490,18 +510,23 @@ final class ReferenceModel {
 
   private static boolean mayRead(Asker asker, String path, Map<String, Znode> in) {
     Znode znode = in.get(path);
-    if (!Mirror.contains(path)) {
+    if (!Attachments.contains(path)) {
       return may(asker, Acl.READ, znode);
     }
-    return (Mirror.isEntry(path) && (znode.owner() == 0 || znode.owner() == asker.session()))
+    return (Attachments.isEntry(path) && (needs("admin", path) || znode.owner() == asker.session()))
         || (may(asker, Acl.READ, znode) && may(asker, Acl.READ, subjectOf(path, in)));
   }
 
-  private boolean mayPropose(Asker asker, WriteOp op) {
-    String path = Mirror.subjectOf(op.path());
+  private static boolean needs(String permission, String path) {
+    return isWithin(path, Attachments.AREA + "/" + permission);
+  }
+
+  private boolean mayWrite(Asker asker, WriteOp op) {
+    String path = Attachments.subjectOf(op.path());
     Znode subject = subjectOf(path, tree);
     if (!tree.containsKey(path)) {
-      return may(asker, Acl.CREATE | (op instanceof WriteOp.SetData ? Acl.DELETE : 0), subject);
+      boolean setsOwn = op instanceof WriteOp.SetData && tree.get(op.path()).owner() != 0;
+      return may(asker, Acl.CREATE | (setsOwn ? Acl.DELETE : 0), subject);
     }
     return may(asker, Acl.WRITE, subject)
         || (subject.children() == 0
@@ -515,29 +540,18 @@ final class ReferenceModel {
     refuseUnless(creates || tree.containsKey(op.path()), ErrorCode.NO_NODE);
     boolean owns = !creates && tree.get(op.path()).owner() == asker.session();
     Znode subject = subjectOf(op.path(), tree);
-    String candidates = Mirror.CANDIDATES.folder(Mirror.subjectOf(op.path()));
-    return switch (Objects.requireNonNull(Mirror.of(op.path()))) {
-      case CALLERS, READERS -> creates ? may(asker, Acl.READ, subject) : owns;
-      case CANDIDATES ->
-          op instanceof WriteOp.SetData
-              ? owns && mayPropose(asker, op)
-              : owns || mayPropose(asker, op);
-      case ROLLOUTS ->
-          creates
-              ? mayPropose(asker, op)
-                  || tree.entrySet().stream()
-                      .anyMatch(
-                          it ->
-                              isWithin(it.getKey(), candidates)
-                                  && it.getValue().owner() == asker.session())
-              : owns;
-      case POLICIES ->
-          may(asker, Acl.ADMIN, subject)
-              && (!creates
-                  || tree.entrySet().stream()
-                      .filter(it -> isWithin(it.getKey(), Mirror.subjectOf(op.path())))
-                      .allMatch(it -> may(asker, Acl.ADMIN, it.getValue())));
-    };
+    if (needs("read", op.path())) {
+      return creates ? may(asker, Acl.READ, subject) : owns;
+    }
+    boolean hasPermission =
+        needs("write", op.path())
+            ? mayWrite(asker, op)
+            : may(asker, Acl.ADMIN, subject)
+                && (!creates || mayInSubtree(asker, Acl.ADMIN, Attachments.subjectOf(op.path())));
+    if (op instanceof WriteOp.SetData) {
+      return hasPermission && (owns || tree.get(op.path()).owner() == 0);
+    }
+    return owns || hasPermission;
   }
 
   private OpResult createEntry(Asker asker, WriteOp.Create create) {
@@ -546,12 +560,13 @@ final class ReferenceModel {
     refuseUnless(!tree.containsKey(path), ErrorCode.NODE_EXISTS);
     missingParents(path).forEach(folder -> add(folder, null, 0, Terms.USUAL));
     List<Acl> acl =
-        Mirror.of(path) == Mirror.CANDIDATES
-            ? deletedAcls.getOrDefault(Mirror.subjectOf(path), subjectOf(path, tree).terms().acl())
+        needs("write", path) && create.mode().isEphemeral()
+            ? deletedAcls.getOrDefault(
+                Attachments.subjectOf(path), subjectOf(path, tree).terms().acl())
             : Acl.OPEN;
     long owner = create.mode().isEphemeral() ? asker.session() : 0;
     return new OpResult.Created(
-        path, add(path, create.data(), owner, new Terms(acl, 0, 0, 0, false)).stat());
+        path, add(path, signed(asker, create), owner, new Terms(acl, 0, 0, 0, false)).stat());
   }
 
   private OpResult operations(Asker asker, WriteOp op) {
@@ -624,7 +639,7 @@ final class ReferenceModel {
   private OpResult single(Asker session, WriteOp op) {
     switch (op.kind()) {
       case CREATE -> {
-        return Mirror.contains(op.path())
+        return Attachments.contains(op.path())
             ? createEntry(session, (WriteOp.Create) op)
             : createWithParents(session, (WriteOp.Create) op);
       }
@@ -633,14 +648,14 @@ final class ReferenceModel {
         String parent = ZnodePath.parent(delete.path());
         refuseUnless(tree.containsKey(parent), ErrorCode.NO_NODE);
         refuseUnless(
-            Mirror.contains(op.path())
+            Attachments.contains(op.path())
                 ? mayChangeEntry(session, op)
                 : may(session, Acl.DELETE, tree.get(parent)),
             ErrorCode.NO_AUTH);
         refuseUnless(tree.containsKey(delete.path()), ErrorCode.NO_NODE);
         Znode znode = tree.get(delete.path());
         checkVersion(znode, delete.expectedVersion());
-        requireRollout(op.path(), isValue(znode));
+        requireKind(op.path(), isValue(znode) || znode.children() > 0);
         refuseUnless(znode.children() == 0, ErrorCode.NOT_EMPTY);
         leave(delete.path());
         return new OpResult.Deleted();
@@ -650,15 +665,17 @@ final class ReferenceModel {
         refuseUnless(tree.containsKey(set.path()), ErrorCode.NO_NODE);
         Znode znode = tree.get(set.path());
         refuseUnless(
-            Mirror.contains(op.path())
+            Attachments.contains(op.path())
                 ? mayChangeEntry(session, op)
                 : may(session, Acl.WRITE, znode),
             ErrorCode.NO_AUTH);
         int more = length(set.data()) - length(znode.data());
         refuseUnless(isWithinQuotas(set.path(), 0, more), ErrorCode.QUOTA_EXCEEDED);
         checkVersion(znode, set.expectedVersion());
-        requireRollout(op.path(), isValue(znode) || (znode.owner() == 0 && set.data() != null));
-        Znode changed = znode.withData(set.data(), zxid, time);
+        requireKind(op.path(), isValue(znode) || (znode.owner() == 0 && set.data() != null));
+        Znode changed =
+            znode.withData(
+                Attachments.contains(op.path()) ? signed(session, op) : set.data(), zxid, time);
         tree.put(set.path(), changed);
         changed(WatchEvent.Type.NODE_DATA_CHANGED, set.path(), changed);
         return new OpResult.DataSet(changed.stat());
@@ -715,15 +732,31 @@ final class ReferenceModel {
         }
         return read;
       }
-      case RELEASE -> {
-        long after = ((WriteOp.Release) op).after();
-        refuseUnless(after < 0 || newestRelease(op.path()) <= after, ErrorCode.BAD_VERSION);
+      case LABEL -> {
+        label = (WriteOp.Label) op;
+        return new OpResult.Checked();
+      }
+      case SET_HISTORY -> {
+        refuseUnless(tree.containsKey(op.path()), ErrorCode.NO_NODE);
+        if (((WriteOp.SetHistory) op).isOn()) {
+          refuseUnless(mayInSubtree(session, Acl.WRITE | Acl.ADMIN, op.path()), ErrorCode.NO_AUTH);
+          marks.put(op.path(), true);
+        } else {
+          refuseUnless(may(session, Acl.ADMIN, tree.get(op.path())), ErrorCode.NO_AUTH);
+          marks.remove(op.path());
+        }
+        return new OpResult.Checked();
+      }
+      case KEEP_HISTORY -> {
+        keep = (WriteOp.KeepHistory) op;
+        refuseUnless(
+            keep.after() < 0 || newestNumber(op.path()) <= keep.after(), ErrorCode.BAD_VERSION);
         String names =
             String.join(", ", session.identities().stream().map(Identity::toString).toList());
-        return new OpResult.Released(nextRelease(op.path()), time, "unauthenticated " + names);
+        return new OpResult.Recorded(nextNumber(op.path()), time, "unauthenticated " + names);
       }
       case PURGE_HISTORY -> {
-        refuseUnless(released.containsKey(op.path()), ErrorCode.NO_NODE);
+        refuseUnless(newest.containsKey(op.path()), ErrorCode.NO_NODE);
         return new OpResult.Deleted();
       }
       case MULTI -> throw new AssertionError("a multi inside a multi");
@@ -773,7 +806,7 @@ final class ReferenceModel {
             : create.path();
     refuseUnless(!tree.containsKey(path), ErrorCode.NODE_EXISTS);
     refuseUnless(parent.owner() == 0, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
-    requireRollout(path, mode == CreateMode.PERSISTENT && length(create.data()) > 0);
+    requireKind(path, create.data() != null && !(mode.isEphemeral() && mode.isSequential()));
     refuseUnless(isWithinQuotas(path, 1, length(create.data())), ErrorCode.QUOTA_EXCEEDED);
     Terms terms =
         new Terms(
@@ -783,6 +816,13 @@ final class ReferenceModel {
             create.expireAfterMillis() == 0 ? 0 : time + create.expireAfterMillis(),
             mode == CreateMode.CONTAINER);
     Znode znode = add(path, create.data(), mode.isEphemeral() ? session.session() : 0, terms);
+    if (keep != null
+        && znode.owner() == 0
+        && create.data() == null
+        && isWithin(path, keep.path())
+        && (keep.levels() > 0 || !path.equals(keep.path()))) {
+      marks.put(path, true); // the workload has no level above the path
+    }
     if (mode == CreateMode.EPHEMERAL_TTL) {
       String earlier = missingFolder(path) + "/" + ZnodePath.name(path);
       (isMissing(earlier) ? List.of(earlier) : spareBeside(path, false)).forEach(this::remove);
@@ -797,7 +837,7 @@ final class ReferenceModel {
     tree.put(path, znode);
     tree.put(parentPath, parent.withChildren(parent.created() + 1, parent.deleted(), zxid));
     changed(WatchEvent.Type.NODE_CREATED, path, znode);
-    if (!path.equals(Mirror.AREA)) {
+    if (!path.equals(Attachments.AREA)) {
       changed(WatchEvent.Type.NODE_CHILDREN_CHANGED, parentPath, parent);
     }
     return znode;
@@ -809,20 +849,21 @@ final class ReferenceModel {
     Znode parent = tree.get(parentPath);
     tree.put(parentPath, parent.withChildren(parent.created(), parent.deleted() + 1, zxid));
     changed(WatchEvent.Type.NODE_DELETED, path, znode);
-    if (!path.equals(Mirror.AREA)) {
+    if (!path.equals(Attachments.AREA)) {
       changed(WatchEvent.Type.NODE_CHILDREN_CHANGED, parentPath, parent);
     }
-    if (Mirror.contains(parentPath) && parent.children() == 1) {
+    if (Attachments.contains(parentPath) && parent.children() == 1) {
       remove(parentPath);
     }
   }
 
   private void changed(WatchEvent.Type type, String path, Znode znode) {
-    boolean endsCandidate =
-        type == WatchEvent.Type.NODE_DELETED
-            && znode.owner() != 0
-            && Mirror.of(path) == Mirror.CANDIDATES;
-    Znode guard = Mirror.contains(path) && !endsCandidate ? subjectOf(path, tree) : znode;
+    boolean keepsList =
+        type == WatchEvent.Type.NODE_DELETED && znode.owner() != 0 && needs("write", path);
+    Znode guard = Attachments.contains(path) && !keepsList ? subjectOf(path, tree) : znode;
+    if (type != WatchEvent.Type.NODE_CHILDREN_CHANGED && hasHistory(path)) {
+      recorded.add(path);
+    }
     changes.add(new AppliedChange(type, path, zxid, guard.terms().acl()));
   }
 
@@ -911,7 +952,7 @@ final class ReferenceModel {
   OpResult read(ReadOp op, Asker asker, long atZxid) {
     boolean ofOneZnode =
         op instanceof ReadOp.Get || op instanceof ReadOp.Exists || op instanceof ReadOp.GetAcl;
-    if (!ofOneZnode || Mirror.contains(op.path())) {
+    if (!ofOneZnode || Attachments.contains(op.path())) {
       return answer(op, asker, treeAt(atZxid));
     }
     TreeMap<String, Znode> one = new TreeMap<>();

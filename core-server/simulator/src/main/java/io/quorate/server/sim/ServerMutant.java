@@ -159,7 +159,7 @@ record ServerMutant(Mutant mutant, Preset preset) {
               """
               ApplyResult write(long zxid, long timeMillis, Command.Write write) {
                 if (session(write.sessionId()) == null) {
-                  Operations.apply(context(zxid, timeMillis, Caller.ENSEMBLE), write.op());
+                  Operations.apply(new ApplyContext(this, zxid, timeMillis, Requester.ENSEMBLE), write.op());
                 }
               """,
               Preset.SESSION),
@@ -417,8 +417,8 @@ record ServerMutant(Mutant mutant, Preset preset) {
           mutation(
               "names-forgotten",
               STATE + "StateMachine.java",
-              "new Caller(write.sessionId(), write.identities(),",
-              "new Caller(write.sessionId(), List.of(),",
+              "new Requester(write.sessionId(), write.identities(),",
+              "new Requester(write.sessionId(), List.of(),",
               Preset.CALM),
           mutation(
               "sweep-without-second-read",
@@ -447,8 +447,9 @@ record ServerMutant(Mutant mutant, Preset preset) {
                       "lifetimes.dueAt(timeMillis + 100, max)")
                   .and("lifetimes.advanceTimers(nowMillis, commandsAreNew);", "")
                   .and(
-                      "context(zxid, timeMillis, Caller.ENSEMBLE);\n        Operations.sweep",
-                      "context(zxid, timeMillis + 100, Caller.ENSEMBLE);\n"
+                      "new ApplyContext(this, zxid, timeMillis, Requester.ENSEMBLE);\n"
+                          + "        Operations.sweep",
+                      "new ApplyContext(this, zxid, timeMillis + 100, Requester.ENSEMBLE);\n"
                           + "        Operations.sweep"),
               Preset.CALM),
           mutation(

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.Credential;
 import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +39,9 @@ final class Workload {
 
   /** The path prefix of the containers among those children. */
   private static final String CONTAINERS = FLEETING + "/c";
+
+  /** This subtree gets and loses its history and its protection. It also has attachments. */
+  static final String KEPT = "/kept";
 
   /** This znode has a quota for znodes and bytes. */
   static final String RATIONED = STORE + "/quo";
@@ -108,6 +113,7 @@ final class Workload {
             SCRATCH,
             GUARDED,
             FLEETING,
+            KEPT,
             RATIONED,
             "/zookeeper/quota" + STORE,
             QUOTA,
@@ -190,7 +196,7 @@ final class Workload {
               random.chance(1, 2) ? WriteOp.ANY_VERSION : random.below(2)));
     } else if (choice < 46) {
       return write(
-          sometimesReleased(
+          sometimesRecorded(
               new WriteOp.SetData(
                   COUNTERS + "/" + random.below(SIBLINGS), tag(), WriteOp.ANY_VERSION)));
     } else if (choice < 54) {
@@ -212,16 +218,16 @@ final class Workload {
     }
   }
 
-  /** Makes every fourth write a release. Some of them also purge the history. */
-  private WriteOp sometimesReleased(WriteOp set) {
+  /** Lets every fourth write turn its history on. Some of them also purge the history. */
+  private WriteOp sometimesRecorded(WriteOp set) {
     if (number % 4 != 0) {
       return set;
     }
-    WriteOp release = new WriteOp.Release(set.path(), "", "", -1, -1, false);
+    WriteOp keep = new WriteOp.KeepHistory(set.path(), 0, -1, -1);
     return new WriteOp.Multi(
         number % 16 == 0
-            ? List.of(release, set, new WriteOp.PurgeHistory(set.path()))
-            : List.of(release, set));
+            ? List.of(keep, set, new WriteOp.PurgeHistory(set.path()))
+            : List.of(keep, set));
   }
 
   /** A linearizable read of something that {@link #change} changes. */
@@ -240,11 +246,50 @@ final class Workload {
       return write(random.chance(2, 3) ? deepWrite() : hiddenWrite());
     }
     return write(
-        switch (random.below(5)) {
+        switch (random.below(7)) {
           case 0, 1 -> guardedWrite();
           case 2, 3 -> fleetingWrite();
+          case 4, 5 -> random.chance(1, 3) ? attachmentWrite() : keptWrite();
           default -> rationedWrite();
         });
+  }
+
+  /** Returns a change of the history or the protection, or a write that they may cover. */
+  private WriteOp keptWrite() {
+    String path = KEPT + "/k" + random.below(SIBLINGS);
+    String rule = Protection.pathOf(random.chance(1, 2) ? KEPT : path);
+    byte[] kinds =
+        new Protection(random.chance(1, 2), List.of("good"), new String(tag(), US_ASCII)).encode();
+    WriteOp write =
+        switch (random.below(4)) {
+          case 0, 1 -> new WriteOp.Create(path, tag(), CreateMode.PERSISTENT);
+          case 2 -> new WriteOp.SetData(path, tag(), WriteOp.ANY_VERSION);
+          default -> new WriteOp.Delete(path, WriteOp.ANY_VERSION);
+        };
+    WriteOp label = new WriteOp.Label(KEPT, random.chance(2, 3) ? "good" : "other", "why");
+    return switch (random.below(10)) {
+      case 0, 1 -> new WriteOp.Create(rule, kinds, CreateMode.PERSISTENT);
+      case 2 -> new WriteOp.Delete(rule, WriteOp.ANY_VERSION);
+      case 3 -> new WriteOp.SetHistory(KEPT, random.chance(2, 3));
+      case 4 -> new WriteOp.Multi(List.of(label, write));
+      case 5, 6 ->
+          new WriteOp.Multi(List.of(label, new WriteOp.KeepHistory(path, 0, -1, -1), write));
+      default -> write;
+    };
+  }
+
+  /** Returns a write of an attachment, whose subject may be missing or closed. */
+  private WriteOp attachmentWrite() {
+    Attachments.Permission needed = Attachments.Permission.values()[random.below(3)];
+    String path =
+        new Attachments(needed, "notes").entry(random.chance(1, 2) ? KEPT : guarded(), "n");
+    boolean lasts = needed != Attachments.Permission.READ && random.chance(1, 2);
+    return switch (random.below(4)) {
+      case 0, 1 ->
+          new WriteOp.Create(path, tag(), lasts ? CreateMode.PERSISTENT : CreateMode.EPHEMERAL);
+      case 2 -> new WriteOp.SetData(path, tag(), WriteOp.ANY_VERSION);
+      default -> new WriteOp.Delete(path, WriteOp.ANY_VERSION);
+    };
   }
 
   /** Returns a create whose parents may be missing, or a delete that leaves them empty. */

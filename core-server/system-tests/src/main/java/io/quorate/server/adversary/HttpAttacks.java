@@ -6,7 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.data.CreateMode;
+import io.quorate.data.internal.Protection;
+import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.adversary.Attacks.Attack;
 import io.quorate.server.http.Call;
 import io.quorate.server.http.Operation;
@@ -58,6 +61,11 @@ final class HttpAttacks {
         attack("each operation on large readers of a lock", HttpAttacks::largeHolders),
         attack("each read of large instances", HttpAttacks::largeInstances),
         attack("each read of many instances", HttpAttacks::manyInstances),
+        attack("each operation on a room full of large reports", it -> it.fullOfReports(16_000)),
+        attack("each operation on a room full of small reports", it -> it.fullOfReports(0)),
+        attack("each operation on a room full of proposals", HttpAttacks::fullOfProposals),
+        attack("each operation on a room full of policies", HttpAttacks::fullOfPolicies),
+        attack("each operation on a full history", HttpAttacks::fullHistory),
         attack("a lease with long paths", it -> it.hoard(i -> LONG + i, "")),
         attack("a lease with large znodes", it -> it.hoard(i -> "n" + i, "a".repeat(1_000_000))),
         attack("slow and huge bodies", HttpAttacks::bodies),
@@ -227,6 +235,111 @@ final class HttpAttacks {
       }
     }
     hold("while nobody reads");
+  }
+
+  // --- full stores -------------------------------------------------------------------------------
+
+  private void fullOfReports(int padding) {
+    create(TARGET, null);
+    create(TARGET + "/i", instance(""));
+    String numbers = "1000,".repeat(padding / 5);
+    String caller =
+        "{\"name\":\"n\",\"zxid\":0,\"busy\":[%s1],\"delayMillis\":0}".formatted(numbers);
+    String reader =
+        "{\"name\":\"n\",\"application\":\"a\",\"labels\":{},\"keys\":[%s\"\"],\"deep\":true,\"release\":0,\"rollout\":\"\",\"answers\":[]}"
+            .formatted("\"ab\",".repeat(padding / 5));
+    fillStore(
+        i ->
+            attachment(
+                (i % 2 == 0 ? Topics.CALLERS : Topics.READERS).entry(TARGET, "r" + i),
+                i % 2 == 0 ? caller : reader));
+    readStores();
+  }
+
+  private void fullOfProposals() {
+    create(TARGET, null);
+    String text = "a".repeat(200_000);
+    fillStore(
+        i ->
+            attachment(
+                (i % 2 == 0 ? Topics.CANDIDATES : Topics.ROLLOUTS).entry(TARGET, "p" + i), text));
+    readStores();
+  }
+
+  private void fullOfPolicies() {
+    create(TARGET, null);
+    fillStore(i -> attachment(Protection.pathOf(TARGET + "/p" + i), "all\n{}"));
+    readStores();
+  }
+
+  /** The history never refuses a change, so this writes more than it holds. */
+  private void fullHistory() {
+    create(TARGET, null);
+    Attacks.require(owner, List.of(new WriteOp.SetHistory(TARGET, true)));
+    byte[] data = new byte[10_000];
+    for (int from = 0; from < size(4_000, 300); from += 50) {
+      List<WriteOp> ops =
+          new ArrayList<>(List.of(new WriteOp.Label(TARGET, "flood", "t".repeat(2_000))));
+      for (int i = from; i < from + 50; i++) {
+        ops.add(new WriteOp.Create(TARGET + "/" + i % 1_000, data, CreateMode.PERSISTENT));
+      }
+      Attacks.require(owner, List.of(new WriteOp.Multi(ops)));
+      Attacks.require(
+          owner,
+          List.of(
+              new WriteOp.Multi(
+                  ops.stream()
+                      .skip(1)
+                      .<WriteOp>map(op -> new WriteOp.Delete(op.path(), -1))
+                      .toList())));
+    }
+    readStores();
+  }
+
+  private static WriteOp attachment(String path, String data) {
+    return new WriteOp.Create(path, data.getBytes(UTF_8), CreateMode.EPHEMERAL);
+  }
+
+  /** Writes until the servers refuse. A small server has less memory than one room. */
+  private void fillStore(IntFunction<WriteOp> op) {
+    long bytes = 0;
+    for (int from = 0; arena.isFull || bytes < arena.budgetBytes / 16; from += 20) {
+      Attacker.Outcome outcome = owner.send(IntStream.range(from, from + 20).mapToObj(op).toList());
+      bytes += outcome.bytes();
+      if (outcome.failed() > 0) {
+        break;
+      }
+    }
+    if (bytes < 1 << 18) {
+      throw new IllegalStateException("The server has refused after " + bytes + " bytes.");
+    }
+  }
+
+  /** Calls each read of both the native protocol and HTTP, and lets drains and rollouts wait. */
+  private void readStores() {
+    Attacker reader = arena.connect(Attacker.Protocol.NATIVE);
+    for (String path :
+        List.of(
+            TARGET,
+            Topics.CALLERS.folder(TARGET),
+            Topics.CANDIDATES.folder(TARGET),
+            Protection.ALL.folder(TARGET))) {
+      for (Requests.Named each : Requests.usual(Attacker.Protocol.NATIVE, path)) {
+        if (each.op() instanceof ReadOp) {
+          arena.strike(each.name(), () -> reader.send(List.of(each.op())).bytes());
+        }
+      }
+    }
+    usual.put("waitMillis", 20_000);
+    usual.put("ask", true);
+    for (String id : List.of("drainTraffic", "publish")) {
+      crowd.send(16, i -> bytesOf(call(id)));
+      crowd.linger(20, size(5_000, 0));
+      owner.send(List.of()); // keeps its session
+    }
+    arena.checkHeap("while drains and rollouts wait");
+    usual.remove("waitMillis");
+    eachOperation(size(20, 1), "GET|POST");
   }
 
   // --- connections -------------------------------------------------------------------------------

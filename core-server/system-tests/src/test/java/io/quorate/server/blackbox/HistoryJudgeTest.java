@@ -16,6 +16,7 @@ import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.sim.HistoryModel;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.UsualWrite;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ class HistoryJudgeTest {
 
   private void write(WriteOp op) {
     Call call = call(new SessionRequest.Write(op), null);
-    append(new Command.Write(session, session, ++number, 0, op));
+    append(UsualWrite.of(session, session, ++number, 0, op));
     OpResult answer = model.answer();
     assertThat(answer).isNotNull();
     hear(call, answer);
@@ -156,7 +157,7 @@ class HistoryJudgeTest {
   @Test
   void writeThatHappenedTwice_isFound() {
     WriteOp again = new WriteOp.SetData(REGISTER, data("three"), WriteOp.ANY_VERSION);
-    append(new Command.Write(session, session, ++number, 0, again));
+    append(UsualWrite.of(session, session, ++number, 0, again));
     assertFound("M2");
   }
 

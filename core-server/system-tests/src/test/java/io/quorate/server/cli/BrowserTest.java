@@ -8,13 +8,13 @@ import io.quorate.Quorate;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
-import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.console.Console;
 import io.quorate.server.process.Browser;
 import io.quorate.server.process.Signal;
@@ -320,7 +320,7 @@ class BrowserTest {
             List.of(LONG));
     writer.multi(
         Op.create(
-            Mirror.ROLLOUTS.entry("/config/big", "large"),
+            Topics.ROLLOUTS.entry("/config/big", "large"),
             new ObjectMapper().writeValueAsBytes(status),
             CreateMode.EPHEMERAL));
   }

@@ -11,7 +11,7 @@ import io.quorate.protocol.Framing;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
-import io.quorate.server.statemachine.Caller;
+import io.quorate.server.statemachine.Requester;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.transport.client.RawClient;
 import java.io.ByteArrayOutputStream;
@@ -54,7 +54,8 @@ class SlowReadersTest {
     }
 
     @Override
-    public void answered(Caller caller, ClientMessage request, OpResult result, long arrivedNanos) {
+    public void answered(
+        Requester caller, ClientMessage request, OpResult result, long arrivedNanos) {
       if (result instanceof OpResult.Data) {
         largeAnswerNanos.add(options.clock().monotonicNanos());
       } else if (result instanceof OpResult.Existence) {

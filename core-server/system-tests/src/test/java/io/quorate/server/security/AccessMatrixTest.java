@@ -12,7 +12,6 @@ import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.QuorateException;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
@@ -28,6 +27,7 @@ import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.cli.CommandRun;
@@ -190,8 +190,8 @@ class AccessMatrixTest {
             line ->
                 !(line.contains("\"identities\":[\"x509:CN=reports\"]")
                     && Stream.of(
-                            Mirror.CALLERS.entry("/services/billing", ""),
-                            Mirror.READERS.folder("/billing") + "/")
+                            Topics.CALLERS.entry("/services/billing", ""),
+                            Topics.READERS.folder("/billing") + "/")
                         .anyMatch(report -> line.contains("\"path\":\"" + report))))
         .noneMatch(line -> line.contains("\"result\":\"ok\""));
   }
@@ -291,7 +291,7 @@ class AccessMatrixTest {
     assertRefusesOthers(
         Allowed.READERS,
         use(
-            Mirror.CALLERS.entry("/services/billing", "x"),
+            Topics.CALLERS.entry("/services/billing", "x"),
             (q, path, time) -> q.client().create(path, null, CreateMode.EPHEMERAL)));
   }
 

@@ -34,7 +34,7 @@ final class Results {
   }
 
   private static int error(ErrorCode code) {
-    if (code == ErrorCode.ROLLOUT_REQUIRED) {
+    if (code == ErrorCode.PROTECTED) {
       return ErrorCode.NO_AUTH.wireNumber();
     }
     return code.wireNumber() > -1_000 ? code.wireNumber() : SYSTEM_ERROR;

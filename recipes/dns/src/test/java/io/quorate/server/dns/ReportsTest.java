@@ -21,11 +21,11 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
-import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.NodeReader;
 import io.quorate.server.dns.Resolver.Response;
 import io.quorate.server.statemachine.StateView;
@@ -310,7 +310,7 @@ class ReportsTest {
 
   @Test
   void anyNumberOfQueries_filesOneReport() throws InterruptedException {
-    String folder = Mirror.CALLERS.folder("/services/empty");
+    String folder = Topics.CALLERS.folder("/services/empty");
     for (int i = 0; i < 100; i++) {
       dns.ask("empty.test", A);
       dns.ask("other-" + i + ".test", A);
@@ -318,7 +318,7 @@ class ReportsTest {
     Await.until("the report", () -> client.existsAsync(folder).join().isPresent());
 
     assertThat(client.children(folder).names()).hasSize(1);
-    assertThat(client.children(Mirror.CALLERS.folder("/services")).names())
+    assertThat(client.children(Topics.CALLERS.folder("/services")).names())
         .noneMatch(it -> it.startsWith("other"));
   }
 

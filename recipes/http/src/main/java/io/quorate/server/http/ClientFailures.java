@@ -15,10 +15,10 @@ import io.quorate.client.NotEmptyException;
 import io.quorate.client.OtherEnsembleException;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.OverloadedException;
+import io.quorate.client.ProtectedException;
 import io.quorate.client.QuotaExceededException;
 import io.quorate.client.RequestTooLargeException;
 import io.quorate.client.ResultTooLargeException;
-import io.quorate.client.RolloutRequiredException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.InvalidValueException;
@@ -45,7 +45,7 @@ final class ClientFailures {
           Map.entry(ReleaseConflictException.class, Code.REVISION_MISMATCH),
           Map.entry(ReleaseNotFoundException.class, Code.NOT_FOUND),
           Map.entry(NoChildrenForEphemeralsException.class, Code.CONFLICT),
-          Map.entry(RolloutRequiredException.class, Code.CONFLICT),
+          Map.entry(ProtectedException.class, Code.CONFLICT),
           Map.entry(InvalidValueException.class, Code.CONFLICT),
           Map.entry(GrantedRequest.RefusedException.class, Code.CONFLICT),
           Map.entry(AuthFailedException.class, Code.LOGIN_REQUIRED),

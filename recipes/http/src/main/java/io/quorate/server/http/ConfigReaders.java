@@ -97,7 +97,7 @@ final class ConfigReaders {
                 builder
                     .clientName(in.text("name"))
                     .sessionTimeout(Duration.ofMillis(in.number("ttlMillis"))));
-    session.hold(requestBytes);
+    session.grew(requestBytes);
     return session
         .client
         .syncAsync()

@@ -3,19 +3,19 @@ package io.quorate.server.http;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.Consistency;
-import io.quorate.client.Op;
 import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.HistoryEntry;
 import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.config.internal.Documents;
 import io.quorate.recipes.internal.Attempts;
+import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.server.web.HttpProblem;
 import java.util.Optional;
@@ -188,7 +188,11 @@ final class Configs {
             found -> {
               request.requireCurrent();
               Write.checkRevision(in, path, found.map(Znode::stat).orElse(null));
-              Op release = Op.release(path, in.text("message"), "", -1, -1, in.flag("force"));
+              ReleaseLabel release =
+                  new ReleaseLabel(
+                      in.flag("force") ? ReleaseLabel.FORCED : ReleaseLabel.PLAIN,
+                      "",
+                      in.text("message"));
               return ValueWrites.replace(
                   client, release, path, found.orElse(null), data, Write.guardOf(in));
             })

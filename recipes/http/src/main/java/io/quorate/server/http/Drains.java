@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets requests wait for the callers of a drained instance. Each wait keeps their reports in this
- * server's heap, so their number is limited.
+ * Lets requests wait for the callers of a drained instance. Each wait keeps one page of their
+ * reports and a summary in this server's heap, so the number of waits is limited.
  */
 final class Drains {
   private static final int WAITS_PER_USER_MAX = 16;

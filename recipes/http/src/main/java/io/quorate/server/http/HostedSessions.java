@@ -77,8 +77,8 @@ final class HostedSessions {
         new Session(
             user, bytes, Parameters.validated(() -> options.apply(clients.builder(user))).build());
     sessions.add(session);
-    session.hold(0);
-    session.client.spi().shared(SubtreeFollower.Usage.class, () -> session::hold);
+    session.grew(0);
+    session.client.spi().shared(SubtreeFollower.Usage.class, () -> session);
     return session;
   }
 
@@ -103,7 +103,7 @@ final class HostedSessions {
     List.copyOf(sessions).forEach(Session::close);
   }
 
-  final class Session {
+  final class Session implements SubtreeFollower.Usage {
     final QuorateClient client;
     final Handle handle;
     final FairScheduler.UserQueue queue;
@@ -127,8 +127,14 @@ final class HostedSessions {
               user.verified());
     }
 
+    @Override
+    public long bytesMax() {
+      return shareBytes;
+    }
+
     /** Counts more bytes, or fewer. Ends the session if they do not fit. */
-    void hold(long bytes) {
+    @Override
+    public void grew(long bytes) {
       dataBytes += bytes;
       long more = SESSION_BYTES + Math.max(reservedBytes, dataBytes) - chargedBytes;
       if (!fits(user, more)) {

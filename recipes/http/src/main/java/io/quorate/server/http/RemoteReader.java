@@ -5,9 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.Znode;
-import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.recipes.config.internal.ConfigReader;
 import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.internal.ConfigZnodes;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -134,7 +134,7 @@ final class RemoteReader implements ConfigReader.Application {
   }
 
   private void holdSurplus(long bytes) {
-    session.hold(bytes - surplusBytes);
+    session.grew(bytes - surplusBytes);
     surplusBytes = bytes;
   }
 
@@ -150,7 +150,7 @@ final class RemoteReader implements ConfigReader.Application {
       session.end(ClientFailures.toProblem(refusal));
     } else if (refusal == null ? unreadable.remove(path) : unreadable.add(path)) {
       // The reader keeps the path and a message that repeats it.
-      session.hold((refusal == null ? -4 : 4) * (ENTRY_BYTES + path.length()));
+      session.grew((refusal == null ? -4 : 4) * (ENTRY_BYTES + path.length()));
     }
   }
 
@@ -162,12 +162,12 @@ final class RemoteReader implements ConfigReader.Application {
     // A check outlasts a change of the stored values, and keeps their old data in memory.
     long kept = kind.equals("check") && values != null ? bytes + bytesOf(values.stored()) : bytes;
     tasks.put(id, new Pending(kind, values, in -> answered.complete(result.apply(in))));
-    session.hold(kept);
+    session.grew(kept);
     var unused =
         answered.whenComplete(
             (answer, cancelled) -> {
               tasks.remove(id);
-              session.hold(-kept);
+              session.grew(-kept);
             });
     wakeUp.complete(null);
     return answered;

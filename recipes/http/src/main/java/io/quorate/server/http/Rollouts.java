@@ -7,8 +7,8 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.client.Op;
+import io.quorate.client.ProtectedException;
 import io.quorate.client.RequestTooLargeException;
-import io.quorate.client.RolloutRequiredException;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.config.Release;
@@ -108,7 +108,7 @@ final class Rollouts {
       return rollout.get();
     }
     return Futures.<Object>recover(
-        RolloutRequiredException.class,
+        ProtectedException.class,
         plain.get().thenApply(it -> it),
         () -> rollout.get().thenApply(it -> it));
   }
@@ -226,7 +226,7 @@ final class Rollouts {
             user,
             REPORTS_BYTES + bytes * 3 / 2,
             builder -> builder.clientName(user.via() + " rollout"));
-    session.hold(bytes);
+    session.grew(bytes);
     return session
         .client
         .syncAsync()

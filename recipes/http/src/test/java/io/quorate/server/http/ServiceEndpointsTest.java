@@ -8,13 +8,13 @@ import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
-import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.transport.Await;
 import java.time.Duration;
 import java.util.List;
@@ -165,7 +165,7 @@ class ServiceEndpointsTest extends HttpFixture {
     pay();
     Await.until("the report", () -> !called(client).isEmpty());
     assertThat(called(client)).containsExactly("pay");
-    assertThat(client.children(Mirror.CALLERS.folder("/services/pay")).names()).hasSize(1);
+    assertThat(client.children(Topics.CALLERS.folder("/services/pay")).names()).hasSize(1);
 
     int max = ServiceReaders.SERVICES_PER_USER_MAX;
     for (int i = 0; i < 2 * max; i++) {

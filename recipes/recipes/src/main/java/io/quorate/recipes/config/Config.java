@@ -2,7 +2,6 @@ package io.quorate.recipes.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.quorate.client.Op;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -18,6 +17,7 @@ import io.quorate.recipes.config.internal.RolloutTexts;
 import io.quorate.recipes.config.internal.Verdict;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.recipes.internal.Waits;
 import java.util.List;
@@ -477,7 +477,8 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
     if (isDocument()) {
       Documents.check(path(), Documents.dataOf(current), data);
     }
-    return ValueWrites.replace(inTime, Op.release(path(), ""), path(), current, data, List.of());
+    return ValueWrites.replace(
+        inTime, new ReleaseLabel(ReleaseLabel.PLAIN, "", ""), path(), current, data, List.of());
   }
 
   /** Whether the syntax is checked. Any other codec defines its own format. */

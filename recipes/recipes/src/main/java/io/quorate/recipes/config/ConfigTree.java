@@ -4,7 +4,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.InvalidValueException;
@@ -12,6 +12,7 @@ import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.config.internal.ConfigReader;
 import io.quorate.recipes.config.internal.RolloutTexts;
 import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Waits;
 import java.util.HashSet;
 import java.util.List;
@@ -229,7 +230,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
       return Verdict.UNAFFECTED;
     }
     var unused = open(candidate, false);
-    Predicate<String> validated = at -> isValidated.test(ConfigZnodes.keyOf(path(), at));
+    Predicate<String> validated = at -> isValidated.test(ZnodePath.keyOf(path(), at));
     Predicate<String> isUnknown = at -> hasType && !candidate.stored().containsKey(at);
     List<String> others = paths.stream().filter(validated.negate()).toList();
     return (snapshot == null ? Verdict.UNTESTABLE : Verdict.ACCEPTED)
@@ -245,7 +246,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
     znodes.forEach(
         (at, znode) -> {
           if (isKey(at) && znode.data() != null && !isFolder(at, znode.stat(), znodes)) {
-            String key = ConfigZnodes.keyOf(path(), at);
+            String key = ZnodePath.keyOf(path(), at);
             try {
               texts.put(key, decode(Codec.TEXT, znode));
             } catch (CodecException e) {
@@ -260,7 +261,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
   }
 
   private boolean isKey(String at) {
-    return !at.equals(path()) && !ConfigZnodes.isSkipped(ConfigZnodes.keyOf(path(), at));
+    return !at.equals(path()) && !ConfigZnodes.isSkipped(ZnodePath.keyOf(path(), at));
   }
 
   @Override
@@ -285,7 +286,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
     }
     rejection =
         changes.stream()
-            .filter(each -> invalid.contains(ConfigZnodes.keyOf(path(), each.path())))
+            .filter(each -> invalid.contains(ZnodePath.keyOf(path(), each.path())))
             .map(each -> each.path() + " is not UTF-8")
             .findFirst()
             .orElse(null);
@@ -296,8 +297,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
         was == null
             || !was.values().equals(now.values())
             || changes.stream()
-                .anyMatch(
-                    each -> now.values().containsKey(ConfigZnodes.keyOf(path(), each.path())));
+                .anyMatch(each -> now.values().containsKey(ZnodePath.keyOf(path(), each.path())));
     return isNews ? now : null;
   }
 
@@ -347,7 +347,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
       if (was != null && text.equals(stored.get(key))) {
         was.get(key).ifPresent(entry::setValue);
       } else if (decrypts) {
-        String at = ConfigZnodes.pathOf(path(), key);
+        String at = ZnodePath.pathOf(path(), key);
         try {
           entry.setValue(
               Decryption.of(client).read(at, Codec.TEXT.encode(text), isKept, Codec.TEXT::decode));
@@ -372,7 +372,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
     Set<Long> found = new HashSet<>();
     znodes.forEach(
         (at, znode) -> {
-          String key = ConfigZnodes.keyOf(path(), at);
+          String key = ZnodePath.keyOf(path(), at);
           if (!isKey(at) || znode.data() == null) {
             return;
           }
@@ -428,7 +428,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
 
   private byte[] bytesOf(String key, String text) {
     if (decrypts) {
-      Decryption.of(client).checkWrite(ConfigZnodes.pathOf(path(), key), text);
+      Decryption.of(client).checkWrite(ZnodePath.pathOf(path(), key), text);
     }
     try {
       return Codec.TEXT.encode(Objects.requireNonNull(text, key));

@@ -11,14 +11,15 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.RequestTooLargeException;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.internal.Documents;
 import io.quorate.recipes.internal.Attempts;
+import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
+import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.recipes.internal.Waits;
@@ -59,7 +60,7 @@ public final class Draft {
   private String message = "";
   private String commit = "";
   private long after = -1;
-  private boolean forced;
+  private String kind = ReleaseLabel.PLAIN;
 
   /** The only keys that may differ, because the readers have checked no others. */
   private Predicate<String> isChecked = key -> true;
@@ -210,8 +211,8 @@ public final class Draft {
     String fault =
         ConfigZnodes.isSkipped(key.isEmpty() ? releases.root() : key)
             ? "names that begin with a dot are left out"
-            : releases.pathOf(key).length() > DataLimits.RELEASE_PATH_CHARS_MAX
-                ? "its path has more than " + DataLimits.RELEASE_PATH_CHARS_MAX + " characters"
+            : releases.pathOf(key).length() > DataLimits.HISTORY_PATH_CHARS_MAX
+                ? "its path has more than " + DataLimits.HISTORY_PATH_CHARS_MAX + " characters"
                 : ZnodePath.problemWith(releases.pathOf(key));
     if (fault != null) {
       throw new IllegalArgumentException(
@@ -248,7 +249,7 @@ public final class Draft {
    * @throws ReleaseNotFoundException if the history does not have the data
    * @throws NoAuthException if a permission is missing, or if a rollback would show the data of a
    *     deleted znode to more readers
-   * @throws io.quorate.client.RolloutRequiredException if a policy covers a value
+   * @throws io.quorate.client.ProtectedException if a policy covers a value
    * @throws OutcomeUnknownException if the session ended before the answer
    * @throws InterruptedException if the thread is interrupted while it waits
    */
@@ -273,7 +274,7 @@ public final class Draft {
   Draft copy(boolean isForced) {
     Draft copy = withConditions(new Draft(client, releases, rollback));
     copy.wanted.putAll(wanted);
-    copy.forced = isForced;
+    copy.kind = isForced ? ReleaseLabel.FORCED : ReleaseLabel.PLAIN;
     return copy;
   }
 
@@ -283,9 +284,13 @@ public final class Draft {
     return this;
   }
 
-  /** Returns a draft with the changes of a plan. Other values matter only for the conditions. */
+  /**
+   * Returns a draft with the changes of a plan that has passed its stages. Other values matter only
+   * for the conditions.
+   */
   Draft exactly(Plan plan) {
     Draft copy = withConditions(fixed(new Rollback(plan.restores(), -1, false, plan.changes())));
+    copy.kind = ReleaseLabel.STAGED;
     for (ValueChange change : plan.changes()) {
       Znode old = plan.found().get(change.key());
       copy.expected.put(
@@ -340,11 +345,10 @@ public final class Draft {
     if (plan.changes().isEmpty()) {
       return completedFuture(new Outcome(Optional.empty(), plan.zxid()));
     }
-    return inTime
-        .multiAsync(plan.ops())
+    return ValueWrites.send(inTime, plan.ops())
         .thenApply(
             done -> {
-              OpResult.Released made = (OpResult.Released) inTime.spi().resultOf(done, 0);
+              OpResult.Recorded made = (OpResult.Recorded) inTime.spi().resultOf(done, 1);
               return new Outcome(
                   Optional.of(
                       new Release(
@@ -356,7 +360,7 @@ public final class Draft {
                           commit,
                           plan.keys(),
                           false,
-                          forced)),
+                          kind.equals(ReleaseLabel.FORCED))),
                   done.zxid());
             });
   }
@@ -447,15 +451,12 @@ public final class Draft {
       }
     }
     long newest = reliesOnFolder && restored.newest() >= 0 ? restored.newest() : after;
-    ops.add(
+    boolean isRollback = restored.number() >= 0 && !kind.equals(ReleaseLabel.FORCED);
+    ops.addAll(
         0,
-        Op.release(
-            releases.root(),
-            message,
-            commit,
-            after >= 0 ? Math.min(after, newest) : newest,
-            restored.number(),
-            forced));
+        new ReleaseLabel(isRollback ? ReleaseLabel.ROLLBACK : kind, commit, message)
+            .begin(
+                releases.root(), after >= 0 ? Math.min(after, newest) : newest, restored.number()));
     ops.addAll(writes);
     ops.addAll(further);
     if (!changes.isEmpty() && (bytes > BYTES_MAX || ops.size() > DataLimits.MULTI_OPS_MAX)) {
@@ -502,6 +503,7 @@ public final class Draft {
   }
 
   private static List<Op> write(String path, @Nullable Znode found, byte @Nullable [] data) {
+    ValueWrites.requireLasting(path, found);
     Op set = Op.set(path, data);
     if (found == null) {
       return ValueWrites.create(path, data);

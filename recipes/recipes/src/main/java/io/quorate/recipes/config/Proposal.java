@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.quorate.client.Deadline;
 import io.quorate.client.InsufficientSpaceException;
 import io.quorate.client.MultiResult;
+import io.quorate.client.NoAuthException;
 import io.quorate.client.Op;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.OverloadedException;
@@ -163,8 +164,21 @@ final class Proposal {
 
   /** Writes an entry that ends with the rollout. A failure does not matter. */
   void show(String entry, byte[] data) {
+    // The label makes the journal of the console keep the last progress.
     var unused =
-        untimed.multiAsync(entries.contains(entry) ? Op.set(entry, data) : create(entry, data));
+        untimed.multiAsync(
+            Op.label(entry, "progress", ""),
+            entries.contains(entry) ? Op.set(entry, data) : create(entry, data));
+  }
+
+  /** Returns whether this client may write an entry. */
+  CompletableFuture<Boolean> mayShow(String entry) {
+    return Futures.orIf(
+        NoAuthException.class,
+        untimed
+            .multiAsync(Op.create(entry, null, CreateMode.EPHEMERAL), Op.delete(entry))
+            .thenApply(done -> true),
+        false);
   }
 
   private Op create(String entry, byte @Nullable [] data) {
@@ -185,7 +199,7 @@ final class Proposal {
     Draft last = mode == Mode.STAGED ? draft.exactly(plan) : draft.copy(false).within(plan);
     orders(at, chosen).forEach(last::with);
     if (mode == Mode.STAGED) {
-      // These deletions satisfy a policy.
+      // The stored values replace the candidates at once.
       entries("").forEach(data -> last.with(Op.delete(data)));
       chosen.stream()
           .flatMap(it -> it.reports().stream())

@@ -11,20 +11,26 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.HistoryEntry;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.internal.Documents;
 import io.quorate.recipes.config.internal.Fleet;
+import io.quorate.recipes.config.internal.RolloutTexts;
 import io.quorate.recipes.config.internal.RolloutZnodes;
+import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.report.Topics;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -45,6 +51,10 @@ import java.util.stream.Collectors;
  *
  * <p>A key is the path of a value below the root, such as {@code shop/db.yml}. The empty key stands
  * for the root itself. The servers keep the history and record each author.
+ *
+ * <p>The history covers the values that a release has written, the folders that it has created, and
+ * the paths that were {@linkplain #adopt adopted}. It never includes {@code /config} as a whole
+ * unless that is adopted, because programs such as Kafka use this folder too.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
@@ -107,7 +117,7 @@ public final class Releases {
     if (!ZnodePath.isInSubtree(path, root)) {
       throw new IllegalArgumentException(path + " is not below " + root);
     }
-    return ConfigZnodes.keyOf(root, path);
+    return ZnodePath.keyOf(root, path);
   }
 
   Executor parser() {
@@ -120,7 +130,7 @@ public final class Releases {
    * @param key the path of a value below the root
    */
   public String pathOf(String key) {
-    return ConfigZnodes.pathOf(root, key);
+    return ZnodePath.pathOf(root, key);
   }
 
   /** {@return a new draft without changes} */
@@ -192,7 +202,7 @@ public final class Releases {
       long number, Map<String, Znode> found, OpResult.HistoryPage history) {
     Map<Long, Long> byZxid = new HashMap<>();
     history.entries().stream()
-        .filter(entry -> !entry.isOutside())
+        .filter(entry -> ReleaseLabel.isRelease(entry))
         .forEach(entry -> byZxid.put(entry.zxid(), entry.number()));
     return valuesAt(keys(history, entry -> entry.number() > number), number)
         .thenApply(
@@ -266,17 +276,19 @@ public final class Releases {
   }
 
   private static Release releaseOf(List<HistoryEntry> entries) {
-    HistoryEntry first = Collections.min(entries, Comparator.comparing(HistoryEntry::isOutside));
+    HistoryEntry first =
+        Collections.min(entries, Comparator.comparing(it -> !ReleaseLabel.isRelease(it)));
+    ReleaseLabel label = ReleaseLabel.of(first);
     return new Release(
         first.number(),
         first.zxid(),
         first.timeMillis(),
         first.author(),
-        first.message(),
-        first.commit(),
+        label.message(),
+        label.commit(),
         entries.stream().map(HistoryEntry::key).sorted().toList(),
-        first.isOutside(),
-        first.isForced());
+        !ReleaseLabel.isRelease(first),
+        label.kind().equals(ReleaseLabel.FORCED));
   }
 
   /**
@@ -371,11 +383,34 @@ public final class Releases {
             .thenApply(
                 page ->
                     page.entries().stream()
-                        .filter(entry -> entry.zxid() == stat.mzxid() && !entry.isOutside())
+                        .filter(
+                            entry -> entry.zxid() == stat.mzxid() && ReleaseLabel.isRelease(entry))
                         .map(HistoryEntry::number)
                         .findFirst()
                         .orElse(0L));
     return Futures.orIf(BadArgumentsException.class, number, 0L); // the path can have no history
+  }
+
+  /**
+   * Makes an existing znode and all znodes below it configuration. The history then records their
+   * changes, a rollback reverts these, and a policy covers them.
+   *
+   * @param key the path of a value or a folder below the root
+   * @throws NoAuthException without the permission WRITE or ADMIN on each of the znodes
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public void adopt(String key) throws InterruptedException {
+    Waits.forAnswer(client, toString(), () -> adoptAsync(key));
+  }
+
+  /**
+   * {@return a future that completes when {@link #adopt} would return}
+   *
+   * @param key the path of a value or a folder below the root
+   */
+  public CompletableFuture<Void> adoptAsync(String key) {
+    return client.multiAsync(Op.setHistory(pathOf(key), true)).thenAccept(done -> {});
   }
 
   /**
@@ -542,8 +577,8 @@ public final class Releases {
                         orders.stream()
                             .map(
                                 it ->
-                                    Mirror.CANDIDATES.entry(
-                                        Mirror.subjectOf(it), id + RolloutZnodes.GATE + stage))
+                                    Topics.CANDIDATES.entry(
+                                        Attachments.subjectOf(it), id + RolloutZnodes.GATE + stage))
                             .toList())),
         () ->
             failedFuture(
@@ -626,10 +661,13 @@ public final class Releases {
 
   /**
    * Requires stages for all values at and below a key. The servers then refuse each write that is
-   * not a {@link Rollout} or a rollback.
+   * not a {@link Rollout} or a rollback. A policy of {@code /config} covers only the values and
+   * folders that have a history, because other programs use this folder too.
    *
    * @param key the path of a value or a folder below the root
    * @param stages the least that each rollout must do
+   * @throws ReleaseConflictException if any other folder has values without a history. {@link
+   *     #adopt} it first
    * @throws NoAuthException without the permission ADMIN there
    * @throws InterruptedException if the thread is interrupted while it waits
    */
@@ -645,12 +683,38 @@ public final class Releases {
    */
   public CompletableFuture<Void> setPolicyAsync(String key, Stages stages) {
     String path = policyOf(key);
-    byte[] data = Fleet.POLICIES.codec().encode(stages);
-    return Futures.recover(
-            NodeExistsException.class,
-            client.multiAsync(Op.create(path, data)),
-            () -> client.multiAsync(Op.set(path, data)))
+    boolean coversAll = !pathOf(key).equals(ConfigZnodes.DEFAULT_ROOT);
+    byte[] data = Fleet.encodePolicy(stages, coversAll);
+    return (coversAll ? requireOwnValues(pathOf(key)) : completedFuture(true))
+        .thenCompose(
+            checked ->
+                Futures.recover(
+                    NodeExistsException.class,
+                    client.multiAsync(Op.create(path, data)),
+                    () -> client.multiAsync(Op.set(path, data))))
         .thenAccept(done -> {});
+  }
+
+  /** A policy must not stop another program by surprise. */
+  private CompletableFuture<?> requireOwnValues(String folder) {
+    return Futures.orIf(
+            NoAuthException.class,
+            new Releases(client, folder, parser).readableValuesAsync(),
+            new TreeMap<>())
+        .thenCompose(
+            values ->
+                ValueWrites.foreign(
+                    client,
+                    folder,
+                    values.keySet().stream().filter(key -> !key.isEmpty()).toList()))
+        .thenAccept(
+            keys -> {
+              if (!keys.isEmpty()) {
+                throw new ReleaseConflictException(
+                    "%s has values that no release has written: %s. If they are configuration, run 'quorate config adopt %s' first. Otherwise set the policy on a folder below it."
+                        .formatted(folder, RolloutTexts.list(keys), folder));
+              }
+            });
   }
 
   /**
@@ -675,7 +739,7 @@ public final class Releases {
   }
 
   private String policyOf(String key) {
-    return Mirror.policyOf(Mirror.absolute(client.namespace(), pathOf(key)));
+    return Protection.pathOf(Attachments.absolute(client.namespace(), pathOf(key)));
   }
 
   private <T> CompletableFuture<T> inspect(Function<Fleet, T> question) {
@@ -695,6 +759,8 @@ public final class Releases {
     return history.entries().stream()
         .filter(filter)
         .map(HistoryEntry::key)
+        // A rollback must not end the minimum hold of a lock, or bring back a missing instance.
+        .filter(key -> !ZnodePath.isHidden(key) && !RequestNames.isReserved(ZnodePath.name(key)))
         .distinct()
         .sorted()
         .toList();
@@ -747,7 +813,8 @@ public final class Releases {
                               entries,
                               "",
                               page.newest(),
-                              Math.max(page.completeAfter(), rest.completeAfter())));
+                              Math.max(page.completeAfter(), rest.completeAfter()),
+                              page.isOn()));
             });
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.recipes.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.NoAuthException;
@@ -10,7 +11,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.Znode;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.config.RolloutMachine.Mode;
@@ -27,7 +28,9 @@ import io.quorate.recipes.config.internal.RolloutTexts;
 import io.quorate.recipes.config.internal.RolloutZnodes;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.SubtreeFollower;
-import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.internal.report.Reports.Filed;
+import io.quorate.recipes.internal.report.Topics;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,6 +46,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -55,6 +59,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RolloutDriver implements SubtreeFollower.Owner {
   private static final Duration PROGRESS_PAUSE = Duration.ofMillis(250);
+
+  /** The silent readers of one identity can take this fraction of a limited heap. */
+  private static final int SHARES = 8;
 
   private final QuorateClient client;
   private final RolloutMachine machine;
@@ -87,8 +94,17 @@ final class RolloutDriver implements SubtreeFollower.Owner {
   /** The changed values and all their candidates. */
   private final Map<String, Znode> znodes = new HashMap<>();
 
-  /** The lowest subject above all values. The progress is published there. */
-  private final String home;
+  /**
+   * The subject of the progress. It is the lowest path above all values, or the first value if this
+   * client may not write that path.
+   */
+  private String home;
+
+  /** The heap for the reports without an answer, by their author. Confined to the I/O thread. */
+  private final Map<String, Long> silentBytes = new HashMap<>();
+
+  /** The authors whose reports did not fit. */
+  private final Set<String> tooMany = new ConcurrentSkipListSet<>();
 
   private Position at;
 
@@ -136,9 +152,9 @@ final class RolloutDriver implements SubtreeFollower.Owner {
       }
     }
     for (String subject : subjects.keySet()) {
-      followed.add(Mirror.READERS.folder(subject));
+      followed.add(Topics.READERS.folder(subject));
       if (unread.contains(subject) && unread.size() <= Proposal.VALUES_MAX) {
-        followed.add(Mirror.CANDIDATES.folder(subject));
+        followed.add(Topics.CANDIDATES.folder(subject));
       }
     }
     this.home =
@@ -182,7 +198,7 @@ final class RolloutDriver implements SubtreeFollower.Owner {
   public void changed(long zxid, Map<String, Znode> all, List<ZnodeChange> changes) {
     seenZxid = zxid;
     for (ZnodeChange change : changes) {
-      if (Mirror.of(change.path()) == Mirror.READERS) {
+      if (Topics.READERS.has(change.path())) {
         readers.compute(change.path(), (path, old) -> readerOf(path, change.now()));
       } else {
         znodes.compute(change.path(), (path, old) -> change.now());
@@ -192,17 +208,18 @@ final class RolloutDriver implements SubtreeFollower.Owner {
   }
 
   private @Nullable ReaderProcess readerOf(String path, @Nullable Znode znode) {
-    ReaderReport report =
-        Reports.decode(ReaderReport.ALL.codec(), znode == null ? null : znode.data()).orElse(null);
-    String subject = Mirror.subjectOf(path);
-    if (znode == null
-        || report == null
-        || subjects.getOrDefault(subject, List.of()).stream()
-            .noneMatch(it -> report.follows(subject, it))) {
+    Filed<ReaderReport> filed = ReaderReport.ALL.decode(path, znode).orElse(null);
+    if (filed == null) {
+      return null;
+    }
+    ReaderReport report = filed.value();
+    String subject = filed.subject();
+    if (subjects.getOrDefault(subject, List.of()).stream()
+        .noneMatch(it -> report.follows(subject, it))) {
       return null;
     }
     unread.removeIf(value -> report.follows(subject, value));
-    long owner = znode.stat().ephemeralOwner();
+    long owner = filed.session();
     String proof = Instruction.proof(proposal.nonce, owner);
     List<ReaderReport.Answer> proven =
         report.answers().stream().filter(it -> it.proof().equals(proof)).limit(1).toList();
@@ -211,7 +228,7 @@ final class RolloutDriver implements SubtreeFollower.Owner {
     }
     return new ReaderProcess(
         owner,
-        report.name(),
+        RolloutTexts.name(filed.signed(report.name())),
         report.application(),
         report.labels(),
         List.of(path),
@@ -222,10 +239,34 @@ final class RolloutDriver implements SubtreeFollower.Owner {
                     it -> report.follows(subject, it) && open.contains(List.of(subject, it))));
   }
 
+  /**
+   * Limits the reports of each identity if a server runs this rollout for an HTTP client. Otherwise
+   * a neighbour that may only read a folder above the values could use up the heap of the writer.
+   */
+  @Override
+  public boolean keeps(String path, @Nullable Znode was, Znode now) {
+    byte[] data = now.data();
+    if (data == null || !Topics.READERS.has(path)) {
+      return true;
+    }
+    String author = Attachments.Signed.readAuthor(ByteBuffer.wrap(data));
+    long bytes =
+        silentBytes.getOrDefault(author, 0L)
+            + SubtreeFollower.Usage.of(path, now)
+            - SubtreeFollower.Usage.of(path, was);
+    if (bytes <= SubtreeFollower.Usage.of(client).bytesMax() / SHARES) {
+      silentBytes.put(author, bytes);
+      return true;
+    }
+    tooMany.add(author);
+    return new String(data, ISO_8859_1)
+        .contains(Instruction.proof(proposal.nonce, now.stat().ephemeralOwner()));
+  }
+
   @Override
   public void refused(String path, @Nullable QuorateException refusal) {
-    if (refusal instanceof NoAuthException && Mirror.of(path) == Mirror.READERS) {
-      hidden.add(Mirror.subjectOf(path));
+    if (refusal instanceof NoAuthException && Topics.READERS.has(path)) {
+      hidden.add(Attachments.subjectOf(path));
     }
   }
 
@@ -301,6 +342,12 @@ final class RolloutDriver implements SubtreeFollower.Owner {
         machine.note(
             "Unchecked: this client may not see the readers of " + RolloutTexts.list(hidden) + ".");
       }
+      if (!tooMany.isEmpty()) {
+        machine.note(
+            "Unchecked: this server cannot wait for all readers of "
+                + RolloutTexts.list(tooMany)
+                + ". The command line has no such limit.");
+      }
       Set<String> unused = new TreeSet<>(unreadPaths());
       pathsTo("delete").forEach(unused::remove);
       if (!readers.isEmpty() && !unused.isEmpty()) {
@@ -326,7 +373,8 @@ final class RolloutDriver implements SubtreeFollower.Owner {
 
   private void perform() {
     switch (at.phase()) {
-      case PREPARING -> watchAfter(this::prepare);
+      case PREPARING ->
+          watchAfter(() -> chooseHome().thenComposeAsync(done -> prepare(), executor));
       case ASKING, APPLYING, CONFIRMING, OBSERVING ->
           watchAfter(
               () ->
@@ -364,6 +412,15 @@ final class RolloutDriver implements SubtreeFollower.Owner {
       }
       case ENDED -> finish();
     }
+  }
+
+  private CompletableFuture<?> chooseHome() {
+    String first = proposal.places.absolute(proposal.plan.paths().get(0));
+    return home.equals(first)
+        ? completedFuture(true)
+        : proposal
+            .mayShow(Topics.ROLLOUTS.entry(home, proposal.id))
+            .thenAcceptAsync(may -> home = may ? home : first, executor);
   }
 
   private CompletableFuture<?> prepare() {
@@ -415,7 +472,7 @@ final class RolloutDriver implements SubtreeFollower.Owner {
     then(
         due.thenCompose(over -> untimed.syncAsync())
             .thenCompose(
-                synced -> untimed.multiAsync(Op.exists(Mirror.ROLLOUTS.entry(home, proposal.id))))
+                synced -> untimed.multiAsync(Op.exists(Topics.ROLLOUTS.entry(home, proposal.id))))
             .thenCompose(read -> follower.catchUp().thenApply(shown -> read.zxid())),
         zxid -> {
           // Nobody can answer during an election. The upper half of a zxid is the leader's epoch.
@@ -440,7 +497,7 @@ final class RolloutDriver implements SubtreeFollower.Owner {
   }
 
   private void onFailure(Throwable failure) {
-    Mirror missing = failure instanceof NoNodeException absent ? Mirror.of(absent.path()) : null;
+    String missing = failure instanceof NoNodeException absent ? absent.path() : "";
     if (at.phase() == Phase.STORING && failure instanceof OutcomeUnknownException) {
       machine.end(
           Outcome.UNKNOWN,
@@ -448,9 +505,9 @@ final class RolloutDriver implements SubtreeFollower.Owner {
               + " it.");
     } else if (Futures.isSessionEnd(failure) || client.sessionId() != session) {
       machine.giveUp("the writer lost its session");
-    } else if (missing != null) {
+    } else if (Attachments.contains(missing)) {
       machine.fail(
-          missing == Mirror.READERS ? "a chosen process has stopped" : "the rollout was aborted");
+          Topics.READERS.has(missing) ? "a chosen process has stopped" : "the rollout was aborted");
     } else if (at.isStored() && proposal.mode == Mode.FORCED) {
       machine.end(
           Outcome.RELEASED, "Unchecked: the processes could not be asked for their results.");
@@ -538,7 +595,7 @@ final class RolloutDriver implements SubtreeFollower.Owner {
     }
     if (proposal.isAnnounced() && client.sessionId() == session) {
       proposal.show(
-          Mirror.ROLLOUTS.entry(home, proposal.id),
+          Topics.ROLLOUTS.entry(home, proposal.id),
           Fleet.progressOf(
               now,
               proposal.places,

@@ -1,32 +1,46 @@
 package io.quorate.recipes.discovery;
 
+import io.quorate.client.ChildrenData;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.data.internal.Mirror;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchScope;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.report.Reports.Filed;
+import io.quorate.recipes.internal.report.Topics;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits until the callers of a service have stopped using an instance. */
+/**
+ * Waits until the callers of a service have stopped using an instance.
+ *
+ * <p>It reads their reports page by page after each change, and keeps only a summary. So no number
+ * or size of reports can fill the heap of a server that waits for an HTTP client.
+ */
 final class Drain {
   private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
+  private static final int NAMES_MAX = 1_000;
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
+
   private final QuorateClient client;
   private final String path;
+  private final String folder;
   private final Duration timeout;
   private final @Nullable Duration minimum;
   private final Executor executor;
@@ -35,13 +49,46 @@ final class Drain {
   // ---- confined to the executor
   private long zxid;
   private long beganNanos;
-  private @Nullable List<Callers.Confirmation> reports;
+  private boolean isReading;
+  private boolean hasChanged;
+
+  /** The result of the last complete reading; null before the first. */
+  private @Nullable Tally reports;
+
   private boolean hadReports;
 
   /** The time that the callers needed to confirm; null while one has not. */
   private @Nullable Duration confirmedAfter;
 
   private Subscription timer = () -> {};
+
+  /** A caller that can be late. Its delay is infinite until it confirms. */
+  private record Awaited(String name, long delayMillis) {}
+
+  private final class Tally {
+    final List<Awaited> awaited = new ArrayList<>();
+    int count;
+    int unnamed;
+    boolean isConfirmed = true;
+    long delayMillis;
+
+    void add(Filed<Callers.Confirmation> report) {
+      Callers.Confirmation it = report.value();
+      boolean confirms = it.confirms(ZnodePath.name(path), zxid);
+      count++;
+      isConfirmed &= confirms;
+      delayMillis = Math.max(delayMillis, it.delayMillis());
+      if (confirms && it.delayMillis() <= 0) {
+        return;
+      }
+      if (awaited.size() < NAMES_MAX) {
+        awaited.add(
+            new Awaited(report.signed(it.name()), confirms ? it.delayMillis() : Long.MAX_VALUE));
+      } else {
+        unnamed++;
+      }
+    }
+  }
 
   /**
    * @param path the znode of the instance
@@ -50,6 +97,8 @@ final class Drain {
   Drain(QuorateClient client, String path, Duration timeout, @Nullable Duration minimum) {
     this.client = client;
     this.path = path;
+    this.folder =
+        Topics.CALLERS.folder(Attachments.absolute(client.namespace(), ZnodePath.parent(path)));
     this.timeout = timeout;
     this.minimum = minimum;
     this.executor = client.spi().newSerialExecutor("the drain of " + path);
@@ -65,9 +114,8 @@ final class Drain {
         () -> {
           zxid = drainZxid;
           beganNanos = client.spi().nanoTime();
-          String service = Mirror.absolute(client.namespace(), ZnodePath.parent(path));
-          Subscription following =
-              Callers.REPORTS.follow(client, service, executor, this::onReports);
+          Watch following =
+              client.watch(folder, WatchScope.RECURSIVE, event -> executor.execute(this::read));
           Subscription losses = client.onSessionLost(loss -> endIfClientIsClosed());
           var unused =
               result.whenComplete(
@@ -76,6 +124,7 @@ final class Drain {
                     losses.close();
                   });
           endIfClientIsClosed();
+          read();
           check();
         });
     return result;
@@ -94,20 +143,63 @@ final class Drain {
         });
   }
 
-  private void onReports(List<Filed<Callers.Confirmation>> now) {
-    reports = now.stream().map(Filed::value).toList();
-    hadReports |= !now.isEmpty();
-    check();
+  private void read() {
+    hasChanged = true;
+    if (!isReading && !result.isDone()) {
+      isReading = true;
+      hasChanged = false;
+      readAfter(ZnodePath.HIDDEN_PREFIX, new Tally(), client.spi().nanoTime());
+    }
+  }
+
+  private void readAfter(String name, Tally tally, long sinceNanos) {
+    Futures.then(
+        Futures.orIfGone(
+            client.childrenDataAsync(folder, name, QuorateClient.PAGE_MAX),
+            new ChildrenData(List.of(), false)),
+        executor,
+        page -> {
+          for (ChildrenData.Child child : page.children()) {
+            Callers.REPORTS
+                .decode(ZnodePath.child(folder, child.name()), child.znode())
+                .ifPresent(tally::add);
+          }
+          if (page.more() && ZnodePath.isHidden(page.last()) && !result.isDone()) {
+            readAfter(page.last(), tally, sinceNanos);
+            return;
+          }
+          reports = tally;
+          hadReports |= tally.count > 0;
+          // Frequent changes must not keep this client reading all the time.
+          rest(Duration.ofNanos(client.spi().nanoTime() - sinceNanos));
+          check();
+        },
+        failure -> {
+          hasChanged = true;
+          rest(RETRY_PAUSE);
+        });
+  }
+
+  private void rest(Duration time) {
+    Runnable next =
+        () -> {
+          isReading = false;
+          if (hasChanged) {
+            read();
+          }
+        };
+    client.spi().schedule(time, () -> executor.execute(next));
   }
 
   private void check() {
     timer.close();
-    List<Callers.Confirmation> all = reports == null ? List.of() : reports;
-    String id = ZnodePath.name(path);
-
+    if (result.isDone()) {
+      return;
+    }
+    Tally all = reports == null ? new Tally() : reports;
     Duration elapsed = Duration.ofNanos(client.spi().nanoTime() - beganNanos);
     confirmedAfter =
-        reports != null && all.stream().allMatch(it -> it.confirms(id, zxid))
+        reports != null && all.isConfirmed
             ? Objects.requireNonNullElse(confirmedAfter, elapsed)
             : null;
     Duration needed =
@@ -126,16 +218,25 @@ final class Drain {
     } else {
       long waitedMillis =
           (confirmedAfter == null ? elapsed : elapsed.minus(confirmedAfter)).toMillis();
-      finish(all, it -> !it.confirms(id, zxid) || it.delayMillis() > waitedMillis);
+      finish(all, waitedMillis);
     }
   }
 
-  private void finish(List<Callers.Confirmation> all, Predicate<Callers.Confirmation> isLate) {
-    List<String> late = all.stream().filter(isLate).map(Callers.Confirmation::name).toList();
-    if (result.complete(new DrainResult(all.size() - late.size(), late)) && !late.isEmpty()) {
+  private void finish(Tally all, long waitedMillis) {
+    List<String> late =
+        all.awaited.stream()
+            .filter(it -> it.delayMillis() > waitedMillis)
+            .map(Awaited::name)
+            .collect(Collectors.toCollection(ArrayList::new));
+    int confirmed = all.count - late.size();
+    if (all.unnamed > 0 && (!all.isConfirmed || all.delayMillis > waitedMillis)) {
+      confirmed -= all.unnamed;
+      late.add("up to " + all.unnamed + " further callers");
+    }
+    if (result.complete(new DrainResult(confirmed, late)) && !late.isEmpty()) {
       LOG.warn(
           "{} callers have not confirmed the drain of {} within {} ms, for example '{}'.",
-          late.size(),
+          all.count - confirmed,
           path,
           timeout.toMillis(),
           late.get(0));
@@ -143,11 +244,9 @@ final class Drain {
   }
 
   /** Returns the time for the calls that nobody counts. */
-  private Duration delay(List<Callers.Confirmation> all) {
+  private Duration delay(Tally all) {
     // A service without any report probably has callers that cannot report.
     long guessed = hadReports || minimum != null ? 0 : Balancer.UNCOUNTED_CALLS.toMillis();
-    long millis =
-        all.stream().mapToLong(Callers.Confirmation::delayMillis).reduce(guessed, Math::max);
-    return Duration.ofMillis(millis);
+    return Duration.ofMillis(Math.max(guessed, all.delayMillis));
   }
 }

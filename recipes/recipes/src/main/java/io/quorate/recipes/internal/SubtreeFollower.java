@@ -13,7 +13,7 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ZnodeChange;
 import java.time.Duration;
@@ -87,6 +87,21 @@ public final class SubtreeFollower {
     /** Runs on the I/O thread. The number is negative if they need less. */
     void grew(long bytes);
 
+    /** Returns how much heap the followers may take before their client is closed. */
+    default long bytesMax() {
+      return Long.MAX_VALUE;
+    }
+
+    /** Returns the listener of a client. */
+    static Usage of(QuorateClient client) {
+      return client.spi().shared(Usage.class, () -> bytes -> {});
+    }
+
+    /** Estimates the heap for one znode; 0 for null. */
+    static long of(String path, @Nullable Znode znode) {
+      return znode == null ? 0 : of(path, znode.stat().dataLength());
+    }
+
     /** Estimates the heap for one znode. */
     static long of(String path, int dataBytes) {
       return 256 + 2L * path.length() + dataBytes;
@@ -113,6 +128,11 @@ public final class SubtreeFollower {
     /** If true, {@link #changed} is also called if refusals leave no znode to show. Any thread. */
     default boolean acceptsUnreadableRoots() {
       return false;
+    }
+
+    /** If false, the znode counts as missing and takes no memory. Runs on the I/O thread. */
+    default boolean keeps(String path, @Nullable Znode was, Znode now) {
+      return true;
     }
 
     /** If false, only the new znode of a change has its data, which saves memory. Any thread. */
@@ -254,11 +274,11 @@ public final class SubtreeFollower {
   }
 
   private boolean isWatched(String path) {
-    // A watch above a mirror does not see into it.
+    // A watch above the attachments does not see them.
     return watches.containsKey(path)
         || (depthAt(path) > 0
             && !path.equals(ZnodePath.ROOT)
-            && !path.equals(Mirror.AREA)
+            && !path.equals(Attachments.AREA)
             && isWatched(ZnodePath.parent(path)));
   }
 
@@ -346,14 +366,14 @@ public final class SubtreeFollower {
         return false;
       }
     }
-    // The last level of a mirror also has the folders of other subjects.
+    // The last level of a topic also has the folders of other subjects.
     return levels < depthAt(path)
-        || (levels == depthAt(path) && (!Mirror.contains(path) || Mirror.isEntry(path)));
+        || (levels == depthAt(path) && (!Attachments.contains(path) || Attachments.isEntry(path)));
   }
 
-  /** The entries about a subject are the children of its folder. */
+  /** The attachments of a subject are the children of its folder. */
   private int depthAt(String path) {
-    return Mirror.contains(path) ? Math.max(1, depth) : depth;
+    return Attachments.contains(path) ? Math.max(1, depth) : depth;
   }
 
   private void nextRoundIn(Duration delay) {
@@ -520,7 +540,7 @@ public final class SubtreeFollower {
   private void onTold() {
     awaitThisRound.forEach(heard -> heard.complete(null));
     awaitThisRound.clear();
-    if (roots.stream().allMatch(root -> refused.contains(root) || Mirror.contains(root))) {
+    if (roots.stream().allMatch(root -> refused.contains(root) || Attachments.contains(root))) {
       staleness.doubtful();
     } else if (unread.isEmpty()) {
       staleness.confirmed(roundSentNanos);
@@ -588,10 +608,13 @@ public final class SubtreeFollower {
     if (change != null && change.first() <= znode.zxid()) {
       unread.remove(path);
     }
-    Znode before =
-        known.put(path, owner.needsOldData() ? znode : new Znode(null, znode.stat(), znode.zxid()));
-    if (ZnodeChange.isOne(before, znode)) {
-      noteChange(path, before, znode);
+    Znode before = known.remove(path);
+    Znode now = owner.keeps(path, before, znode) ? znode : null;
+    if (now != null) {
+      known.put(path, owner.needsOldData() ? now : new Znode(null, now.stat(), now.zxid()));
+    }
+    if (ZnodeChange.isOne(before, now)) {
+      noteChange(path, before, now);
     }
     if (refused.remove(path)) {
       ownersExecutor.execute(() -> owner.refused(path, null));
@@ -599,13 +622,8 @@ public final class SubtreeFollower {
     }
   }
 
-  private static long bytesOf(String path, @Nullable Znode znode) {
-    return znode == null ? 0 : Usage.of(path, znode.stat().dataLength());
-  }
-
   private void noteChange(String path, @Nullable Znode was, @Nullable Znode now) {
-    Usage usage = client.spi().shared(Usage.class, () -> bytes -> {});
-    usage.grew(bytesOf(path, now) - bytesOf(path, was));
+    Usage.of(client).grew(Usage.of(path, now) - Usage.of(path, was));
     untold.merge(
         path,
         new ZnodeChange(path, was, now),

@@ -1,16 +1,30 @@
 package io.quorate.recipes.internal;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.quorate.client.BadArgumentsException;
+import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
+import io.quorate.client.ProtectedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.CreateMode;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ZnodePath;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the znode of a configuration value. */
 public final class ValueWrites {
+  /** Explains a {@link ProtectedException} to the writer of a value. */
+  public static final String POLICY_HINT =
+      "a policy requires a rollout for this value. Change it with 'quorate config' or"
+          + " Draft.rollout(). In an emergency, add --force";
+
   private ValueWrites() {}
 
   /** Returns the operations that create a value. The last one returns its stat. */
@@ -27,17 +41,57 @@ public final class ValueWrites {
    */
   public static CompletableFuture<Znode> replace(
       QuorateClient client,
-      Op release,
+      ReleaseLabel label,
       String path,
       @Nullable Znode read,
       byte[] data,
       List<Op> guards) {
-    List<Op> ops = new ArrayList<>(List.of(release));
+    requireLasting(path, read);
+    List<Op> ops = new ArrayList<>(label.begin(path, -1, -1));
+    int firstWrite = ops.size();
     ops.addAll(read == null ? create(path, data) : Parents.replace(path, read, data));
-    int lastWrite = read == null ? ops.size() - 1 : 1;
+    int lastWrite = read == null ? ops.size() - 1 : firstWrite;
     ops.addAll(guards);
+    return send(client, ops).thenApply(done -> new Znode(data, done.stat(lastWrite), done.zxid()));
+  }
+
+  /** Refuses an ephemeral znode, which has no history. */
+  public static void requireLasting(String path, @Nullable Znode found) {
+    if (found != null && found.stat().ephemeralOwner() != 0) {
+      throw new BadArgumentsException(
+          path + " is ephemeral, so it cannot hold configuration. Delete it first.", path, 0);
+    }
+  }
+
+  /** Sends a release, and explains a refusal by a policy. */
+  public static CompletableFuture<MultiResult> send(QuorateClient client, List<Op> ops) {
     return client
         .multiAsync(ops)
-        .thenApply(done -> new Znode(data, done.stat(lastWrite), done.zxid()));
+        .exceptionallyCompose(
+            failure ->
+                failedFuture(
+                    Futures.unwrap(failure) instanceof ProtectedException refusal
+                        ? new ProtectedException(
+                            refusal.path() + ": " + POLICY_HINT, refusal.path(), refusal.opIndex())
+                        : failure));
+  }
+
+  /** Returns those keys below a root whose values configuration has neither written nor adopted. */
+  public static CompletableFuture<List<String>> foreign(
+      QuorateClient client, String root, Collection<String> keys) {
+    List<CompletableFuture<Stream<String>>> found =
+        keys.stream()
+            .map(
+                key ->
+                    Futures.orIf(
+                            BadArgumentsException.class,
+                            client
+                                .spi()
+                                .historyAsync(ZnodePath.pathOf(root, key), "", 0)
+                                .thenApply(OpResult.HistoryPage::isOn),
+                            false)
+                        .thenApply(isOwn -> isOwn ? Stream.<String>empty() : Stream.of(key)))
+            .toList();
+    return Futures.all(found).thenApply(all -> all.stream().flatMap(it -> it).toList());
   }
 }

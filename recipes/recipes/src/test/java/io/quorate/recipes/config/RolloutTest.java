@@ -11,15 +11,14 @@ import io.quorate.client.Deadline;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
 import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.ProtectedException;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.RolloutRequiredException;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.DataLimits;
-import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
@@ -28,6 +27,7 @@ import io.quorate.recipes.config.internal.Instruction;
 import io.quorate.recipes.config.internal.ReaderReport;
 import io.quorate.recipes.config.internal.Verdict;
 import io.quorate.recipes.internal.EnsembleFixture;
+import io.quorate.recipes.internal.report.Topics;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -315,8 +315,7 @@ class RolloutTest extends EnsembleFixture {
   void policy_addsStages_butHoldsUpNeitherRollbackNorForce() throws InterruptedException {
     app("a");
     releases.setPolicy("", QUICK);
-    assertThatThrownBy(() -> put("pool", "2").publish())
-        .isInstanceOf(RolloutRequiredException.class);
+    assertThatThrownBy(() -> put("pool", "2").publish()).isInstanceOf(ProtectedException.class);
     assertThat(end(pool("2"), Outcome.RELEASED).stage()).isEqualTo(2);
 
     releases.setPolicy("", QUICK.withApproval());
@@ -560,7 +559,7 @@ class RolloutTest extends EnsembleFixture {
             List.of(new ReaderReport.Answer("guess", 0, 9, no, "", false, true)));
     client("stranger")
         .create(
-            Mirror.READERS.entry(path, "x"),
+            Topics.READERS.entry(path, "x"),
             ReaderReport.ALL.codec().encode(forged),
             CreateMode.EPHEMERAL);
 
@@ -612,7 +611,7 @@ class RolloutTest extends EnsembleFixture {
   void dataThatAnotherWriterHasReplaced_endsTheRollout() throws InterruptedException {
     App a = app("a");
     Rollout rollout = waiting(pool("2"));
-    String data = Mirror.CANDIDATES.entry(path + "/pool", rollout.id());
+    String data = Topics.CANDIDATES.entry(path + "/pool", rollout.id());
     QuorateClient forger = client("forger");
 
     try (Subscription frozen = ensemble.freeze(writer)) {

@@ -9,13 +9,13 @@ import io.quorate.client.ClientClosedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.CreateMode;
-import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.recipes.discovery.internal.ServiceNames;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.report.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -263,7 +263,7 @@ class TrafficTest extends EnsembleFixture {
     for (String fields : List.of("'name':null,'busy':[]", "'name':'x','busy':null", "[")) {
       byte[] data =
           ("{'zxid':0,'delayMillis':0," + fields + "}").replace("'", "\"").getBytes(UTF_8);
-      client.create(Mirror.CALLERS.entry(service(), fields), data, CreateMode.EPHEMERAL);
+      client.create(Topics.CALLERS.entry(service(), fields), data, CreateMode.EPHEMERAL);
     }
     assertThat(get(registration.drainAsync())).isEqualTo(new DrainResult(1, List.of()));
   }

@@ -1,8 +1,8 @@
 package io.quorate.spring.config;
 
-import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.internal.ConfigLayout;
+import io.quorate.recipes.internal.ConfigZnodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.quorate.spring.config;
 
-import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.internal.ConfigZnodes;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -71,7 +71,7 @@ final class Lookup {
         .forEach(
             (refused, reason) -> {
               if (ZnodePath.isInSubtree(refused, path)
-                  && !ConfigZnodes.isSkipped(ConfigZnodes.keyOf(path, refused))) {
+                  && !ConfigZnodes.isSkipped(ZnodePath.keyOf(path, refused))) {
                 throw new IllegalStateException("Cannot import %s: %s".formatted(refused, reason));
               }
             });

@@ -116,7 +116,8 @@ public class HotPaths {
 
   private Command write(WriteOp op) {
     number++;
-    return new Command.Write(1, 1, number, number - 1, op);
+    return new Command.Write(
+        1, 1, number, number - 1, List.of(), op, true, true, Command.Write.NO_CEILING);
   }
 
   @Benchmark

@@ -70,7 +70,7 @@ final class NewEnsembleOptions {
             Instant.now());
     String ended =
         "ended %d sessions with %d ephemeral znodes"
-            .formatted(state.sessionCount(), state.ephemeralCount());
+            .formatted(state.sessions().count(), state.ephemeralCount());
     NewEnsemble.begin(state, epoch);
     try (ProgressLine progress = new ProgressLine(context)) {
       NewEnsemble.write(state, true, directory, progress);

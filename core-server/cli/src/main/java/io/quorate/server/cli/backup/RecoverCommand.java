@@ -79,7 +79,7 @@ public final class RecoverCommand implements Callable<Integer> {
     out.println("It may contain last writes that no client saw succeed.");
     out.println(
         "Its %d sessions end, and their %d ephemeral znodes are deleted."
-            .formatted(state.sessionCount(), state.ephemeralCount()));
+            .formatted(state.sessions().count(), state.ephemeralCount()));
     if (!accepted) {
       throw new CommandFailure(
           ExitCodes.FAILED,

@@ -1,11 +1,13 @@
 package io.quorate.server.cli.io;
 
 import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.ProtectedException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RequestTooLargeException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.config.DocumentSyntaxException;
+import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.server.backup.BackupException;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.storage.StorageException;
@@ -61,6 +63,9 @@ public final class FailureMessages {
     }
     if (failure instanceof FileSystemException file) {
       return file.getFile() + ": " + reason(file);
+    }
+    if (failure instanceof ProtectedException refusal) {
+      return TextTable.printable(refusal.path()) + ": " + ValueWrites.POLICY_HINT;
     }
     String message = failure.getMessage();
     return message == null

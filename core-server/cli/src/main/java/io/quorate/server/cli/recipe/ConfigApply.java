@@ -9,6 +9,7 @@ import io.quorate.recipes.config.ReleaseConflictException;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.StoredValue;
+import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.znode.TenantConfig;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -42,8 +44,8 @@ final class ConfigApply {
   @Option(
       names = "--prune",
       description =
-          "Also delete values that did not come from the folder, and accept a folder with entirely"
-              + " new files.")
+          "Also delete configuration that did not come from the folder, and accept a folder with"
+              + " entirely new files. The values of other programs stay.")
   private boolean prune;
 
   int run(QuorateCommand quorate) throws InterruptedException {
@@ -85,19 +87,19 @@ final class ConfigApply {
     SortedSet<String> keys = new TreeSet<>(content.files().keySet());
     keys.addAll(last.zxids().keySet());
     keys.removeIf(key -> !folder.includes(key));
+    Set<String> present = ConfigFolder.belowRoot(stored).keySet();
+    Set<String> foreign =
+        Set.copyOf(client.join(ValueWrites.foreign(client, folder.root(), present)));
     List<String> others =
-        ConfigFolder.lasting(stored).keySet().stream()
-            .filter(key -> folder.includes(key) && !keys.contains(key))
+        present.stream()
+            .filter(key -> folder.includes(key) && !keys.contains(key) && !foreign.contains(key))
             .toList();
-
     String subject = content.git().subject();
     Draft draft =
         releases
             .draft()
             .commit(content.git().commit())
             .message(subject.length() > SUBJECT_CHARS_MAX ? "" : subject);
-    // This condition always holds. It makes the servers record plain creations below any root.
-    draft.after(Long.MAX_VALUE);
     SortedMap<String, Long> next = new TreeMap<>(last.zxids());
     List<String> conflicts = new ArrayList<>();
     for (String key : keys) {
@@ -135,6 +137,15 @@ final class ConfigApply {
           "This would overwrite changes that did not come from the folder: "
               + String.join(", ", conflicts)
               + ". Copy them into the folder, or discard them with --overwrite.");
+    }
+    for (String key : keys) {
+      // The release does not write a value that equals its file.
+      if (!options.isDryRun()
+          && foreign.contains(key)
+          && Arrays.equals(
+              content.files().get(key), Objects.requireNonNull(stored.get(key)).data())) {
+        releases.adopt(key);
+      }
     }
     if (changes.isEmpty() && !options.isDryRun() && !next.equals(last.zxids())) {
       client.multi(remember); // the folder has caught up with other changes

@@ -1,11 +1,15 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.client.Consistency;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
-import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
+import io.quorate.recipes.config.internal.RolloutTexts;
+import io.quorate.recipes.internal.ConfigZnodes;
+import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.server.cli.command.DataInput;
 import io.quorate.server.cli.command.KeepsData;
@@ -171,7 +175,7 @@ public record ConfigCommand(QuorateCommand quorate) {
           "Writes the values of one moment into a new or empty folder, with the mode 0600. Secrets"
               + " stay encrypted.")
   void export(@Mixin ConfigFolder folder) throws IOException, InterruptedException {
-    SortedMap<String, byte[]> values = ConfigFolder.lasting(releases(folder.root()).values());
+    SortedMap<String, byte[]> values = ConfigFolder.belowRoot(releases(folder.root()).values());
     if (values.isEmpty()) {
       throw failure("There are no values below " + folder.root());
     }
@@ -364,10 +368,40 @@ public record ConfigCommand(QuorateCommand quorate) {
     Releases releases = readable(path);
     if (stages.isPresent()) {
       releases.setPolicy("", stages.get());
+      QuorateClient client = quorate.client.connect();
+      List<String> foreign =
+          client.join(
+              ValueWrites.foreign(
+                  client, path, ConfigFolder.belowRoot(releases.readableValues()).keySet()));
+      if (!foreign.isEmpty()) {
+        ConfigFolder.warnings(quorate)
+            .accept(
+                "The policy does not cover values that no release has written: "
+                    + RolloutTexts.list(foreign)
+                    + ". If they are configuration, use 'quorate config adopt'.");
+      }
     } else if (remove && !releases.removePolicy("")) {
       throw failure(path + " has no policy of its own.");
     }
     display.show(quorate.context(), () -> ConfigPolicies.read(releases));
+  }
+
+  @Command(
+      name = "adopt",
+      header = "Make existing znodes configuration",
+      footer = {"quorate config adopt /config/shop", "quorate config adopt /config/shop --undo"},
+      description =
+          "Turns the history on for a znode and all znodes below it. Rollbacks, policies and 'apply"
+              + " --prune' then include them. Releases do this for the values and folders that they"
+              + " create.")
+  void adopt(
+      @Parameters(paramLabel = "PATH") String path,
+      @Option(
+              names = "--undo",
+              description = "Turn the history of this path off. Needs the permission ADMIN.")
+          boolean undo)
+      throws InterruptedException {
+    quorate.client.connect().multi(Op.setHistory(path, !undo));
   }
 
   @Command(

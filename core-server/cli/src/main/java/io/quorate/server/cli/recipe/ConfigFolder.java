@@ -2,8 +2,8 @@ package io.quorate.server.cli.recipe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.recipes.config.StoredValue;
+import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
@@ -228,12 +228,12 @@ final class ConfigFolder {
     }
   }
 
-  /** Returns the data without that of the root and of ephemeral znodes, which have no files. */
-  static SortedMap<String, byte[]> lasting(SortedMap<String, StoredValue> values) {
+  /** Returns the data without that of the root, which has no file. */
+  static SortedMap<String, byte[]> belowRoot(SortedMap<String, StoredValue> values) {
     SortedMap<String, byte[]> data = new TreeMap<>();
     values.forEach(
         (key, value) -> {
-          if (!key.isEmpty() && value.stat().ephemeralOwner() == 0) {
+          if (!key.isEmpty()) {
             data.put(key, value.data());
           }
         });

@@ -10,9 +10,11 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.StoredValue;
+import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.internal.report.Topics;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
@@ -25,39 +27,40 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that the last {@code config apply} left below a root. A hidden znode lists them, so
+ * The values that the last {@code config apply} left below a root. An attachment lists them, so
  * neither a rollback nor the limit of the history affects the list.
  *
  * <p>Each line has a zxid and a key. A hash of the data would let a reader guess a password.
  *
- * @param stat of the hidden znode; null before the first apply
+ * @param stat of the attachment; null before the first apply
  * @param zxids the last change of each value
  */
-record LastApply(String path, @Nullable ZnodeStat stat, SortedMap<String, Long> zxids) {
+record LastApply(
+    String root, String path, @Nullable ZnodeStat stat, SortedMap<String, Long> zxids) {
   /** Stands for the zxid of the transaction that writes the list, which is not known before. */
   static final long NOW = 0;
 
   static LastApply read(QuorateClient client, String root) throws InterruptedException {
-    String path = pathBelow(root);
+    String path = pathOf(client, root);
     SortedMap<String, Long> zxids = new TreeMap<>();
     try {
       Znode znode = client.get(path, Consistency.LINEARIZABLE);
-      byte[] data = znode.data();
+      byte[] data = Reports.dataOf(znode);
       for (String line : (data == null ? "" : new String(data, UTF_8)).lines().toList()) {
         int blank = line.indexOf(' ');
         long zxid = Long.parseLong(line, 0, Math.max(0, blank), 16);
         zxids.put(line.substring(blank + 1), zxid == NOW ? znode.stat().mzxid() : zxid);
       }
-      return new LastApply(path, znode.stat(), zxids);
+      return new LastApply(root, path, znode.stat(), zxids);
     } catch (NoNodeException e) {
-      return new LastApply(path, null, zxids);
+      return new LastApply(root, path, null, zxids);
     } catch (NumberFormatException e) {
       throw ConfigFolder.refused(path + " is damaged. Delete it with 'quorate rm'.");
     }
   }
 
-  private static String pathBelow(String root) {
-    return ZnodePath.child(root, ZnodePath.HIDDEN_PREFIX + "applied");
+  private static String pathOf(QuorateClient client, String root) {
+    return Topics.APPLIED.entry(Attachments.absolute(client.namespace(), root), "values");
   }
 
   /**
@@ -67,10 +70,10 @@ record LastApply(String path, @Nullable ZnodeStat stat, SortedMap<String, Long> 
     if (stat != null) {
       return;
     }
-    String root = ZnodePath.parent(path);
+
     SortedSet<String> folders = new TreeSet<>();
     for (String key : Stream.concat(Stream.of(""), storedKeys.stream()).toList()) {
-      String folder = ConfigZnodes.pathOf(root, key);
+      String folder = ZnodePath.pathOf(root, key);
       while (!folder.equals(ZnodePath.ROOT)) {
         folder = ZnodePath.parent(folder);
         folders.add(folder);
@@ -84,7 +87,7 @@ record LastApply(String path, @Nullable ZnodeStat stat, SortedMap<String, Long> 
                 + other
                 + ", and roots cannot be nested. Choose another --root. If that folder is no longer"
                 + " used, run 'quorate rm "
-                + pathBelow(other)
+                + pathOf(client, other)
                 + "'.");
       }
     }
@@ -92,7 +95,7 @@ record LastApply(String path, @Nullable ZnodeStat stat, SortedMap<String, Long> 
 
   private static boolean isRoot(QuorateClient client, String folder) throws InterruptedException {
     try {
-      return client.exists(pathBelow(folder)).isPresent();
+      return client.exists(pathOf(client, folder)).isPresent();
     } catch (NoAuthException e) {
       return false; // a tenant cannot read the folders above its own
     }

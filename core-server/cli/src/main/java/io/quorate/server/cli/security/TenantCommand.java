@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.Codec;
 import io.quorate.server.access.Access;
 import io.quorate.server.access.AclRules;
 import io.quorate.server.access.AclText;
@@ -21,6 +23,7 @@ import io.quorate.server.statemachine.QuotaLimits;
 import io.quorate.server.tree.SystemPaths;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,7 +49,12 @@ public record TenantCommand(QuorateCommand quorate) {
       new QuotaLimits(NONE, NONE, ZNODES, (long) MIB << 20);
   private static final String JSON = "Print a JSON object for each tenant.";
 
-  /** A limit of -1 is no limit. {@code others} has the entries of neither owners nor readers. */
+  /**
+   * A limit of -1 is no limit.
+   *
+   * @param others the entries of neither owners nor readers
+   * @param attachedBytes the room that the attachments of the owners take, about any znode
+   */
   record Tenant(
       String name,
       String config,
@@ -57,7 +65,9 @@ public record TenantCommand(QuorateCommand quorate) {
       long znodes,
       long znodesMax,
       long bytes,
-      long bytesMax) {}
+      long bytesMax,
+      long attachedBytes,
+      long attachedBytesMax) {}
 
   @Command(
       name = "add",
@@ -125,7 +135,9 @@ public record TenantCommand(QuorateCommand quorate) {
       name = "list",
       header = "List the tenants",
       footer = "quorate tenant list",
-      description = "Prints all tenants with their usage and limits.")
+      description =
+          "Prints all tenants with their usage and limits. ATTACHED is the memory for the reports,"
+              + " proposals and policies of the owners, which no quota counts.")
   void list(@Option(names = "--json", description = JSON) boolean json)
       throws InterruptedException {
     QuorateClient client = connectAsAdmin();
@@ -140,7 +152,15 @@ public record TenantCommand(QuorateCommand quorate) {
       tenants.forEach(this::printJson);
     } else {
       TextTable.lines(
-              List.of("NAME", "ZNODES", "ZNODES-MAX", "BYTES", "BYTES-MAX", "OWNERS"),
+              List.of(
+                  "NAME",
+                  "ZNODES",
+                  "ZNODES-MAX",
+                  "BYTES",
+                  "BYTES-MAX",
+                  "ATTACHED",
+                  "ATTACHED-MAX",
+                  "OWNERS"),
               tenants,
               tenant ->
                   List.of(
@@ -149,6 +169,8 @@ public record TenantCommand(QuorateCommand quorate) {
                       QuotaCommand.text(tenant.znodesMax()),
                       QuotaCommand.text(tenant.bytes()),
                       QuotaCommand.text(tenant.bytesMax()),
+                      QuotaCommand.text(tenant.attachedBytes()),
+                      QuotaCommand.text(tenant.attachedBytesMax()),
                       tenant.owners().isEmpty() ? "-" : String.join("; ", tenant.owners())))
           .forEach(quorate::print);
     }
@@ -237,11 +259,22 @@ public record TenantCommand(QuorateCommand quorate) {
     List<Acl> acl = Access.masked(client.getAcl(path).acl());
     QuotaLimits limits = tenant.limitsOf(path);
     QuotaLimits used = QuotaCommand.read(client, SystemPaths.QUOTAS + path + SystemPaths.USAGE);
+    List<String> owners = identities(acl, Acl.ALL);
+    long attached = 0;
+    long room = 0;
+    for (String owner : owners) {
+      for (Attachments.Permission each : Attachments.Permission.values()) {
+        attached +=
+            Long.parseLong(
+                Codec.TEXT.decode(Objects.requireNonNull(client.get(each.usageOf(owner)).data())));
+        room += each.roomBytes();
+      }
+    }
     return new Tenant(
         tenant.name(),
         tenant.config(),
         tenant.service(),
-        identities(acl, Acl.ALL),
+        owners,
         identities(acl, Acl.READ),
         acl.stream()
             .filter(entry -> entry.permissions() != Acl.ALL && entry.permissions() != Acl.READ)
@@ -250,7 +283,9 @@ public record TenantCommand(QuorateCommand quorate) {
         used.count(),
         limits.countHard(),
         used.bytes(),
-        limits.bytesHard());
+        limits.bytesHard(),
+        attached,
+        room);
   }
 
   private static List<String> identities(List<Acl> acl, int permissions) {
@@ -270,6 +305,7 @@ public record TenantCommand(QuorateCommand quorate) {
     tenant.others().forEach(other -> rows.add(List.of("other", other)));
     rows.add(List.of("znodes", usage(tenant.znodes(), tenant.znodesMax())));
     rows.add(List.of("bytes", usage(tenant.bytes(), tenant.bytesMax())));
+    rows.add(List.of("attached", usage(tenant.attachedBytes(), tenant.attachedBytesMax())));
     TextTable.lines(rows).forEach(quorate::print);
   }
 

@@ -7,15 +7,15 @@ import io.quorate.client.CreateOptions;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
 import io.quorate.client.Op;
+import io.quorate.client.ProtectedException;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.RolloutRequiredException;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
-import io.quorate.data.internal.ConfigZnodes;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.internal.ConfigLayout;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
+import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.server.access.Access;
 import io.quorate.server.cli.io.CommandFailure;
@@ -173,7 +173,9 @@ record TenantZnodes(QuorateClient client, String name) {
                 withoutAnyone(isNew ? acl.stream().filter(inherited::contains).toList() : acl),
                 grants);
     if (!exists(config())) {
-      client.create(config(), null, CreateOptions.DEFAULT.withAcl(hide.apply(inherited)));
+      client.multi(
+          Op.create(config(), null, CreateOptions.DEFAULT.withAcl(hide.apply(inherited))),
+          Op.setHistory(config(), true));
     }
     boolean isMarked = exists(TenantConfig.markerOf(name));
     for (String path : configuration()) {
@@ -278,8 +280,8 @@ record TenantZnodes(QuorateClient client, String name) {
   }
 
   private void deletePolicies(String root) throws InterruptedException {
-    for (String subject : new Subtree(client, root).policies()) {
-      client.delete(Mirror.policyOf(subject));
+    for (String policy : new Subtree(client, root).attachments(Protection.ALL)) {
+      client.delete(policy);
     }
   }
 
@@ -298,7 +300,7 @@ record TenantZnodes(QuorateClient client, String name) {
       if (client.get(path).data() == null) {
         client.delete(path);
       }
-    } catch (NoNodeException | NotEmptyException | RolloutRequiredException e) {
+    } catch (NoNodeException | NotEmptyException | ProtectedException e) {
       // It is gone, still in use, or kept by a policy.
     }
   }

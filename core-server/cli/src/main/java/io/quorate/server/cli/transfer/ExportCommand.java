@@ -4,6 +4,8 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.Attachments;
+import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.Progress;
 import io.quorate.server.cli.command.KeepsData;
@@ -93,7 +95,9 @@ public final class ExportCommand implements Callable<Integer> {
       }
     }
     window.drain();
-    policies = new Subtree(client, root).policies();
+    policies =
+        new Subtree(client, root)
+            .attachments(Protection.ALL).stream().map(Attachments::subjectOf).toList();
   }
 
   private void export(QuorateClient client, String path, RequestWindow window)

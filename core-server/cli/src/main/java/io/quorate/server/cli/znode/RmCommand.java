@@ -1,7 +1,13 @@
 package io.quorate.server.cli.znode;
 
-import io.quorate.data.internal.Mirror;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Znode;
+import io.quorate.data.internal.Attachments;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.report.Reports;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
@@ -66,11 +72,17 @@ public final class RmCommand implements Callable<Integer> {
 
   /** The servers would refuse only the values, after other znodes are gone. */
   private void requireNoPolicy(Subtree subtree) throws InterruptedException {
-    List<String> subjects = new ArrayList<>(subtree.policies());
-    for (String at = Mirror.absolute(subtree.client().namespace(), path);
+    QuorateClient client = subtree.client();
+    List<String> subjects = new ArrayList<>();
+    subtree.attachments(Protection.ALL).forEach(it -> subjects.add(Attachments.subjectOf(it)));
+    for (String at = Attachments.absolute(client.namespace(), path);
         !at.equals(ZnodePath.ROOT);
         at = ZnodePath.parent(at)) {
-      if (subtree.client().exists(Mirror.policyOf(at)).isPresent()) {
+      Znode found =
+          client.join(
+              Futures.<@Nullable Znode>orIfGone(client.getAsync(Protection.pathOf(at)), null));
+      if (found != null
+          && (Protection.decode(Reports.dataOf(found)).coversAll() || hasHistory(client))) {
         subjects.add(at);
       }
     }
@@ -81,5 +93,10 @@ public final class RmCommand implements Callable<Integer> {
               + " has a policy, and nothing was deleted. Use quorate config delete for each value,"
               + " or remove the policy with quorate config policy --remove");
     }
+  }
+
+  private boolean hasHistory(QuorateClient client) throws InterruptedException {
+    OpResult.HistoryPage page = client.join(client.spi().historyAsync(path, "", 1));
+    return page.isOn() || !page.entries().isEmpty();
   }
 }

@@ -5,8 +5,10 @@ import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.report.Topics;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -88,25 +90,28 @@ public record Subtree(QuorateClient client, String root) {
     return new Listing(path, after, client.childrenPageAsync(path, after, BATCH));
   }
 
-  /** Returns the absolute paths in the subtree that have a policy, as far as they are readable. */
-  public List<String> policies() throws InterruptedException {
-    List<String> subjects = new ArrayList<>();
-    String folder = Mirror.POLICIES.folder(Mirror.absolute(client.namespace(), root));
+  /** Returns the attachments of a topic about the subtree, as far as they are readable. */
+  public List<String> attachments(Attachments topic) throws InterruptedException {
+    List<String> found = new ArrayList<>();
+    String folder = topic.folder(Attachments.absolute(client.namespace(), root));
     Walk walk = new Subtree(client, folder).walk(unreadable -> {});
     try {
       for (String path = walk.next(); path != null; path = walk.next()) {
-        if (Mirror.isEntry(path)) {
-          subjects.add(Mirror.subjectOf(path));
+        if (Attachments.isEntry(path)) {
+          found.add(path);
         }
       }
     } catch (NoNodeException | NoAuthException e) {
-      // The subtree has no policy that this client can list.
+      // The subtree has no attachment that this client can list.
     }
-    return subjects;
+    return found;
   }
 
   /** Deletes the subtree, leaves first, and returns the number of znodes that this has deleted. */
   public long delete() throws InterruptedException {
+    for (String list : attachments(Topics.APPLIED)) {
+      client.join(Futures.orIfGone(client.deleteAsync(list), null));
+    }
     long deleted = 0;
     Deque<String> parents = new ArrayDeque<>();
     List<String> batch = List.of(root);

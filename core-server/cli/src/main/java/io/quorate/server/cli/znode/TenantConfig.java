@@ -4,9 +4,9 @@ import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
-import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.internal.ConfigLayout;
+import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.server.access.Access;
 import io.quorate.server.cli.command.QuorateCommand;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class TenantConfig {
       return;
     }
     QuorateClient client = quorate.client.connect();
-    String child = ConfigZnodes.keyOf(ROOT, path).split("/", 2)[0];
+    String child = ZnodePath.keyOf(ROOT, path).split("/", 2)[0];
     String name = child.contains(",") ? child.split(",", 2)[0] : ConfigLayout.documentName(child);
     while (!name.isEmpty() && !isMarked(client, name)) {
       name = name.substring(0, Math.max(0, name.lastIndexOf('-')));

@@ -11,6 +11,7 @@ import io.quorate.data.internal.DataLimits;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Release;
 import io.quorate.recipes.config.Secrets;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.ProgramFixture;
 import io.quorate.server.cli.launcher.Directories;
@@ -158,7 +159,7 @@ class ConfigCommandTest extends ProgramFixture {
     apply(0, "");
     try (ZooKeeper zk = new ZooKeeper(ensemble.connectString(), 30_000, event -> {})) {
       zk.setData("/config/a", new byte[1], -1);
-      zk.create("/config/new", new byte[1], ZooDefs.Ids.OPEN_ACL_UNSAFE, PERSISTENT);
+      zk.create("/config/shop/new", new byte[1], ZooDefs.Ids.OPEN_ACL_UNSAFE, PERSISTENT);
       zk.delete("/config/b", -1);
       assertThat(ZKUtil.deleteRecursive(zk, path, 1_000)).isTrue();
       assertThat(zk.exists(path, false)).isNull();
@@ -167,7 +168,7 @@ class ConfigCommandTest extends ProgramFixture {
     assertThat(quorate.releases(path).list())
         .filteredOn(Release::isOutside)
         .map(release -> String.join(" ", release.keys()))
-        .containsExactly("a new shop/c", "b", "new", "a");
+        .containsExactly("a shop/c shop/new", "b", "shop/new", "a");
     run(0, "rollback @ 1");
     assertThat(apply(0, "")).isEqualTo(UNCHANGED);
   }
@@ -199,7 +200,9 @@ class ConfigCommandTest extends ProgramFixture {
     }
     assertThat(values()).containsOnlyKeys("x/one/a", "x/two/a");
     assertThat(
-            CommandRun.of(ensemble.connectString(), "rm", path + "/x/one/.quorate-applied").err())
+            CommandRun.of(
+                    ensemble.connectString(), "rm", Topics.APPLIED.entry(path + "/x/one", "values"))
+                .err())
         .isEmpty();
     run(0, "apply DIR --root @/x/one/deep/below");
   }

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.quorate.data.internal.Mirror;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Pick;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.ProgramFixture;
 import io.quorate.server.cli.io.ExitCodes;
@@ -229,7 +229,7 @@ class RegisterCommandTest extends ProgramFixture {
           () ->
               quorate
                   .client()
-                  .existsAsync(Mirror.CALLERS.folder("/services/" + name))
+                  .existsAsync(Topics.CALLERS.folder("/services/" + name))
                   .join()
                   .isPresent());
       try (Pick call = caller.unwrap(Balancer.class).pick()) {

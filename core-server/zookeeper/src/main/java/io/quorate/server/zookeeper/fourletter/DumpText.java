@@ -49,7 +49,7 @@ final class DumpText {
 
     @Override
     public boolean next(ServerView server, StringBuilder text) {
-      List<SessionInfo> page = server.state().sessionsAfter(lastId, PAGE);
+      List<SessionInfo> page = server.state().sessions().infosAfter(lastId, PAGE);
       for (SessionInfo session : page) {
         lastId = session.id();
         format.accept(session, text);
@@ -76,7 +76,7 @@ final class DumpText {
         paths(server, text);
         return true;
       }
-      List<SessionInfo> page = server.state().sessionsAfter(lastId, PAGE);
+      List<SessionInfo> page = server.state().sessions().infosAfter(lastId, PAGE);
       for (SessionInfo session : page) {
         lastId = session.id();
         if (!server.state().ephemeralsAfter(lastId, "", 1).paths().isEmpty()) {

@@ -5,7 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
+import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.request.SecretHash;
 import io.quorate.server.session.SessionInfo;
@@ -53,8 +54,8 @@ final class StateExport {
     EXPIRY("znodes lose their expiry, and stay until a client deletes them"),
     MISSED("instances will not be reported as missing when their sessions expire"),
     HIDDEN("hidden folders with missing instances or overrides are left out"),
-    POLICY("policies for rollouts are left out"),
-    MIRROR("reports of callers, readers and rollouts are left out"),
+    PROTECTION("protections, such as policies for rollouts, are left out"),
+    ATTACHMENT("attachments, such as the reports of running processes, are left out"),
     QUOTA("quotas are enforced only with enforceQuota=true"),
     ACL("znodes have ACL entries that match no client of ZooKeeper 3.9, such as user: or IPv6"),
     LARGE("znodes have data or children that clients can read only with a larger jute.maxbuffer");
@@ -80,7 +81,7 @@ final class StateExport {
   /** Examines a state. The view must stay open until the snapshot is written. */
   StateExport(StateView view) {
     this.view = view;
-    sessions = view.sessions().infosAfter(0, Integer.MAX_VALUE);
+    sessions = view.sessions().all();
     for (ZnodeCursor cursor = view.tree().cursor(); cursor.next(); ) {
       String path = cursor.path();
       if (ZnodePath.isHidden(path)) {
@@ -92,11 +93,11 @@ final class StateExport {
   }
 
   private void examineHidden(String path) {
-    if (Mirror.isEntry(path)) {
+    if (Attachments.isEntry(path)) {
       note(
-          Mirror.of(path) == Mirror.POLICIES ? Difference.POLICY : Difference.MIRROR,
-          Mirror.subjectOf(path));
-    } else if (!Mirror.contains(path) && !ZnodePath.isHidden(ZnodePath.parent(path))) {
+          Protection.ALL.has(path) ? Difference.PROTECTION : Difference.ATTACHMENT,
+          Attachments.subjectOf(path));
+    } else if (!Attachments.contains(path) && !ZnodePath.isHidden(ZnodePath.parent(path))) {
       note(Difference.HIDDEN, path);
     }
   }

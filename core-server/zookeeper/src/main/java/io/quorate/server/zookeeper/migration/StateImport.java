@@ -241,7 +241,7 @@ public final class StateImport {
             .formatted(built.znodeCount(), dataBytes, containers, timesToLive));
     remarks.add(
         "kept %d sessions with %d ephemeral znodes"
-            .formatted(built.sessionCount(), built.ephemeralCount()));
+            .formatted(built.sessions().count(), built.ephemeralCount()));
     remarks.addAll(endedSessions);
     if (quotas > 0) {
       remarks.add(

@@ -11,8 +11,8 @@ import io.quorate.data.internal.Zxid;
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.base.Progress;
 import io.quorate.server.embedded.EmbeddedEnsemble;
-import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.Requester;
 import io.quorate.server.statemachine.StateMachine;
 import java.io.File;
 import java.io.IOException;
@@ -326,7 +326,7 @@ class ZooKeeperDataTest {
     StateMachine state = read(directory).state();
 
     for (int i = 0; i < lists.size(); i++) {
-      Caller superUser = new Caller(0, List.of(new Identity(Identity.SUPER, "")));
+      Requester superUser = new Requester(0, List.of(new Identity(Identity.SUPER, "")));
       OpResult.AclRead found =
           (OpResult.AclRead) state.read(new ReadOp.GetAcl("/acl" + i), superUser);
       assertThat(found.acl())
@@ -389,7 +389,7 @@ class ZooKeeperDataTest {
     StateMachine state = read(directory).state();
 
     assertThat(state.read(new ReadOp.Exists("/")).stat()).extracting("pzxid").isEqualTo(2L);
-    assertThat(state.sessions()).isEmpty();
+    assertThat(state.sessions().all()).isEmpty();
   }
 
   @Test
@@ -411,10 +411,11 @@ class ZooKeeperDataTest {
 
     StateImport.Result imported = read(directory);
 
-    assertThat(imported.state().sessions())
+    assertThat(imported.state().sessions().all())
         .extracting(session -> session.id() + " " + session.timeoutMillis())
         .containsExactly(kept + " 4321");
-    assertThat(imported.state().ephemerals(kept)).containsExactly("/" + hex(kept));
+    assertThat(imported.state().ephemeralsAfter(kept, "", Integer.MAX_VALUE).paths())
+        .containsExactly("/" + hex(kept));
     assertThat(imported.state().ephemeralCount()).isOne();
     assertThat(imported.remarks())
         .filteredOn(line -> line.startsWith("ended 1 sessions with 1 ephemeral znodes: "))
@@ -433,7 +434,7 @@ class ZooKeeperDataTest {
 
     assertThat(state.apply(id - 1, NOW, open).answer()).isInstanceOf(OpResult.Done.class);
     assertThat(state.apply(id, NOW, open).answer()).isInstanceOf(OpResult.Failure.class);
-    assertThat(state.sessions()).extracting("timeoutMillis").containsExactly(9000L, 4321L);
+    assertThat(state.sessions().all()).extracting("timeoutMillis").containsExactly(9000L, 4321L);
   }
 
   private static CreateTxn create(String path, boolean ephemeral, int creationsOfParent) {

@@ -2,8 +2,9 @@ package io.quorate.recipes.config.internal;
 
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.internal.report.Topics;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,10 +45,10 @@ public record CandidateRelease(
     znodes.forEach(
         (path, znode) -> {
           if (path.endsWith(RolloutZnodes.ORDER)
-              && Mirror.of(path) == Mirror.CANDIDATES
-              && Mirror.isEntry(path)
+              && Topics.CANDIDATES.has(path)
+              && Attachments.isEntry(path)
               && !ignored.contains(path)) {
-            String key = Mirror.nameOf(path) + znode.stat().ephemeralOwner();
+            String key = Attachments.nameOf(path) + znode.stat().ephemeralOwner();
             orders.computeIfAbsent(key, any -> new TreeMap<>()).put(path, znode);
           }
         });
@@ -58,18 +59,19 @@ public record CandidateRelease(
 
   private static Optional<CandidateRelease> of(
       SortedMap<String, Znode> orders, Map<String, Znode> znodes, RolloutZnodes places) {
-    String name = Mirror.nameOf(orders.firstKey());
+    String name = Attachments.nameOf(orders.firstKey());
     String id = name.substring(0, name.length() - RolloutZnodes.ORDER.length());
     List<Instruction> decoded = new ArrayList<>();
     Set<Long> chosen = new HashSet<>();
     SortedMap<String, Znode> changes = new TreeMap<>();
     boolean isOverwritten = false;
     for (Map.Entry<String, Znode> entry : orders.entrySet()) {
-      Instruction order = Reports.decode(Instruction.CODEC, entry.getValue().data()).orElse(null);
+      Instruction order =
+          Reports.decode(Instruction.CODEC, Reports.dataOf(entry.getValue())).orElse(null);
       if (order == null) {
         return Optional.empty();
       }
-      String path = places.relative(Mirror.subjectOf(entry.getKey()));
+      String path = places.relative(Attachments.subjectOf(entry.getKey()));
       decoded.add(order);
       chosen.addAll(order.chosen());
       Znode data = znodes.get(places.entry(path, id));
@@ -107,7 +109,7 @@ public record CandidateRelease(
 
   /** The version 1 distinguishes an empty text from a folder. */
   private static @Nullable Znode asValue(Znode entry) {
-    byte[] data = entry.data();
+    byte[] data = Reports.dataOf(entry);
     long zxid = entry.stat().czxid();
     long millis = entry.stat().ctimeMillis();
     return data == null

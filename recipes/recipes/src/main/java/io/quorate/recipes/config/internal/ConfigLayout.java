@@ -1,6 +1,6 @@
 package io.quorate.recipes.config.internal;
 
-import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.recipes.internal.ConfigZnodes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.Znode;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.config.Config;
@@ -375,7 +375,7 @@ public final class ConfigReader implements AutoCloseable {
       int changedValues = 0;
       long newest = 0;
       for (ZnodeChange change : changes) {
-        if (!Mirror.contains(change.path())) {
+        if (!Attachments.contains(change.path())) {
           changedValues++;
           lastChanged = recency(change) > newest ? change.path() : lastChanged;
           newest = Math.max(newest, recency(change));
@@ -388,7 +388,13 @@ public final class ConfigReader implements AutoCloseable {
       }
       if (isRescoped || changedValues > 0) {
         Map<String, Znode> values = new HashMap<>(znodes);
-        values.keySet().removeIf(Mirror::contains);
+        // No history covers an ephemeral znode, so it must not slip into a folder of values.
+        values
+            .entrySet()
+            .removeIf(
+                it ->
+                    Attachments.contains(it.getKey())
+                        || (depth > 0 && it.getValue().stat().ephemeralOwner() != 0));
         stored = new Values(zxid, roots, values, values, Set.of(), new TreeMap<>(refused));
         generation++;
       } else {
@@ -420,7 +426,7 @@ public final class ConfigReader implements AutoCloseable {
 
     @Override
     public void refused(String path, @Nullable QuorateException refusal) {
-      if (!Mirror.contains(path)) {
+      if (!Attachments.contains(path)) {
         refused.compute(path, (same, old) -> refusal == null ? null : RolloutTexts.of(refusal));
         application.refused(path, refusal);
       } else if (refusal == null) {

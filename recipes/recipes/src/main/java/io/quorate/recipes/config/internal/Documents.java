@@ -13,8 +13,8 @@ import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.quorate.client.Znode;
-import io.quorate.data.internal.ConfigZnodes;
 import io.quorate.recipes.config.DocumentSyntaxException;
+import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.PropertyLine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -252,9 +252,13 @@ public final class Documents {
     }
   }
 
-  /** Returns null for a missing znode and for a folder. */
+  /** Returns null for a missing or ephemeral znode, and for a folder. */
   public static byte @Nullable [] dataOf(@Nullable Znode znode) {
-    return znode == null || ConfigZnodes.isFolder(znode.stat(), false) ? null : znode.data();
+    return znode == null
+            || znode.stat().ephemeralOwner() != 0
+            || ConfigZnodes.isFolder(znode.stat(), false)
+        ? null
+        : znode.data();
   }
 
   static DocumentSyntaxException errorAt(String key, String text, int index, String problem) {

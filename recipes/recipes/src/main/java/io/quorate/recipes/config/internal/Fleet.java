@@ -1,15 +1,20 @@
 package io.quorate.recipes.config.internal;
 
-import io.quorate.data.internal.Mirror;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.data.internal.Attachments;
+import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
+import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Reports.Filed;
+import io.quorate.recipes.internal.report.Topics;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -35,13 +40,19 @@ public final class Fleet {
   private static final Codec<RolloutStatus> JSON = RolloutZnodes.json(RolloutStatus.class);
   private static final Reports<RolloutStatus> PROGRESS =
       new Reports<>(
-          Mirror.ROLLOUTS,
+          Topics.ROLLOUTS,
           Codec.of(
               "a progress",
               JSON::encode,
               bytes -> copy(JSON.decode(bytes), RolloutTexts::reason, true, MARKS_MAX)));
-  public static final Reports<Stages> POLICIES =
-      new Reports<>(Mirror.POLICIES, RolloutZnodes.json(Stages.class));
+  private static final Codec<Stages> STAGES = RolloutZnodes.json(Stages.class);
+  private static final Reports<Stages> POLICIES =
+      new Reports<>(
+          Protection.ALL,
+          Codec.of(
+              "a policy",
+              stages -> encodePolicy(stages, true),
+              data -> STAGES.decode(Protection.decode(data).note().getBytes(UTF_8))));
 
   private final ZnodeReader tree;
   private final RolloutZnodes places;
@@ -70,7 +81,11 @@ public final class Fleet {
                     || it.value()
                         .roots(it.subject())
                         .anyMatch(at -> ZnodePath.isInSubtree(at, path)))
-        .map(it -> it.value().toStatus(places.relative(it.subject()), it.session()))
+        .map(
+            it ->
+                it.value()
+                    .toStatus(
+                        places.relative(it.subject()), it.session(), it.signed(it.value().name())))
         .sorted(
             Comparator.comparing(ReaderStatus::application)
                 .thenComparing(ReaderStatus::name)
@@ -102,9 +117,14 @@ public final class Fleet {
    * @param data its data
    */
   public static Optional<RolloutStatus> progressIn(String path, byte @Nullable [] data) {
-    return Mirror.of(path) == Mirror.ROLLOUTS
-        ? Reports.decode(PROGRESS.codec(), data)
-        : Optional.empty();
+    return Topics.ROLLOUTS.has(path) ? Reports.decode(PROGRESS.codec(), data) : Optional.empty();
+  }
+
+  /** Returns the protection that stands for a policy. */
+  public static byte[] encodePolicy(Stages stages, boolean coversAll) {
+    return new Protection(
+            coversAll, ReleaseLabel.UNDER_POLICY, new String(STAGES.encode(stages), UTF_8))
+        .encode();
   }
 
   /**
@@ -114,8 +134,9 @@ public final class Fleet {
    */
   public Optional<Stages> policy(String path) {
     return places.upwards(path).stream()
-        .flatMap(at -> Stream.ofNullable(tree.get(Mirror.policyOf(at))))
-        .flatMap(znode -> Reports.decode(POLICIES.codec(), znode.data()).stream())
+        .map(Protection::pathOf)
+        .flatMap(at -> POLICIES.decode(at, tree.get(at)).stream())
+        .map(Filed::value)
         .findFirst();
   }
 
@@ -138,14 +159,14 @@ public final class Fleet {
             Stream.of(places.absolute(root)),
             around(PROGRESS, root).filter(it -> it.value().id().equals(id)).map(Filed::subject))
         .flatMap(
-            subject -> find(Mirror.CANDIDATES.folder(subject), id + RolloutZnodes.ORDER).stream())
+            subject -> find(Topics.CANDIDATES.folder(subject), id + RolloutZnodes.ORDER).stream())
         .distinct()
         .toList();
   }
 
   private List<String> find(String path, String name) {
-    if (Mirror.isEntry(path)) {
-      return Mirror.nameOf(path).equals(name) ? List.of(path) : List.of();
+    if (Attachments.isEntry(path)) {
+      return Attachments.nameOf(path).equals(name) ? List.of(path) : List.of();
     }
     return tree.children(path).stream()
         .flatMap(child -> find(ZnodePath.child(path, child), name).stream())

@@ -1,11 +1,10 @@
 package io.quorate.recipes.config.internal;
 
-import io.quorate.data.internal.ConfigZnodes;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.internal.report.Topics;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,7 @@ public record ReaderReport(
     List<Answer> answers) {
   private static final Codec<ReaderReport> JSON = RolloutZnodes.json(ReaderReport.class);
   public static final Reports<ReaderReport> ALL =
-      new Reports<>(Mirror.READERS, Codec.of("a report", ReaderReport::encode, JSON::decode));
+      new Reports<>(Topics.READERS, Codec.of("a report", ReaderReport::encode, JSON::decode));
 
   /**
    * The answer to one rollout.
@@ -75,7 +74,7 @@ public record ReaderReport(
   /** If the report is too large, its last answers wait until earlier rollouts have ended. */
   private byte[] encode() {
     byte[] data = JSON.encode(this);
-    return data.length <= Mirror.READERS.entryBytesMax() || answers.isEmpty()
+    return data.length <= Topics.READERS.permission().dataBytesMax() || answers.isEmpty()
         ? data
         : new ReaderReport(
                 name,
@@ -91,7 +90,7 @@ public record ReaderReport(
   }
 
   Stream<String> roots(String subject) {
-    return keys.stream().map(key -> ConfigZnodes.pathOf(subject, key));
+    return keys.stream().map(key -> ZnodePath.pathOf(subject, key));
   }
 
   public boolean follows(String subject, String path) {
@@ -99,7 +98,7 @@ public record ReaderReport(
         .anyMatch(root -> deep ? ZnodePath.isInSubtree(path, root) : path.equals(root));
   }
 
-  ReaderStatus toStatus(String path, long session) {
+  ReaderStatus toStatus(String path, long session, String signedName) {
     Verdict verdict = Objects.requireNonNullElse(state, Verdict.ACCEPTED);
     ReaderStatus.State shown = ReaderStatus.State.APPLIED;
     if (state == null) {
@@ -112,7 +111,7 @@ public record ReaderReport(
     return new ReaderStatus(
         path,
         session,
-        name,
+        RolloutTexts.name(signedName),
         application,
         labels,
         release,

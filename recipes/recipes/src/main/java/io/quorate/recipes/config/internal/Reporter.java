@@ -4,9 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.data.internal.ConfigZnodes;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.HistoryEntry;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.internal.ConfigReader.Values;
 import io.quorate.recipes.internal.report.Report;
@@ -150,7 +149,7 @@ final class Reporter {
       List<String> keys =
           roots.stream()
               .filter(root -> ZnodePath.isInSubtree(root, subject))
-              .map(root -> ConfigZnodes.keyOf(subject, root))
+              .map(root -> ZnodePath.keyOf(subject, root))
               .toList();
       if (!closed && !keys.isEmpty()) {
         obsolete.remove(subject);
@@ -165,7 +164,7 @@ final class Reporter {
     return new Report<>(
         client,
         ReaderReport.ALL,
-        Mirror.absolute(client.namespace(), subject),
+        Attachments.absolute(client.namespace(), subject),
         () -> Objects.requireNonNull(contents.get(subject)));
   }
 

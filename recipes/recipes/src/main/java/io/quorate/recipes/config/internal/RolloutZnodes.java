@@ -1,10 +1,10 @@
 package io.quorate.recipes.config.internal;
 
-import io.quorate.data.internal.ConfigZnodes;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Json;
+import io.quorate.recipes.internal.report.Topics;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,23 +19,21 @@ public record RolloutZnodes(String namespace) {
   public static final String GATE = ".gate-";
 
   public String absolute(String path) {
-    return Mirror.absolute(namespace, path);
+    return Attachments.absolute(namespace, path);
   }
 
   /** Returns a path for this client. All paths outside its namespace become the root. */
   public String relative(String absolute) {
     return "/"
-        + (ZnodePath.isInSubtree(absolute, namespace)
-            ? ConfigZnodes.keyOf(namespace, absolute)
-            : "");
+        + (ZnodePath.isInSubtree(absolute, namespace) ? ZnodePath.keyOf(namespace, absolute) : "");
   }
 
   String candidates(String path) {
-    return Mirror.CANDIDATES.folder(absolute(path));
+    return Topics.CANDIDATES.folder(absolute(path));
   }
 
   public String entry(String path, String name) {
-    return Mirror.CANDIDATES.entry(absolute(path), name);
+    return Topics.CANDIDATES.entry(absolute(path), name);
   }
 
   /**

@@ -2,13 +2,14 @@ package io.quorate.recipes.discovery.internal;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.report.Report;
 import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.internal.report.Topics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
  */
 public final class Callers {
   public static final Reports<Confirmation> REPORTS =
-      new Reports<>(Mirror.CALLERS, Json.of(Confirmation.class));
+      new Reports<>(Topics.CALLERS, Json.of(Confirmation.class));
   private static final int REPORTS_TO_FIND_ONE = 8;
 
   /**
@@ -54,7 +55,8 @@ public final class Callers {
 
   public static Report<Confirmation> report(
       QuorateClient client, String servicePath, Supplier<Confirmation> state) {
-    return new Report<>(client, REPORTS, Mirror.absolute(client.namespace(), servicePath), state);
+    return new Report<>(
+        client, REPORTS, Attachments.absolute(client.namespace(), servicePath), state);
   }
 
   /**
@@ -65,11 +67,11 @@ public final class Callers {
    * @param max the largest number of callers to read
    */
   public static List<Caller> read(ZnodeReader tree, String servicePath, int max) {
-    return REPORTS.read(tree, Mirror.absolute(tree.namespace(), servicePath), max).stream()
+    return REPORTS.read(tree, Attachments.absolute(tree.namespace(), servicePath), max).stream()
         .map(
             it ->
                 new Caller(
-                    it.value().name(),
+                    it.signed(it.value().name()),
                     it.session(),
                     it.stat().ctimeMillis(),
                     Duration.ofMillis(it.value().delayMillis())))
@@ -93,7 +95,7 @@ public final class Callers {
    * @param root the znode above the services
    */
   public static List<String> services(ZnodeReader tree, String root) {
-    String folder = Mirror.CALLERS.folder(Mirror.absolute(tree.namespace(), root));
+    String folder = Topics.CALLERS.folder(Attachments.absolute(tree.namespace(), root));
     return tree.page(folder, "", QuorateClient.PAGE_MAX).stream()
         .filter(name -> Roster.isListed(name) && exist(tree, ZnodePath.child(root, name)))
         .toList();

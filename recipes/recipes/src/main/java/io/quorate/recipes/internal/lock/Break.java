@@ -25,6 +25,9 @@ public record Break(QuorateClient client, String path) {
    */
   private static final Duration TIME_TO_COMMIT = Duration.ofMinutes(10);
 
+  /** A holder chooses its name, and must not make the label too long. */
+  private static final int NAME_CHARS_MAX = 256;
+
   /**
    * Replaces a holder by {@linkplain Placeholder#BROKEN placeholders}, which outlast its safe time.
    *
@@ -45,6 +48,7 @@ public record Break(QuorateClient client, String path) {
   private CompletableFuture<Duration> replace(GrantedRequest holding, Duration timeout) {
     Ephemeral request = holding.request();
     List<Op> ops = request.deletion();
+    ops.add(0, Op.label(path, "break", describe(request)));
     ops.addAll(Placeholder.BROKEN.create(request, null, timeout.plus(TIME_TO_COMMIT)));
     return client.multiAsync(ops).thenCompose(done -> startPause(request, done.zxid(), timeout));
   }
@@ -79,10 +83,16 @@ public record Break(QuorateClient client, String path) {
                             + " does not wait for a former holder. To remove a present holder, pass"
                             + " its token.");
                   }
-                  // It shows the audit log and the console that these deletions are a break.
-                  String marker = ZnodePath.child(path, ZnodePath.UNSAFE_BREAK_NAME);
+                  // It shows the console that these deletions are a break.
+                  String marker = ZnodePath.child(path, RequestNames.UNSAFE_BREAK);
                   ops.add(Op.create(marker, null));
                   ops.add(Op.delete(marker));
+                  ops.add(
+                      0,
+                      Op.label(
+                          path,
+                          "unsafe-break",
+                          holding == null ? "" : describe(holding.request())));
                   return client.multiAsync(ops);
                 }));
   }
@@ -109,6 +119,14 @@ public record Break(QuorateClient client, String path) {
       }
     }
     return ops;
+  }
+
+  /** Returns the text for the audit log. */
+  private static String describe(Ephemeral request) {
+    String name = ZnodePath.name(request.path());
+    return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX))
+        + " with token "
+        + request.czxid();
   }
 
   private <T> CompletableFuture<T> unlessChanged(CompletableFuture<T> attempt) {

@@ -31,7 +31,7 @@ public enum Placeholder {
   HOLD("~hold.", "the minimum hold of the last holder"),
 
   /** Replaces the holder of a broken lock, as in {@code ~broken.lock-0000000042}. */
-  BROKEN(ZnodePath.BROKEN_LOCK_PREFIX, "the safe time of a holder whose lock was broken");
+  BROKEN(RequestNames.BROKEN_PREFIX, "the safe time of a holder whose lock was broken");
 
   private static final Pattern DELAY_LABEL = Pattern.compile("[1-9][0-9]{0,14}_");
 

@@ -1,6 +1,5 @@
 package io.quorate.recipes.internal.lock;
 
-import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.RecipePaths;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,6 +52,12 @@ public final class RequestNames {
   private static final List<String> OF_READER =
       aliases(KAZOO_LOCK, CURATOR_READ, LOCK, CURATOR_LATCH);
 
+  /** Begins the names of the znodes that a break of a lock creates. */
+  public static final String BROKEN_PREFIX = "~broken.";
+
+  /** The name of the znode that an unsafe break creates and deletes in its transaction. */
+  public static final String UNSAFE_BREAK = BROKEN_PREFIX + "unsafe";
+
   private RequestNames() {}
 
   private static List<String> aliases(String... markers) {
@@ -92,7 +97,7 @@ public final class RequestNames {
   public static boolean isReserved(String name) {
     QueueEntry entry = QueueEntry.parse(name);
     return entry == null
-        ? isAlias(name) || name.equals(ZnodePath.UNSAFE_BREAK_NAME)
+        ? isAlias(name) || name.equals(UNSAFE_BREAK)
         : !entry.isRequest() || entry.type() != RequestType.UNKNOWN;
   }
 

@@ -152,7 +152,7 @@ public final class Report<T> implements Subscription {
     }
     String path =
         znode == null
-            ? reports.mirror().entry(subject, HexFormat.of().toHexDigits(client.spi().nextLong()))
+            ? reports.topic().entry(subject, HexFormat.of().toHexDigits(client.spi().nextLong()))
             : znode.path();
     CompletableFuture<ZnodeStat> answer =
         znode == null

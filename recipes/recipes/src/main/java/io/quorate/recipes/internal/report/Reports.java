@@ -1,66 +1,81 @@
 package io.quorate.recipes.internal.report;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.client.QuorateException;
-import io.quorate.client.Subscription;
 import io.quorate.client.Znode;
+import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
-import io.quorate.recipes.ZnodeChange;
-import io.quorate.recipes.internal.SubtreeFollower;
 import io.quorate.recipes.internal.ZnodeReader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the entries of one {@link Mirror}. An entry that cannot be decoded is left out. All
- * subjects are absolute paths, see {@link Mirror#absolute}.
+ * Reads the attachments of one topic. One that cannot be decoded is left out. All subjects are
+ * absolute paths, see {@link Attachments#absolute}.
  *
- * @param <T> the type of the entries
+ * @param <T> the type of their data
  */
-public record Reports<T>(Mirror mirror, Codec<T> codec) {
-  /** A report with its znode. */
-  public record Filed<T>(String path, T value, ZnodeStat stat) {
+public record Reports<T>(Attachments topic, Codec<T> codec) {
+  private static final int NAME_CHARS_MAX = 100;
+  private static final int AUTHOR_CHARS_MAX = 64;
+
+  /**
+   * A report with its znode.
+   *
+   * @param author the identity that the servers have seen
+   */
+  public record Filed<T>(String path, String author, T value, ZnodeStat stat) {
+    /**
+     * Returns the name that a process gives itself, with its login, as in {@code pod-1
+     * [user:shop]}. Each client can claim any name, so only the login tells who has written the
+     * report.
+     */
+    public String signed(String claim) {
+      boolean isShown = !author.startsWith(Identity.IP + ":");
+      String login = isShown ? " [" + cut(author, AUTHOR_CHARS_MAX) + "]" : "";
+      return cut(claim.replace(" [", " ("), NAME_CHARS_MAX - login.length()) + login;
+    }
+
+    private static String cut(String text, int charsMax) {
+      return text.length() > charsMax ? text.substring(0, charsMax - 3) + "..." : text;
+    }
+
     /** Returns the session that has written the report. No other session can change it. */
     public long session() {
       return stat.ephemeralOwner();
     }
 
     public String subject() {
-      return Mirror.subjectOf(path);
+      return Attachments.subjectOf(path);
     }
   }
 
   /** Reads the first {@code max} reports about a subject. */
   public List<Filed<T>> read(ZnodeReader tree, String subject, int max) {
-    String folder = mirror.folder(subject);
+    String folder = topic.folder(subject);
     tree.prefetch(folder, max);
     return tree
         .page(folder, ZnodePath.HIDDEN_PREFIX, Math.min(max, QuorateClient.PAGE_MAX))
         .stream()
         .map(name -> ZnodePath.child(folder, name))
-        .filter(Mirror::isEntry)
+        .filter(Attachments::isEntry)
         .flatMap(path -> decode(path, tree.get(path)).stream())
         .toList();
   }
 
   /** Reads the reports about a subject and about all paths below it. */
   public List<Filed<T>> readBelow(ZnodeReader tree, String subject) {
-    String folder = mirror.folder(subject);
+    String folder = topic.folder(subject);
     tree.prefetch(folder, Integer.MAX_VALUE);
     List<Filed<T>> found = new ArrayList<>();
     for (String name : tree.children(folder)) {
       String path = ZnodePath.child(folder, name);
-      if (Mirror.isEntry(path)) {
+      if (Attachments.isEntry(path)) {
         decode(path, tree.get(path)).ifPresent(found::add);
       } else {
         found.addAll(readBelow(tree, ZnodePath.child(subject, name)));
@@ -69,47 +84,19 @@ public record Reports<T>(Mirror mirror, Codec<T> codec) {
     return found;
   }
 
-  /**
-   * Follows the readable reports about exactly this subject. It decodes only those that change.
-   *
-   * @param executor runs the calls one after another
-   * @param listener gets all reports, first even if there are none, and then after each change
-   */
-  public Subscription follow(
-      QuorateClient client, String subject, Executor executor, Consumer<List<Filed<T>>> listener) {
-    Map<String, Filed<T>> known = new TreeMap<>();
-    SubtreeFollower.Owner owner =
-        new SubtreeFollower.Owner() {
-          @Override
-          public void changed(long zxid, Map<String, Znode> all, List<ZnodeChange> changes) {
-            for (ZnodeChange change : changes) {
-              known.compute(change.path(), (path, old) -> decode(path, change.now()).orElse(null));
-            }
-            listener.accept(List.copyOf(known.values()));
-          }
-
-          @Override
-          public void refused(String path, @Nullable QuorateException refusal) {}
-
-          @Override
-          public boolean acceptsUnreadableRoots() {
-            return true;
-          }
-
-          @Override
-          public boolean needsOldData() {
-            return false;
-          }
-        };
-    SubtreeFollower follower =
-        new SubtreeFollower(client, List.of(mirror.folder(subject)), executor, owner);
-    follower.start(1);
-    return follower::close;
+  /** Returns empty for a missing znode, for a folder, and for invalid data. */
+  public Optional<Filed<T>> decode(String path, @Nullable Znode znode) {
+    if (znode == null) {
+      return Optional.empty();
+    }
+    Attachments.Signed content = Attachments.Signed.of(znode.data());
+    return decode(codec, content.data())
+        .map(value -> new Filed<>(path, content.author(), value, znode.stat()));
   }
 
-  private Optional<Filed<T>> decode(String path, @Nullable Znode znode) {
-    return Optional.ofNullable(znode)
-        .flatMap(it -> decode(codec, it.data()).map(value -> new Filed<>(path, value, it.stat())));
+  /** Returns the data that the author of an attachment has written. */
+  public static byte @Nullable [] dataOf(Znode attachment) {
+    return Attachments.Signed.of(attachment.data()).data();
   }
 
   /** Returns empty for missing data, and for invalid data of another client. */

@@ -1,7 +1,7 @@
 /**
  * Reports, by which each process tells how far it has followed a subject, such as a service.
  *
- * <p>A report is an ephemeral znode in a {@link io.quorate.data.internal.Mirror}, so the other
+ * <p>A report is an ephemeral attachment, so the other
  * readers of the subject get no event for it. A process works without its report. This package is
  * not part of the API.
  */

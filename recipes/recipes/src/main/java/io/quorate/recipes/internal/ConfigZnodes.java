@@ -1,13 +1,13 @@
-package io.quorate.data.internal;
+package io.quorate.recipes.internal;
 
 import io.quorate.data.ZnodeStat;
 
-/** The rules for configuration values on which servers and clients must agree. */
+/** The rules by which the readers and writers of configuration find its values. */
 public final class ConfigZnodes {
-  /** A folder with this name contains configuration, at any depth. */
+  /** The usual name of a folder with configuration. It turns nothing on. */
   public static final String ROOT_NAME = "config";
 
-  /** The root if the user names none. */
+  /** The root if the user names none. Other programs use it too, for example Kafka. */
   public static final String DEFAULT_ROOT = "/" + ROOT_NAME;
 
   private ConfigZnodes() {}
@@ -30,25 +30,5 @@ public final class ConfigZnodes {
    */
   public static boolean isFolder(ZnodeStat stat, boolean hadChildren) {
     return stat.version() == 0 && stat.dataLength() == 0 && (stat.cversion() != 0 || hadChildren);
-  }
-
-  /**
-   * {@return the key of a path; empty for the root itself}
-   *
-   * @param root the path above the keys
-   * @param path the root, or a path below it
-   */
-  public static String keyOf(String root, String path) {
-    return path.equals(root) ? "" : path.substring(ZnodePath.child(root, "").length());
-  }
-
-  /**
-   * {@return the path of a key}
-   *
-   * @param root the path above the keys
-   * @param key empty for the root itself
-   */
-  public static String pathOf(String root, String key) {
-    return key.isEmpty() ? root : ZnodePath.child(root, key);
   }
 }

@@ -2,25 +2,30 @@ package io.quorate.server.cli.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.Op;
+import io.quorate.client.ProtectedException;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.RolloutRequiredException;
-import io.quorate.client.Subscription;
 import io.quorate.client.WatchScope;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
-import io.quorate.data.internal.HistoryEntry;
-import io.quorate.data.internal.Mirror;
+import io.quorate.data.internal.Attachments;
+import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.Release;
+import io.quorate.recipes.config.Stages;
+import io.quorate.recipes.internal.ReleaseLabel;
+import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.report.Report;
 import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.security.Users;
@@ -36,8 +41,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
@@ -55,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class MirrorAccessTest {
+class AttachmentAccessTest {
   private static final List<String> USERS =
       List.of("owner", "reader", "app", "deployer", "stranger");
   private static final byte[] DATA = {'x'};
@@ -100,7 +104,7 @@ class MirrorAccessTest {
         List.of(acl(Acl.ALL, "owner"), acl(Acl.READ, "app"), acl(Acl.READ | Acl.WRITE, "deployer"));
     as("owner")
         .multi(
-            Op.release(value, ""),
+            Op.keepHistory(value, 2, -1, -1),
             Op.create(value, DATA, CreateOptions.DEFAULT.withParents().withAcl(acl)));
   }
 
@@ -145,17 +149,17 @@ class MirrorAccessTest {
 
   @Test
   void report_needsRead_andOnlyItsSessionChangesIt() throws InterruptedException {
-    String report = Mirror.READERS.entry(value, "r");
+    String report = Topics.READERS.entry(value, "r");
     assertThat(whoMay(file(report))).containsExactly("owner", "app", "deployer");
-    assertThat(whoMay(file(Mirror.CALLERS.entry(tenant + "/missing/a", "r"))))
+    assertThat(whoMay(file(Topics.CALLERS.entry(tenant + "/missing/a", "r"))))
         .containsExactly("owner", "reader");
-    assertThat(whoMay(file(Mirror.READERS.entry("/missing", "r")))).isEmpty();
+    assertThat(whoMay(file(Topics.READERS.entry("/missing", "r")))).isEmpty();
 
     as("app").multi(file(report));
     assertThat(whoMay(Op.get(report))).containsExactly("owner", "app", "deployer");
-    assertThat(whoMay(Op.children(Mirror.READERS.folder(tenant), "", 9)))
+    assertThat(whoMay(Op.children(Topics.READERS.folder(tenant), "", 9)))
         .containsExactly("owner", "reader");
-    assertThat(whoMay(Op.children(Mirror.READERS.folder("/"), "", 9))).isEmpty();
+    assertThat(whoMay(Op.children(Topics.READERS.folder("/"), "", 9))).isEmpty();
     assertThat(whoMay(Op.set(report, DATA))).containsExactly("app");
     assertThatThrownBy(() -> connect("app", "/").delete(report))
         .isInstanceOf(NoAuthException.class);
@@ -168,11 +172,11 @@ class MirrorAccessTest {
 
   @Test
   void candidate_needsWrite_andNeverGetsMoreReadersThanItsValue() throws InterruptedException {
-    String candidate = Mirror.CANDIDATES.entry(value, "c");
-    Op progress = file(Mirror.ROLLOUTS.entry(tenant, "p"));
-    assertThat(whoMay(file(candidate), progress)).containsExactly("owner", "deployer");
-    assertThat(whoMay(progress)).containsExactly("owner");
-    assertThat(whoMay(file(Mirror.CANDIDATES.entry(value + "2", "c")))).containsExactly("owner");
+    String candidate = Topics.CANDIDATES.entry(value, "c");
+    Op progress = file(Topics.ROLLOUTS.entry(tenant, "p"));
+    assertThat(whoMay(file(candidate))).containsExactly("owner", "deployer");
+    assertThat(whoMay(file(candidate), progress)).containsExactly("owner");
+    assertThat(whoMay(file(Topics.CANDIDATES.entry(value + "2", "c")))).containsExactly("owner");
 
     as("deployer").multi(file(candidate));
     assertThat(whoMay(Op.get(candidate))).containsExactly("owner", "app", "deployer");
@@ -190,8 +194,8 @@ class MirrorAccessTest {
 
   @Test
   void events_reachTheReadersOfTheSubject_butNoWatchAbove() throws InterruptedException {
-    String candidate = Mirror.CANDIDATES.entry(value, "c");
-    BlockingQueue<ZnodeEvent> app = watch("app", Mirror.CANDIDATES.folder(value));
+    String candidate = Topics.CANDIDATES.entry(value, "c");
+    BlockingQueue<ZnodeEvent> app = watch("app", Topics.CANDIDATES.folder(value));
     BlockingQueue<ZnodeEvent> reader = watch("reader", candidate);
     BlockingQueue<ZnodeEvent> root = watch("admin", "/");
 
@@ -200,13 +204,13 @@ class MirrorAccessTest {
     long open = as("owner").multi(Op.create(value, DATA), file(candidate)).zxid();
 
     assertThat(next(app).path()).isEqualTo(ZnodePath.parent(candidate));
-    assertThat(next(app).znode().data()).isEqualTo(DATA);
+    assertThat(Reports.dataOf(next(app).znode())).isEqualTo(DATA);
     assertThat(next(app))
         .extracting(ZnodeEvent::type, ZnodeEvent::path)
         .containsExactly(ZnodeEvent.Type.DELETED, candidate);
     assertThat(next(reader).zxid()).isEqualTo(open);
     assertThat(Stream.generate(() -> next(root).path()).takeWhile(path -> !path.equals(value)))
-        .noneMatch(Mirror::contains);
+        .noneMatch(Attachments::contains);
   }
 
   private BlockingQueue<ZnodeEvent> watch(String user, String path) throws InterruptedException {
@@ -222,39 +226,39 @@ class MirrorAccessTest {
 
   @Test
   void policy_needsAdmin_andLetsOnlyRolloutsRollbacksAndForcePass() throws Exception {
-    String policy = Mirror.policyOf(tenant);
-    assertThat(whoMay(Op.create(Mirror.policyOf(value), DATA))).containsExactly("owner");
-    as("owner").create(policy, DATA);
+    String policy = Protection.pathOf(tenant);
+    assertThat(whoMay(Op.create(Protection.pathOf(value), DATA))).containsExactly("owner");
+    Quorate.on(as("owner")).releases(tenant).setPolicy("", Stages.parse("100%"));
     assertThat(whoMay(Op.set(policy, DATA))).containsExactly("owner");
     assertThat(whoMay(Op.delete(policy))).containsExactly("owner");
     assertThat(whoMay(Op.get(policy))).isEqualTo(USERS);
 
     QuorateClient owner = connect("owner", tenant);
     Op set = Op.set("/config/db", DATA);
-    String candidate = Mirror.CANDIDATES.entry(value, "c");
+    String candidate = Topics.CANDIDATES.entry(value, "c");
     owner.multi(file(candidate));
     assertThat(owner.spi().withoutNamespace().spi().forRecipes().exists(value)).isPresent();
     for (List<Op> ops :
         List.of(
             List.of(set),
-            List.of(Op.release("/config", ""), set),
+            List.of(Op.label("/config", ReleaseLabel.PLAIN, ""), set),
+            List.of(Op.label("/other", ReleaseLabel.FORCED, ""), Op.create("/other", null), set),
             List.of(Op.set("/config/db", null)),
             List.of(Op.set("/config", DATA)),
             List.of(Op.delete("/config/db")),
             List.of(Op.setExpiry("/config/db", LONG)),
             List.of(Op.delete(candidate), Op.create("/config/other", DATA)))) {
-      assertThatThrownBy(() -> owner.multi(ops), "%s", ops)
-          .isInstanceOf(RolloutRequiredException.class)
-          .hasMessageContaining("--force");
+      assertThatThrownBy(() -> owner.multi(ops), "%s", ops).isInstanceOf(ProtectedException.class);
     }
-    owner.multi(set, Op.delete(candidate));
-    owner.multi(Op.release("/config", "", "", -1, 1, false), set);
-    owner.multi(Op.release("/config", "", "", -1, -1, true), set);
+    assertThat(run("set " + value + " 1").err()).contains("--force");
+    for (String kind : ReleaseLabel.UNDER_POLICY) {
+      owner.multi(Op.label("/config", kind, ""), set);
+    }
 
-    assertThat(owner.spi().historyAsync("/config/db", "", 2).join().entries())
-        .map(HistoryEntry::isForced)
-        .containsExactly(true, false);
-    ensemble.await("the audit line", () -> audited().contains("\"detail\":\"forced\""));
+    assertThat(Quorate.on(owner).releases("/config").list())
+        .map(Release::isForced)
+        .startsWith(false, true, false);
+    ensemble.await("the audit line", () -> audited().contains("\"detail\":\"forced-release\""));
   }
 
   private String audited() {
@@ -267,14 +271,13 @@ class MirrorAccessTest {
 
   @Test
   void policy_sparesLocks_stopsRm_andEndsWithItsTenant() throws InterruptedException {
-    as("owner").create(Mirror.policyOf(tenant + "/config"), DATA);
+    as("owner").create(Protection.pathOf(tenant + "/config"), DATA);
     try (Quorate owner = Quorate.on(connect("owner", tenant))) {
       owner.lock("/config/lock").lockDelay(LONG).acquire(LONG).close();
       owner.lock("/config/lock").acquire(LONG).close();
-      owner.semaphore("/config/permits", 2).acquire(LONG).close();
-      owner
-          .client()
-          .multi(Op.create("/config/curator", new byte[0]), Op.create("/config/.a", DATA));
+      assertThatThrownBy(() -> owner.semaphore("/config/permits", 2).acquire(LONG))
+          .as("its limit would look like a value")
+          .isInstanceOf(ProtectedException.class);
       owner.client().create("/beside", DATA);
     }
 
@@ -284,12 +287,12 @@ class MirrorAccessTest {
     assertThat(export.out()).contains(tenant + "/beside").doesNotContain("zookeeper");
     assertThat(export.err()).contains("left out the policy of " + tenant + "/config");
     assertThat(run("tenant remove -r " + tenant).err()).isEmpty();
-    assertThat(as("admin").exists(Mirror.POLICIES.folder(tenant))).isEmpty();
+    assertThat(as("admin").exists(Protection.ALL.folder(tenant))).isEmpty();
   }
 
   @Test
-  void zooKeeperClient_seesNoMirror_andObeysAPolicy() throws Exception {
-    as("owner").create(Mirror.policyOf(value), DATA);
+  void zooKeeperClient_seesNoAttachment_andObeysAPolicy() throws Exception {
+    as("owner").create(Protection.pathOf(value), DATA);
     ZooKeeper zooKeeper = new ZooKeeper(ensemble.connectString(), 30_000, event -> {});
     try {
       zooKeeper.addAuthInfo("token", "admin".getBytes(StandardCharsets.UTF_8));
@@ -303,45 +306,24 @@ class MirrorAccessTest {
   }
 
   @Test
-  void follower_decodesOnlyTheChanges_andAReportReturnsInTheNextSession() throws Exception {
-    BlockingQueue<String> decoded = new LinkedBlockingQueue<>();
-    Codec<String> codec =
-        Codec.of(
-            "a text",
-            Codec.TEXT::encode,
-            data -> {
-              String text = Codec.TEXT.decode(data);
-              decoded.add(text);
-              return text;
-            });
-    Reports<String> reports = new Reports<>(Mirror.READERS, codec);
-    as("owner")
-        .multi(
-            IntStream.range(0, 1_000)
-                .mapToObj(i -> file(Mirror.READERS.entry(value, "r" + i)))
-                .toList());
-    AtomicReference<List<Reports.Filed<String>>> all = new AtomicReference<>(List.of());
-    Subscription following =
-        reports.follow(as("owner"), value, as("owner").spi().executor(), all::set);
-    ensemble.await("the first reports", () -> all.get().size() == 1_000);
-    decoded.clear();
+  void report_hasItsAuthor_andReturnsInTheNextSession() throws Exception {
+    Reports<String> reports = new Reports<>(Topics.READERS, Codec.TEXT);
     QuorateClient app = connect("app", "/");
-    AtomicReference<String> state = new AtomicReference<>("a");
+    Supplier<List<Reports.Filed<String>>> all =
+        () -> RemoteTree.read(as("owner"), tree -> reports.read(tree, value, 9)).join();
 
-    try (Report<String> report = new Report<>(app, reports, value, state::get)) {
+    try (Report<String> report = new Report<>(app, reports, value, () -> "a")) {
       report.changed();
-      assertThat(next(decoded)).isEqualTo("a");
+      ensemble.await("the report", () -> !all.get().isEmpty());
       long first = app.sessionId();
-      state.set("b");
-      report.flush();
-      assertThat(next(decoded)).isEqualTo("b");
-      assertThat(all.get()).anyMatch(it -> it.session() == first && it.subject().equals(value));
+      assertThat(all.get())
+          .extracting(Reports.Filed::author, Reports.Filed::value, Reports.Filed::session)
+          .containsExactly(tuple("user:app", "a", first));
 
       ensemble.expireSession(app);
       ensemble.await(
           "the next report", () -> all.get().stream().anyMatch(it -> it.session() > first));
     }
-    ensemble.await("the removal of both", () -> all.get().size() == 1_000);
-    following.close();
+    ensemble.await("its removal", () -> all.get().isEmpty());
   }
 }

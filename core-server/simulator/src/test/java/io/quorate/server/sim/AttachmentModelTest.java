@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ErrorCode;
-import io.quorate.data.internal.Mirror;
 import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.UsualWrite;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
@@ -17,9 +19,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The state machine and the model agree on mirrors and policies, while permissions change. */
+/**
+ * The state machine and the model agree on attachments and protections, while permissions change.
+ */
 @Tag("slow")
-class MirrorModelTest {
+class AttachmentModelTest {
   private final Random random = new Random(1);
 
   @Test
@@ -37,21 +41,28 @@ class MirrorModelTest {
                 ? new Command.OpenSession(1, zxid, new byte[32], 5_000, "")
                 : number == 100
                     ? new Command.ExpireSession(session, session)
-                    : new Command.Write(session, session, number, number - 1, user, op);
+                    : UsualWrite.of(session, session, number, number - 1, user, op);
         assertThat(model.apply(new HistoryModel.Step(zxid, zxid, command))).isNull();
         if (model.answer() instanceof OpResult.Failure failure) {
           refusals.add(failure.code());
         }
       }
     }
-    assertThat(refusals).contains(ErrorCode.NO_AUTH, ErrorCode.ROLLOUT_REQUIRED);
+    assertThat(refusals).contains(ErrorCode.NO_AUTH, ErrorCode.PROTECTED);
   }
 
   private WriteOp op() {
     String subject = pick(List.of("/a", "/a/b", "/a/b/c"));
-    Mirror mirror = pick(List.of(Mirror.values()));
-    String path = random.nextInt(3) == 0 ? subject : mirror.entry(subject, "policy");
-    boolean lasts = path.equals(subject) || mirror == Mirror.POLICIES;
+    Attachments.Permission needed = pick(List.of(Attachments.Permission.values()));
+    String entry =
+        pick(
+            List.of(
+                new Attachments(needed, "notes").entry(subject, "n"), Protection.pathOf(subject)));
+    String path = random.nextInt(3) == 0 ? subject : entry;
+    boolean lasts =
+        path.equals(subject)
+            || (Attachments.Permission.of(path) != Attachments.Permission.READ
+                && random.nextBoolean());
     List<Acl> acl =
         Workload.IDENTITIES.stream().skip(1).map(it -> new Acl(random.nextInt(32), it)).toList();
     return pick(
@@ -61,6 +72,7 @@ class MirrorModelTest {
             new WriteOp.SetData(path, new byte[2], -1),
             new WriteOp.Delete(path, -1),
             new WriteOp.CheckVersion(path, -1),
+            new WriteOp.SetHistory(subject, true),
             new WriteOp.SetAcl(subject, acl, -1)));
   }
 

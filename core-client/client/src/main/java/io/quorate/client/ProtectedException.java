@@ -1,7 +1,7 @@
 package io.quorate.client;
 
-/** A policy covers the value, so only a rollout, a rollback or a forced release changes it. */
-public final class RolloutRequiredException extends OperationException {
+/** A protection, such as a policy of the configuration, refuses this kind of transaction. */
+public final class ProtectedException extends OperationException {
   private static final long serialVersionUID = 1L;
 
   /**
@@ -11,7 +11,7 @@ public final class RolloutRequiredException extends OperationException {
    * @param path the path of the znode
    * @param opIndex the index of the failed operation in its multi; 0 for a single operation
    */
-  public RolloutRequiredException(String message, String path, int opIndex) {
+  public ProtectedException(String message, String path, int opIndex) {
     super(message, path, opIndex);
   }
 }

@@ -12,24 +12,24 @@ import java.util.List;
  * @param identities of its connection
  * @param isLimited whether hard quotas apply to its writes
  */
-public record Caller(long sessionId, List<Identity> identities, boolean isLimited) {
+public record Requester(long sessionId, List<Identity> identities, boolean isLimited) {
   /** The ensemble itself, which has all permissions. */
-  public static final Caller ENSEMBLE =
-      new Caller(0, List.of(new Identity(Identity.SUPER, "ensemble")));
+  public static final Requester ENSEMBLE =
+      new Requester(0, List.of(new Identity(Identity.SUPER, "ensemble")));
 
   /** Marks a client with the role operator, which may set every quota. */
   public static final Identity OPERATOR = new Identity("role", "operator");
 
-  public Caller {
+  public Requester {
     identities = List.copyOf(identities);
   }
 
-  /** Creates a caller to which hard quotas apply. */
-  public Caller(long sessionId, List<Identity> identities) {
+  /** Creates a client to which hard quotas apply. */
+  public Requester(long sessionId, List<Identity> identities) {
     this(sessionId, identities, true);
   }
 
-  /** Whether the caller has a permission. All reads and writes ask here. */
+  /** Whether the client has a permission. All reads and writes ask here. */
   boolean may(int permission, List<Acl> acl) {
     return Access.allows(acl, permission, identities);
   }

@@ -1,0 +1,26 @@
+package io.quorate.recipes.internal.report;
+
+import io.quorate.data.internal.Attachments;
+
+/** The attachments of the recipes, except for the policies, which are protections. */
+public final class Topics {
+  /** The reports of the callers of a service. */
+  public static final Attachments CALLERS = new Attachments(Attachments.Permission.READ, "callers");
+
+  /** The reports of the readers of configuration. */
+  public static final Attachments READERS = new Attachments(Attachments.Permission.READ, "readers");
+
+  /** The proposals for a value, and the marks that approve or abort them. */
+  public static final Attachments CANDIDATES =
+      new Attachments(Attachments.Permission.WRITE, "candidates");
+
+  /** The progress of rollouts. */
+  public static final Attachments ROLLOUTS =
+      new Attachments(Attachments.Permission.WRITE, "rollouts");
+
+  /** The values that the last {@code config apply} left below a root. */
+  public static final Attachments APPLIED =
+      new Attachments(Attachments.Permission.WRITE, "applied");
+
+  private Topics() {}
+}
