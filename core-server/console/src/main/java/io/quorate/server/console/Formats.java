@@ -3,6 +3,7 @@ package io.quorate.server.console;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.internal.InstancePayload;
 import io.quorate.recipes.internal.Envelope;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -67,7 +68,7 @@ final class Formats {
   /** Returns null if the data is no instance of a service. */
   private static @Nullable Instance instanceOf(byte[] data) {
     try {
-      return Instance.parse("instance", data);
+      return InstancePayload.decode("instance", data);
     } catch (CodecException e) {
       return null;
     }

@@ -19,8 +19,8 @@ record Weakness(
               new Mutant(
                   "no-retry",
                   SOURCES + "Endpoints.java",
-                  "chooseExcept(ids).map(this::open)",
-                  "ids.isEmpty() ? chooseExcept(ids).map(this::open) : Optional.empty()"));
+                  "chooseExcept(ids).map(OpenPick::new)",
+                  "ids.isEmpty() ? chooseExcept(ids).map(OpenPick::new) : Optional.empty()"));
       case SICK -> ofInstances("quorate.registration.health-group=");
       case ROLLING_RESTART -> ofInstances("quorate.registration.drain-timeout=0s");
       case DRAIN ->

@@ -24,6 +24,7 @@ import io.quorate.recipes.discovery.Instances;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.recipes.discovery.TrafficOverride;
+import io.quorate.recipes.discovery.internal.InstancePayload;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.ServiceNames;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
@@ -186,7 +187,7 @@ final class ServiceEndpoints {
   }
 
   private static Instance parse(String id, Znode znode) {
-    return Instance.parse(id, Objects.requireNonNullElse(znode.data(), new byte[0]));
+    return InstancePayload.decode(id, Objects.requireNonNullElse(znode.data(), new byte[0]));
   }
 
   CompletableFuture<Response> instances(ApiRequest request, Parameters in) {
@@ -302,19 +303,21 @@ final class ServiceEndpoints {
   }
 
   private static Instance instanceIn(Parameters in) {
-    Instance at = Instance.at(in.text("host"), in.number("port"));
+    Instance at = Instance.at(in.text("host"), in.number("port")).scheme(in.text("scheme"));
     return new Instance(
-            in.has("id") ? in.text("id") : at.id(),
+            at.id(),
             at.host(),
             at.port(),
-            in.text("scheme"),
+            at.scheme(),
             in.text("zone"),
             in.number("weight"),
             Health.valueOf(in.text("health")),
             false,
-            in.texts("attributes"))
-        .path(in.text("basePath"))
-        .warmth(in.number("warmth"));
+            in.texts("attributes"),
+            at.uriText(),
+            in.number("warmth"))
+        .id(in.has("id") ? in.text("id") : at.id())
+        .path(in.text("basePath"));
   }
 
   /** A damaged instance counts as absent, so that the next registration repairs it. */
@@ -431,7 +434,7 @@ final class ServiceEndpoints {
           .multiAsync(Op.checkCzxid(path, stat.czxid()), Op.set(path, data, stat.version()))
           .thenApply(done -> new Stored(next, done.stat(1)));
     }
-    if (registered(next.id(), znode).equals(Optional.of(Instance.parse(next.id(), data)))) {
+    if (registered(next.id(), znode).equals(Optional.of(InstancePayload.decode(next.id(), data)))) {
       return completedFuture(new Stored(next, stat));
     }
     throw HttpProblem.Code.REVISION_MISMATCH.because(

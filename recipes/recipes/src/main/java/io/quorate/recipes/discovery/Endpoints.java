@@ -172,7 +172,7 @@ class Endpoints {
   }
 
   public synchronized Optional<Pick> pickExcept(Set<String> ids) {
-    return chooseExcept(ids).map(this::open);
+    return chooseExcept(ids).map(OpenPick::new);
   }
 
   public synchronized Optional<Instance> choose(Set<String> except) {
@@ -201,21 +201,11 @@ class Endpoints {
     return Optional.ofNullable(known.get(id))
         .or(() -> all().filter(each -> each.instance().id().equals(id)).findFirst())
         .filter(this::takesRequests)
-        .map(this::open);
+        .map(OpenPick::new);
   }
 
   public synchronized List<Instance> usable() {
     return candidates().stream().map(Candidate::instance).toList();
-  }
-
-  private Pick open(Endpoint endpoint) {
-    endpoint.outstanding++;
-    boolean isTry = endpoint.failures > 0;
-    if (isTry) {
-      endpoint.tries++;
-      usable = null;
-    }
-    return new OpenPick(this, endpoint, isTry);
   }
 
   private List<Candidate> candidates() {
@@ -259,56 +249,101 @@ class Endpoints {
     return endpoint.instance().isAvailable() && wanted.test(endpoint.instance());
   }
 
-  /**
-   * Notes that a request has failed.
-   *
-   * @param isRefusal whether the instance has answered that it is unavailable
-   */
-  synchronized void failed(OpenPick pick, boolean isRefusal) {
-    if (pick.failed || pick.closed) {
-      return;
-    }
-    pick.failed = true;
-    Endpoint endpoint = pick.endpoint;
-    if (isRefusal && !pick.isTry && ++endpoint.refusals < REFUSALS_MAX) {
-      return;
-    }
-    usable = null;
-    endpoint.lastFailure = ++failureCount;
-    long now = clock.getAsLong();
-    // A rest that has begun is for the picks before it as well.
-    if (endpoint.failures == 0 || endpoint.restsUntilNanos - now <= 0) {
-      endpoint.isDead |= pick.isTry && !isRefusal && endpoint.entry.missing();
-      Duration rest = Backoff.after(endpoint.failures++, REST_FIRST, REST_LONGEST, dice);
-      endpoint.restsUntilNanos = now + rest.toNanos();
-    }
-  }
+  private final class OpenPick implements Pick {
+    private final Endpoint endpoint;
+    private final Instance instance;
 
-  /** The first answer ends a try, because a stream can stay open for hours. */
-  synchronized void succeeded(OpenPick pick) {
-    if (!pick.failed && !pick.closed && (pick.isTry || pick.endpoint.failures == 0)) {
-      if (pick.isTry) {
+    /** Whether it tries an instance that has failed before. */
+    private final boolean isTry;
+
+    private boolean failed;
+    private boolean closed;
+
+    OpenPick(Endpoint endpoint) {
+      this.endpoint = endpoint;
+      this.instance = endpoint.instance();
+      this.isTry = endpoint.failures > 0;
+      endpoint.outstanding++;
+      if (isTry) {
+        endpoint.tries++;
         usable = null;
       }
-      recovered(pick.endpoint);
     }
-  }
 
-  synchronized void closed(OpenPick pick) {
-    if (pick.closed) {
-      return;
+    @Override
+    public Instance instance() {
+      return instance;
     }
-    pick.closed = true;
-    Endpoint endpoint = pick.endpoint;
-    endpoint.outstanding--;
-    if (pick.isTry) {
-      endpoint.tries--;
-      usable = null;
+
+    @Override
+    public void answered(int status) {
+      if (status >= 502 && status <= 504) {
+        fail(true);
+      } else {
+        succeeded();
+      }
     }
-    if (endpoint.outstanding == 0) {
-      removed.remove(endpoint.instance().id());
-      if (endpoint.instance().draining()) {
-        onDrained.run();
+
+    @Override
+    public void failed() {
+      fail(false);
+    }
+
+    /**
+     * @param isRefusal whether the instance has answered that it is unavailable
+     */
+    private void fail(boolean isRefusal) {
+      synchronized (Endpoints.this) {
+        if (failed || closed) {
+          return;
+        }
+        failed = true;
+        if (isRefusal && !isTry && ++endpoint.refusals < REFUSALS_MAX) {
+          return;
+        }
+        usable = null;
+        endpoint.lastFailure = ++failureCount;
+        long now = clock.getAsLong();
+        // A rest that has begun is for the picks before it as well.
+        if (endpoint.failures == 0 || endpoint.restsUntilNanos - now <= 0) {
+          endpoint.isDead |= isTry && !isRefusal && endpoint.entry.missing();
+          Duration rest = Backoff.after(endpoint.failures++, REST_FIRST, REST_LONGEST, dice);
+          endpoint.restsUntilNanos = now + rest.toNanos();
+        }
+      }
+    }
+
+    /** The first answer ends a try, because a stream can stay open for hours. */
+    @Override
+    public void succeeded() {
+      synchronized (Endpoints.this) {
+        if (!failed && !closed && (isTry || endpoint.failures == 0)) {
+          if (isTry) {
+            usable = null;
+          }
+          recovered(endpoint);
+        }
+      }
+    }
+
+    @Override
+    public void close() {
+      synchronized (Endpoints.this) {
+        if (closed) {
+          return;
+        }
+        closed = true;
+        endpoint.outstanding--;
+        if (isTry) {
+          endpoint.tries--;
+          usable = null;
+        }
+        if (endpoint.outstanding == 0) {
+          removed.remove(instance.id());
+          if (endpoint.instance().draining()) {
+            onDrained.run();
+          }
+        }
       }
     }
   }

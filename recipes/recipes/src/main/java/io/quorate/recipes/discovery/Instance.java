@@ -82,52 +82,6 @@ public record Instance(
   }
 
   /**
-   * Creates an instance whose URI is {@code scheme://host:port}.
-   *
-   * @param id unique within the service
-   * @param host the name or address
-   * @param port 0 to 65535
-   * @param scheme the scheme of the URI
-   * @param zone where it runs; empty if unknown
-   * @param weight 0 to {@link #WEIGHT_MAX}
-   * @param health the health that it reports
-   * @param draining whether it gets no new work
-   * @param attributes any further data
-   * @throws IllegalArgumentException if the id, the host, the port, the scheme or the weight is
-   *     invalid
-   */
-  public Instance(
-      String id,
-      String host,
-      int port,
-      String scheme,
-      String zone,
-      int weight,
-      Health health,
-      boolean draining,
-      Map<String, String> attributes) {
-    this(
-        validId(id),
-        host,
-        port,
-        scheme,
-        zone,
-        weight,
-        health,
-        draining,
-        attributes,
-        InstanceUri.of(scheme, host, port).text(),
-        InstancePayload.WARM);
-    if (host.isBlank()) {
-      throw new IllegalArgumentException("expected a host, found '" + host + "'");
-    }
-  }
-
-  private static String validId(String id) {
-    return RecipePaths.validName(id, "id of an instance");
-  }
-
-  /**
    * {@return an HTTP instance with the weight 1 that is {@link Health#UP}} Its id is {@code
    * host:port}, so a restarted process replaces its earlier instance.
    *
@@ -136,18 +90,13 @@ public record Instance(
    * @throws IllegalArgumentException if the host or the port is invalid
    */
   public static Instance at(String host, int port) {
-    return new Instance(host + ":" + port, host, port, "http", "", 1, Health.UP, false, Map.of());
-  }
-
-  /**
-   * {@return the instance that a znode describes}
-   *
-   * @param id the name of the znode
-   * @param data its data, as Quorate, Curator or Spring Cloud write it
-   * @throws io.quorate.recipes.CodecException if the data is no instance
-   */
-  public static Instance parse(String id, byte[] data) {
-    return InstancePayload.decode(id, data);
+    if (host.isBlank()) {
+      throw new IllegalArgumentException("expected a host, found '" + host + "'");
+    }
+    String id = RecipePaths.validName(host + ":" + port, "id of an instance");
+    String uri = InstanceUri.of("http", host, port).text();
+    return new Instance(
+        id, host, port, "http", "", 1, Health.UP, false, Map.of(), uri, InstancePayload.WARM);
   }
 
   /**
@@ -157,18 +106,9 @@ public record Instance(
    * @throws IllegalArgumentException if the id is not a valid name of a znode
    */
   public Instance id(String newId) {
+    RecipePaths.validName(newId, "id of an instance");
     return new Instance(
-        validId(newId),
-        host,
-        port,
-        scheme,
-        zone,
-        weight,
-        health,
-        draining,
-        attributes,
-        uriText,
-        warmth);
+        newId, host, port, scheme, zone, weight, health, draining, attributes, uriText, warmth);
   }
 
   /**

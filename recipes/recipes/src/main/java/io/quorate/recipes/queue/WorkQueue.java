@@ -59,22 +59,17 @@ public final class WorkQueue<T> {
    * @param codec converts the values
    */
   public WorkQueue(QuorateClient client, String path, Codec<T> codec) {
-    this(
-        new QueueCore(client, RecipePaths.valid(path, "a queue"), new QueueSettings()),
-        Objects.requireNonNull(codec, "codec"),
-        null,
-        USUAL_PRIORITY,
-        Duration.ZERO);
+    this.core = new QueueCore(client, RecipePaths.valid(path, "a queue"), new QueueSettings());
+    this.codec = Objects.requireNonNull(codec, "codec");
+    this.dispatcher = new Dispatcher(core, codec);
+    this.priority = USUAL_PRIORITY;
+    this.delay = Duration.ZERO;
   }
 
-  /**
-   * @param shared null for a dispatcher of its own
-   */
-  private WorkQueue(
-      QueueCore core, Codec<T> codec, @Nullable Dispatcher shared, int priority, Duration delay) {
-    this.core = core;
-    this.codec = codec;
-    this.dispatcher = shared == null ? new Dispatcher(core, codec) : shared;
+  private WorkQueue(WorkQueue<T> viewed, int priority, Duration delay) {
+    this.core = viewed.core;
+    this.codec = viewed.codec;
+    this.dispatcher = viewed.dispatcher;
     this.priority = priority;
     this.delay = delay;
   }
@@ -163,7 +158,7 @@ public final class WorkQueue<T> {
   public WorkQueue<T> withPriority(int value) {
     QueueSettings.require(
         value >= 0 && value <= Envelope.PRIORITY_MAX, "a priority of 0 to 9", value);
-    return new WorkQueue<>(core, codec, dispatcher, value, delay);
+    return new WorkQueue<>(this, value, delay);
   }
 
   /**
@@ -174,7 +169,7 @@ public final class WorkQueue<T> {
    */
   public WorkQueue<T> withDelay(Duration value) {
     Numbers.notNegative("the delay", value);
-    return new WorkQueue<>(core, codec, dispatcher, priority, value);
+    return new WorkQueue<>(this, priority, value);
   }
 
   /**

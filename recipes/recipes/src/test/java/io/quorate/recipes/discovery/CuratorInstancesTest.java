@@ -41,7 +41,7 @@ class CuratorInstancesTest extends EnsembleFixture {
   private Instance read(ServiceInstance<Object> instance) throws Exception {
     byte[] bytes = curator.serialize(instance);
     assertThat(curator.deserialize(bytes).buildUriSpec()).isEqualTo(instance.buildUriSpec());
-    return Instance.parse(instance.getId(), bytes);
+    return InstancePayload.decode(instance.getId(), bytes);
   }
 
   @Test
@@ -72,7 +72,7 @@ class CuratorInstancesTest extends EnsembleFixture {
             if (expected != null) {
               assertThat(ours.uri()).hasToString(expected.toString());
             }
-            assertThat(Instance.parse("7f", InstancePayload.encode("shop", ours, "t")))
+            assertThat(InstancePayload.decode("7f", InstancePayload.encode("shop", ours, "t")))
                 .isEqualTo(ours);
           }
         }

@@ -98,7 +98,7 @@ public record RecipeMutant(Mutant mutant, String test) {
               "recipes.lock.DistributedLockTest#ownZnodeDeletedAfterTheHolderHasReadIt_isALoss"),
           mutant(
               "lead-on-after-lost",
-              KERNEL + "Tenure.java",
+              RECIPES + "internal/work/Tenure.java",
               "    grant.onLost(loss -> executor.execute(this::end));\n",
               "",
               "recipes.traps.LeaderContractTest#C6"),

@@ -1,6 +1,7 @@
 package io.quorate.spring.discovery;
 
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.internal.Pick;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +45,7 @@ final class Call implements AutoCloseable {
   /** Finds the instance for a retry. Can block. */
   @FunctionalInterface
   interface Alternatives {
-    Optional<Target> except(Set<String> triedIds);
+    Optional<Pick> except(Set<String> triedIds);
   }
 
   /** Sends a request to one instance, and waits for the head of the response. */
@@ -64,10 +65,10 @@ final class Call implements AutoCloseable {
   private final Set<String> tried = ConcurrentHashMap.newKeySet();
   private final AtomicInteger sends = new AtomicInteger();
   private final CompletableFuture<Boolean> read = new CompletableFuture<>();
-  private volatile Target target;
+  private volatile Pick target;
   private volatile boolean closed;
 
-  Call(String service, boolean repeatable, Target first, Alternatives alternatives) {
+  Call(String service, boolean repeatable, Pick first, Alternatives alternatives) {
     this.service = service;
     this.repeatable = repeatable;
     this.target = first;
@@ -149,7 +150,7 @@ final class Call implements AutoCloseable {
   /** Changes to an instance that this call has not tried, if there is one. Can block. */
   boolean moveOn() {
     tried.add(instance().id());
-    Optional<Target> next = alternatives.except(tried);
+    Optional<Pick> next = alternatives.except(tried);
     if (next.isEmpty()) {
       return false;
     }

@@ -2,6 +2,7 @@ package io.quorate.spring.discovery;
 
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.Balancer;
+import io.quorate.recipes.discovery.internal.Pick;
 import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,11 +20,11 @@ final class Chosen extends CloudInstance {
   static final String ATTRIBUTE = Chosen.class.getName();
 
   private final Service service;
-  private final Target target;
+  private final Pick target;
   private final Call.Alternatives alternatives;
   private final CompletableFuture<Boolean> called = new CompletableFuture<>();
 
-  Chosen(Service service, Target target, Call.Alternatives alternatives) {
+  Chosen(Service service, Pick target, Call.Alternatives alternatives) {
     super(service.name(), target.instance());
     this.service = service;
     this.target = target;
@@ -40,7 +41,7 @@ final class Chosen extends CloudInstance {
   }
 
   Call call(boolean repeatable) {
-    Target first = called.complete(true) ? target : service.track(target.instance());
+    Pick first = called.complete(true) ? target : service.track(target.instance());
     return new Call(service.name(), repeatable, first, alternatives);
   }
 

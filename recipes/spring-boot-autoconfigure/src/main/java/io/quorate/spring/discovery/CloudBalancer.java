@@ -1,6 +1,7 @@
 package io.quorate.spring.discovery;
 
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.internal.Pick;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -111,8 +112,7 @@ final class CloudBalancer implements ReactorServiceInstanceLoadBalancer {
         .blockOptional();
   }
 
-  private Response<ServiceInstance> chosen(
-      Service service, Target first, Call.Alternatives others) {
+  private Response<ServiceInstance> chosen(Service service, Pick first, Call.Alternatives others) {
     boolean retries = factory.getProperties(name).getRetry().isEnabled();
     return new DefaultResponse(
         new Chosen(service, first, retries ? others : tried -> Optional.empty()));

@@ -4,6 +4,7 @@ import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.Balancer;
+import io.quorate.recipes.discovery.internal.Pick;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -131,15 +132,15 @@ final class Service implements AutoCloseable {
    */
   Call call(boolean repeatable) {
     setCalled(true);
-    return new Call(name, repeatable, new Target(balancer.pick()), this::pick);
+    return new Call(name, repeatable, balancer.pick(), this::pick);
   }
 
-  Optional<Target> pick(Set<String> triedIds) {
-    return balancer.pickExcept(triedIds).map(Target::new);
+  Optional<Pick> pick(Set<String> triedIds) {
+    return balancer.pickExcept(triedIds);
   }
 
-  Target track(Instance instance) {
-    return new Target(instance, balancer.track(instance.id()).orElse(null));
+  Pick track(Instance instance) {
+    return balancer.track(instance.id()).orElseGet(() -> new UncountedPick(instance));
   }
 
   @Override

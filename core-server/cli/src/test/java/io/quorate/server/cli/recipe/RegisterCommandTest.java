@@ -9,6 +9,7 @@ import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.internal.Balancer;
+import io.quorate.recipes.discovery.internal.InstancePayload;
 import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.cli.CommandRun;
@@ -21,7 +22,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntUnaryOperator;
@@ -91,7 +91,7 @@ class RegisterCommandTest extends ProgramFixture {
         .getAsync(znode())
         .handle((found, absent) -> Optional.ofNullable(found))
         .join()
-        .map(found -> Instance.parse("one", found.data()));
+        .map(found -> InstancePayload.decode("one", found.data()));
   }
 
   private void awaitInstance(Predicate<Instance> condition) {
@@ -128,8 +128,12 @@ class RegisterCommandTest extends ProgramFixture {
 
     assertThat(instance())
         .contains(
-            new Instance(
-                "one", "127.0.0.1", port, "grpc", "a", 3, Health.UP, false, Map.of("v", "1=2")));
+            Instance.at("127.0.0.1", port)
+                .id("one")
+                .scheme("grpc")
+                .zone("a")
+                .weight(3)
+                .with("v", "1=2"));
   }
 
   @Test

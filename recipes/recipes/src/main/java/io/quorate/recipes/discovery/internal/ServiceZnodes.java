@@ -86,7 +86,7 @@ public final class ServiceZnodes {
   }
 
   /**
-   * Returns the data of an instance's znode, which {@link Instance#parse} reads.
+   * Returns the data of an instance's znode, which {@link InstancePayload#decode} reads.
    *
    * @param service the name of the service
    * @param instance the instance
