@@ -1,5 +1,15 @@
 package io.quorate.recipes.queue;
 
+import static io.quorate.recipes.queue.internal.QueueZnodes.CLAIMS;
+import static io.quorate.recipes.queue.internal.QueueZnodes.DEAD;
+import static io.quorate.recipes.queue.internal.QueueZnodes.DELAYED;
+import static io.quorate.recipes.queue.internal.QueueZnodes.FRONT;
+import static io.quorate.recipes.queue.internal.QueueZnodes.INFLIGHT;
+import static io.quorate.recipes.queue.internal.QueueZnodes.ITEM;
+import static io.quorate.recipes.queue.internal.QueueZnodes.READY;
+import static io.quorate.recipes.queue.internal.QueueZnodes.ROOM;
+import static io.quorate.recipes.queue.internal.QueueZnodes.TIMERS;
+
 import io.micrometer.core.instrument.Counter;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.MultiResult;
@@ -15,7 +25,6 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.queue.internal.QueueZnodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,14 +44,7 @@ final class QueueCore {
   private static final Logger LOG = LoggerFactory.getLogger(QueueCore.class);
 
   private static final List<String> FOLDERS =
-      List.of(
-          QueueZnodes.READY,
-          QueueZnodes.ROOM,
-          QueueZnodes.INFLIGHT,
-          QueueZnodes.CLAIMS,
-          QueueZnodes.DELAYED,
-          QueueZnodes.TIMERS,
-          QueueZnodes.DEAD);
+      List.of(READY, ROOM, INFLIGHT, CLAIMS, DELAYED, TIMERS, DEAD);
 
   private static final Duration PAUSE_MIN = Duration.ofMillis(50);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
@@ -108,13 +110,13 @@ final class QueueCore {
   }
 
   String ready(int priority) {
-    return path(QueueZnodes.READY, Integer.toString(priority));
+    return path(READY, Integer.toString(priority));
   }
 
   /** Puts an item before all others of its priority. */
   Op toFront(Envelope item) {
     return Op.create(
-        ready(item.priority()) + "/" + QueueZnodes.FRONT + "/" + QueueZnodes.ITEM,
+        ready(item.priority()) + "/" + FRONT + "/" + ITEM,
         item.encode(),
         CreateMode.PERSISTENT_SEQUENTIAL);
   }
@@ -123,12 +125,12 @@ final class QueueCore {
   List<Op> toDelayed(Envelope item, Duration delay) {
     CreateOptions timer = CreateOptions.of(CreateMode.PERSISTENT).withExpiry(delay);
     return List.of(
-        Op.create(path(QueueZnodes.DELAYED, item.id()), item.encode()),
-        Op.create(path(QueueZnodes.TIMERS, item.id()), new byte[0], timer));
+        Op.create(path(DELAYED, item.id()), item.encode()),
+        Op.create(path(TIMERS, item.id()), new byte[0], timer));
   }
 
   Op toDead(Envelope item) {
-    return Op.create(path(QueueZnodes.DEAD, item.id()), item.encode());
+    return Op.create(path(DEAD, item.id()), item.encode());
   }
 
   /** Unique among all items. The ids of one queue object sort in the order of their creation. */
@@ -166,7 +168,7 @@ final class QueueCore {
     List<String> folders = new ArrayList<>(List.of(root));
     FOLDERS.forEach(folder -> folders.add(path(folder)));
     folders.add(ready(priority));
-    folders.add(ready(priority) + "/" + QueueZnodes.FRONT);
+    folders.add(ready(priority) + "/" + FRONT);
     return Parents.create(client, folders, new byte[0], CreateMode.PERSISTENT);
   }
 
