@@ -198,6 +198,8 @@ enum CoveragePoint {
   INVALID_ACL,
   /** A quota refused a write. */
   QUOTA_EXCEEDED,
+  /** A protection refused a write. */
+  PROTECTED,
   /** The ensemble deleted an expired znode. */
   SWEPT,
   /** A sweep skipped a znode that had changed since the leader saw it, or was no longer due. */

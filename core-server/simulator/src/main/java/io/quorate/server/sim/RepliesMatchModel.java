@@ -95,6 +95,7 @@ final class RepliesMatchModel extends Checker {
       case INSUFFICIENT_SPACE -> scheduler.coverage().hit(CoveragePoint.INSUFFICIENT_SPACE);
       case OVERLOADED, SHARE_EXCEEDED -> scheduler.coverage().hit(CoveragePoint.OVERLOADED);
       case QUOTA_EXCEEDED -> scheduler.coverage().hit(CoveragePoint.QUOTA_EXCEEDED);
+      case PROTECTED -> scheduler.coverage().hit(CoveragePoint.PROTECTED);
       default -> {}
     }
   }

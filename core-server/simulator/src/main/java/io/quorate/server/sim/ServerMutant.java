@@ -465,6 +465,24 @@ record ServerMutant(Mutant mutant, Preset preset) {
               "",
               Preset.CALM),
           mutation(
+              "protection-accepts-any-label",
+              STATE + "Protections.java",
+              "rule.kinds().contains(label.name())",
+              "label.isValid()",
+              Preset.CALM),
+          mutation(
+              "subtree-history-ignored",
+              STATE + "HistoryStore.java",
+              "return above != null;",
+              "return false;",
+              Preset.CALM),
+          mutation(
+              "attachment-unsigned-after-set",
+              STATE + "Operations.java",
+              "data = AttachmentRules.sign(context, op, found, found.acl());",
+              "data = new Attachments.Signed(\"\", data).encode();",
+              Preset.CALM),
+          mutation(
               "history-floor-ignored",
               SERVER + "watch/ChangeHistory.java",
               "return floor <= zxid;",
