@@ -177,7 +177,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
     if (proposal.force()) {
       rollout.force();
     }
-    return (proposal.dryRun() ? rollout.dryRun() : rollout).start();
+    return proposal.dryRun() ? rollout.dryRun() : rollout;
   }
 
   /** Returns a rollout that the user has started on this server, or throws its failure. */
