@@ -133,7 +133,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "case STAGED -> enterStage(stages.steps().size());"),
           ofRollouts(
               "start-takes-the-candidate",
-              "ConfigReader.java",
+              "internal/ConfigReader.java",
               "trial.isWanted() ? trial",
               "trial.isWanted() || delivery == null ? trial"),
           ofRollouts(
@@ -143,13 +143,13 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "Optional.ofNullable(overlay == null ? lastComplete : overlay.values())"),
           ofRollouts(
               "candidate-outlives-its-driver",
-              "ConfigReader.java",
+              "internal/ConfigReader.java",
               "trials.keySet().retainAll(found.keySet());",
               "trials.keySet().removeIf(id -> !found.containsKey(id) &&"
                   + " !trials.get(id).isWanted());"),
           ofRollouts(
               "no-return-without-contact",
-              "ConfigReader.java",
+              "internal/ConfigReader.java",
               "executor.execute(ConfigReader.this::step)",
               "{}"),
           ofRollouts(
@@ -170,7 +170,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "order(step, Phase.CONFIRMING);",
               "enter(Phase.CONFIRMING);"),
           ofRollouts(
-              "health-is-ignored", "HealthProbe.java", "round > 0 && !failures.isEmpty()", "false"),
+              "health-is-ignored", "internal/HealthProbe.java", "round > 0 && !failures.isEmpty()", "false"),
           new SimMutant(
               new Mutant(
                   "item-without-a-common-name",
