@@ -45,10 +45,6 @@
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-    </dependency>
     <!-- Files for the browser. ConsoleFiles repeats these versions. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
@@ -100,19 +96,6 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-zookeeper</artifactId>
       <scope>test</scope>
-    </dependency>
-    <!-- The reference for the properties that an application gets. -->
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot</artifactId>
-      <version>${spring-boot.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>io.micrometer</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
   </dependencies>
 

@@ -103,7 +103,7 @@ final class Api {
       case "recipe" -> new Recipes(tree, journal).at(query);
       case "configuration" -> new ConfigValues(tree).all(query.root());
       case "value" -> new ConfigValues(tree).one(query.path());
-      case "effective" -> new ConfigValues(tree).effective(query);
+      case "sources" -> new ConfigValues(tree).sources(query);
       case "processes" -> new ConfigFleet(tree).processes(query);
       case "rollouts" -> new ConfigFleet(tree).rollouts(query.root());
       case "ended" -> new ConfigFleet(tree).ended(journal, query.root());

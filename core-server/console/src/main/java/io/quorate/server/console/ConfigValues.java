@@ -14,6 +14,7 @@ import io.quorate.server.statemachine.StateView;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -111,18 +112,14 @@ record ConfigValues(ReadableTree tree) {
     List<Row> rows = new ArrayList<>();
     values.forEach(
         (key, znode) -> {
-          tree.budget().checkTime();
           String name = nameIn(key);
           int end = key.contains("/") ? (name + ",").indexOf(',') : endOfApplication(name, names);
-          String application = name.substring(0, end);
-          boolean isBroken = errorIn(key, null, ReadableTree.dataOf(znode)) != null;
           rows.add(
-              new Row(
+              rowOf(
                   key,
-                  application,
+                  name.substring(0, end),
                   name.substring(Math.min(name.length(), end + 1)),
-                  znode.stat().mtimeMillis(),
-                  isBroken));
+                  znode));
         });
     return new Listing(root, rows, gaps(values));
   }
@@ -167,20 +164,25 @@ record ConfigValues(ReadableTree tree) {
     return tree.refusals().get() > 0 ? List.of(RecipeFinder.UNREADABLE) : List.of();
   }
 
-  EffectiveProperties.Result effective(Query query) {
+  /** Returns the values that an application reads, the one with the highest priority first. */
+  Listing sources(Query query) {
     String root = query.root();
     ConfigLayout layout =
         new ConfigLayout(String.join(",", query.names("application")), query.names("profiles"));
     Map<String, FoundZnode> values = new TreeMap<>();
     layout.children().forEach(name -> collect(root, ZnodePath.child(root, name), values));
-    EffectiveProperties.Result result =
-        EffectiveProperties.of(
-            layout,
-            values.keySet(),
-            key -> ReadableTree.dataOf(tree.require(ZnodePath.pathOf(root, key))),
-            tree.budget());
-    result.warnings().addAll(gaps(values));
-    return result;
+    List<Row> rows = new ArrayList<>();
+    for (ConfigLayout.Source it : layout.sources(values.keySet())) {
+      rows.add(rowOf(it.key(), "", it.profile(), Objects.requireNonNull(values.get(it.key()))));
+    }
+    Collections.reverse(rows);
+    return new Listing(root, rows, gaps(values));
+  }
+
+  private Row rowOf(String key, String application, String profile, FoundZnode znode) {
+    tree.budget().checkTime();
+    boolean isBroken = errorIn(key, null, ReadableTree.dataOf(znode)) != null;
+    return new Row(key, application, profile, znode.stat().mtimeMillis(), isBroken);
   }
 
   /** Returns null for a missing znode, and throws an {@link HttpProblem} for an unreadable one. */

@@ -155,7 +155,7 @@ class AccessTest extends ConsoleFixture {
         .publish();
     admin.setAcl("/config/hush.yml", AclText.parse("user:otto:r"), -1);
     List<String> views =
-        List.of("configuration", "effective?application=hush", "releases", "release?number=1");
+        List.of("configuration", "sources?application=hush", "releases", "release?number=1");
 
     useTokenOf("vera");
     assertThat(views).noneMatch(view -> request(view, null).body().contains("hush"));

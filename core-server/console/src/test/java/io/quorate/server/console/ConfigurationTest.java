@@ -141,11 +141,8 @@ class ConfigurationTest extends ConsoleFixture {
         .containsExactly("application", "", "shop", "vets-service", "vets-service", "web");
     assertThat(each(values, "/profile"))
         .containsExactly("eu-west", "", "prod", "dev", "", "eu-west");
-    assertThat(
-            each(
-                get("effective?application=shop&profiles=prod,eu-west").path("properties"),
-                "/setting/name"))
-        .containsExactly("a", "db.url");
+    assertThat(each(get("sources?application=shop&profiles=prod,eu-west").path("values"), "/key"))
+        .containsExactly("application-eu-west.yml", "shop,prod/db/url");
   }
 
   @Test

@@ -131,8 +131,8 @@ class HttpRulesTest extends ConsoleFixture {
         List.of(
             "configuration?root=",
             "value?path=",
-            "effective?application=",
-            "effective?profiles=",
+            "sources?application=",
+            "sources?profiles=",
             "releases?root=",
             "release?number=")) {
       assertThat(values).as(query).allMatch(value -> request(query + value, null).status() < 500);

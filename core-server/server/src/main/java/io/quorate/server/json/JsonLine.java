@@ -23,8 +23,6 @@ public final class JsonLine {
           .setVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
           .registerModule(
               new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance))
-          .registerModule(
-              new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance))
           .addMixIn(ServerStatus.class, HexFields.class)
           .addMixIn(ServerStatus.Peer.class, HexFields.class);
 

@@ -111,8 +111,8 @@ class BrowserTest {
     browser.saveScreenshot(PICTURES.resolve("locks.png"));
     browser.resize(1280, 800);
     browser.open(
-        browser.url().replace("/locks", "/effective?application=storefront&profiles=prod,eu"));
-    browser.awaitText("encrypted");
+        browser.url().replace("/locks", "/sources?application=storefront&profiles=prod,eu"));
+    browser.awaitText("storefront.yml");
     browser.saveScreenshot(PICTURES.resolve("configuration.png"));
   }
 
@@ -423,7 +423,8 @@ class BrowserTest {
     views.put("services", "1–8 of 100");
     views.put("service?path=/services/big", "200 down[^§]*1–4 of 100");
     views.put("configuration", "1–6 of 2\\d\\d");
-    views.put("effective?application=storefront&profiles=prod", "encrypted[^§]*1–6 of");
+    views.put(
+        "sources?application=storefront&profiles=prod", "storefront-prod.yml[^§]*application.yml");
     views.put("processes", "1–5 of");
     views.put("rollouts", "rolled back[^§]*1,50%,100%");
     views.put("rollout?id=large", "Unhealthy: 111[^§]*1–4 of 1000");

@@ -153,10 +153,10 @@ class ConfigBrowserTest {
     browser.click("Publish");
     browser.awaitText("Release 5");
     assertThat(stored(bob)).isEqualTo("pool: 5\nttl: 60");
-    browser.click("What an application gets");
+    browser.click("What an application reads");
     browser.type("Application", "shop");
     browser.type("Profiles", "prod", Keys.ENTER);
-    check(browser, "pool\\s+5\\s+shop-prod.yml\\s+1 application.yml");
+    check(browser, "Highest priority first[^§]*shop-prod.yml\\s+prod[^§]*application.yml");
   }
 
   record Basket(int size) {}

@@ -1020,7 +1020,7 @@ class AccessMatrixTest {
             .orElseThrow()
             .number();
     views.put("release", List.of("root=/billing&number=" + release, SECRET));
-    views.put("effective", List.of("root=/billing&application=shown", SECRET));
+    views.put("sources", List.of("root=/billing&application=shown", "shown.yml"));
     String rollout = startRollouts("/billing/shown.yml");
     views.put("processes", List.of("root=/billing", "client-OWNER"));
     Stream.of("rollouts", "rollout", "proposed", "ended")

@@ -2,7 +2,7 @@
 import { backoffMillis, call, setToken, shared, toBase64, update, useApi, useShared } from './api.js';
 import { Change, Changes } from './changes.js';
 import { Client, Clients } from './clients.js';
-import { Configs, Effective, Processes, Release, Releases, Rollouts } from './configs.js';
+import { Configs, Processes, Release, Releases, Rollouts, Sources } from './configs.js';
 import { Age, Outage, isOld } from './connection.js';
 import { hasDrafts } from './drafts.js';
 import { EditDialog } from './edit.js';
@@ -40,7 +40,7 @@ const VIEWS = new Map([
   ['service', [Service, 'services']],
   ['configuration', [Configs, 'configuration']],
   ['config', [Config, 'configuration']],
-  ['effective', [Effective, 'configuration']],
+  ['sources', [Sources, 'configuration']],
   ['releases', [Releases, 'configuration']],
   ['release', [Release, 'configuration']],
   ['processes', [Processes, 'configuration']],

@@ -1,4 +1,4 @@
-// The configuration below one root: its values, what an application gets, and its releases.
+// The configuration below one root: its values, what an application reads, and its releases.
 import { call, queryOf, useApi, useShared } from './api.js';
 import { Differences, DraftBars, ReleaseButton, ValueLink, ValueLinks, drafts, pathIn, setDraft } from './drafts.js';
 import {
@@ -11,7 +11,6 @@ import {
   Heading,
   Loaded,
   Note,
-  Notice,
   Section,
   Table,
   clock,
@@ -27,7 +26,7 @@ const { useEffect, useRef, useState } = preactHooks;
 
 const TABS = {
   configuration: 'Values',
-  effective: 'What an application gets',
+  sources: 'What an application reads',
   processes: 'Processes',
   rollouts: 'Rollouts',
   releases: 'Releases',
@@ -121,7 +120,7 @@ function Values({ root, values, parameters }) {
       (a, b) => rank(a) - rank(b) || a.application.localeCompare(b.application) || a.profile.localeCompare(b.profile),
     );
   const link = (application, profiles, text) =>
-    html`<a href=${to('effective', { root, application, profiles })}>${text}</a>`;
+    html`<a href=${to('sources', { root, application, profiles })}>${text}</a>`;
   return html`<${Section} title=${count(rows.length, 'value')}
     tools=${html`<${Filters} view="configuration" parameters=${parameters} kept=${{ root }}
       fields=${[['q', 'Filter by name']]} />`}>
@@ -158,21 +157,18 @@ function Values({ root, values, parameters }) {
   <//>`;
 }
 
-// ---- what an application gets
+// ---- what an application reads
 
-export const Effective = ({ parameters, ...rest }) => html`<${Frame} ...${rest} parameters=${parameters}>
-  ${({ root }) => html`<${Properties} key=${queryOf(parameters)} root=${root} parameters=${parameters} />`}
+export const Sources = ({ parameters, ...rest }) => html`<${Frame} ...${rest} parameters=${parameters}>
+  ${({ root }) => html`<${SourceList} key=${queryOf(parameters)} root=${root} parameters=${parameters} />`}
 <//>`;
 
-function Properties({ root, parameters: { application = SHARED, profiles = '' } }) {
-  const result = useApi('effective', { root, application, profiles });
-  const [filter, setFilter] = useState('');
+function SourceList({ root, parameters: { application = SHARED, profiles = '' } }) {
+  const result = useApi('sources', { root, application, profiles });
   function submit(event) {
     event.preventDefault();
-    location.hash = to('effective', { root, ...Object.fromEntries(new FormData(event.currentTarget)) });
+    location.hash = to('sources', { root, ...Object.fromEntries(new FormData(event.currentTarget)) });
   }
-  const origin = ({ key, document }) => html`<${ValueLink} root=${root} name=${key} />
-    ${document > 1 && html`<span class="note">, document ${document}</span>`}`;
   return html`<form class="filters question" onSubmit=${submit}>
       <label>Application <input name="application" list="applications" placeholder="Any" autocomplete="off"
         defaultValue=${application === SHARED ? '' : application} /></label>
@@ -180,42 +176,18 @@ function Properties({ root, parameters: { application = SHARED, profiles = '' } 
         defaultValue=${profiles} /></label>
       <button>Show</button>
     </form>
-    <${Loaded} result=${result}>${({ properties, sources, warnings }) => html`
-      ${warnings.slice(0, 5).map((warning) => html`<${Notice} tone="weak">${warning}<//>`)}
-      <${Section} title="Properties" tools=${html`<input aria-label="Filter by property"
-        placeholder="Filter by property" onInput=${(event) => setFilter(event.target.value)} />`}>
-        <${Table} rows=${properties.filter((row) => contains(row.setting.name, filter))} id=${(row) => row.setting.name}
-          pageSizes=${[50, 6]} empty="No property matches." columns=${[
-            ['Property', (row) => row.setting.name, 'data'],
-            [
-              'Value',
-              ({ setting: { value }, isEncrypted }) =>
-                isEncrypted
-                  ? html`<${Badge}>encrypted<//> ${value.slice(0, 16)}…`
-                  : html`<span title=${value}>${value}</span>`,
-              'data wide',
-            ],
-            ['Comes from', (row) => origin(row.setting), 'wide'],
-            [
-              'Overrides',
-              (row) =>
-                row.overridden.map(
-                  (it) => html`<div><del class="data" title=${it.value}>
-              ${it.value.slice(0, 24)}${it.value.length > 24 && '…'}</del> ${origin(it)}</div>`,
-                ),
-              'wide',
-            ],
-          ]} />
+    <${Loaded} result=${result}>${({ values, gaps }) => html`
+      <${Gaps} gaps=${gaps} />
+      <${Section} title="Highest priority first">
+        <${Table} rows=${values} id=${(row) => row.key} pageSizes=${[50, 6]} empty="It reads no value here." columns=${[
+          ['Value', ({ key, isBroken }) => html`<${ValueLink} root=${root} name=${key} />${' '}
+            ${isBroken && html`<${Badge} tone="bad">syntax error<//>`}`, 'wide'],
+          ['Profile', (row) => row.profile],
+          ['Changed', (row) => html`<${Ago} millis=${row.modifiedMillis} />`],
+        ]} />
       <//>
-      ${
-        sources.length > 0 &&
-        html`<p class="note clamped">
-          Highest priority first: <${ValueLinks} root=${root} keys=${sources} />
-        </p>`
-      }
-      <${Notice}><strong>The console knows only this root.</strong> It cannot see local files, environment${' '}
-        variables, arguments or other imports. It does not resolve${' '}
-        placeholders or decrypt values. Enter all active profiles, including the members of groups.<//>`}<//>`;
+      <${Note}>Enter all active profiles, including the members of groups. The Actuator endpoint${' '}
+        <code>env</code> of a running application shows each property with its origin.<//>`}<//>`;
 }
 
 // ---- processes and rollouts
