@@ -42,14 +42,15 @@ final class BlockingAdapter extends BlockingLoadBalancerClient {
       return super.execute(service, instance, request);
     }
     RequestData http = httpOf(request);
-    Call call = chosen.call(http != null && Call.isIdempotent(http.getHttpMethod().name()));
+    ServiceCall call =
+        chosen.call(http != null && ServiceCall.isIdempotent(http.getHttpMethod().name()));
     T result =
         call.send(
             each -> {
               T answer = super.execute(service, new CloudInstance(service, each), request);
               return answer instanceof ClientHttpResponse response
-                  ? (Call.Answer<T>) CountedResponse.answer(response)
-                  : new Call.Answer<>(answer, 200, () -> {});
+                  ? (ServiceCall.Answer<T>) CountedResponse.answer(response)
+                  : new ServiceCall.Answer<>(answer, 200, () -> {});
             });
     if (http != null && result instanceof ClientHttpResponse response) {
       return (T) new CountedResponse(call, response);

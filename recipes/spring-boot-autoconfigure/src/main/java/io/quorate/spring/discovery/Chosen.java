@@ -10,7 +10,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 
 /**
  * The result of the load balancer, which Spring Cloud passes on to an HTTP client. Our adapter for
- * that client turns it into a {@link Call}.
+ * that client turns it into a {@link ServiceCall}.
  *
  * <p>Other code can use the address without telling us. The choice then counts as an open call for
  * {@link Balancer#UNCOUNTED_CALLS}.
@@ -21,10 +21,10 @@ final class Chosen extends CloudInstance {
 
   private final Service service;
   private final Pick target;
-  private final Call.Alternatives alternatives;
+  private final ServiceCall.Alternatives alternatives;
   private final CompletableFuture<Boolean> called = new CompletableFuture<>();
 
-  Chosen(Service service, Pick target, Call.Alternatives alternatives) {
+  Chosen(Service service, Pick target, ServiceCall.Alternatives alternatives) {
     super(service.name(), target.instance());
     this.service = service;
     this.target = target;
@@ -40,9 +40,9 @@ final class Chosen extends CloudInstance {
                 });
   }
 
-  Call call(boolean repeatable) {
+  ServiceCall call(boolean repeatable) {
     Pick first = called.complete(true) ? target : service.track(target.instance());
-    return new Call(service.name(), repeatable, first, alternatives);
+    return new ServiceCall(service.name(), repeatable, first, alternatives);
   }
 
   /** Returns the URL for an attempt, given the one that Spring Cloud has built for this choice. */

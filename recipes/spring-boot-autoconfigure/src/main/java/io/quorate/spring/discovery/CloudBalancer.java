@@ -112,7 +112,8 @@ final class CloudBalancer implements ReactorServiceInstanceLoadBalancer {
         .blockOptional();
   }
 
-  private Response<ServiceInstance> chosen(Service service, Pick first, Call.Alternatives others) {
+  private Response<ServiceInstance> chosen(
+      Service service, Pick first, ServiceCall.Alternatives others) {
     boolean retries = factory.getProperties(name).getRetry().isEnabled();
     return new DefaultResponse(
         new Chosen(service, first, retries ? others : tried -> Optional.empty()));

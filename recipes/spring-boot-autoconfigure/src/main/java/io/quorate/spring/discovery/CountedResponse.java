@@ -10,14 +10,16 @@ import org.springframework.http.client.ClientHttpResponse;
  * A response of a {@code RestClient} or {@code RestTemplate} that keeps its call open until it is
  * read.
  */
-record CountedResponse(Call call, ClientHttpResponse response) implements ClientHttpResponse {
+record CountedResponse(ServiceCall call, ClientHttpResponse response)
+    implements ClientHttpResponse {
   CountedResponse {
     call.closeIfUnread();
   }
 
   /** Waits for the status, because some clients read the answer only on demand. */
-  static Call.Answer<ClientHttpResponse> answer(ClientHttpResponse response) throws IOException {
-    return new Call.Answer<>(response, response.getStatusCode().value(), response::close);
+  static ServiceCall.Answer<ClientHttpResponse> answer(ClientHttpResponse response)
+      throws IOException {
+    return new ServiceCall.Answer<>(response, response.getStatusCode().value(), response::close);
   }
 
   @Override

@@ -80,13 +80,13 @@ final class FeignAdapter implements Client, LoadBalancerFeignRequestTransformer 
     if (!(instance instanceof Chosen chosen)) {
       return http.execute(request, options);
     }
-    Call call = chosen.call(Call.isIdempotent(request.httpMethod().name()));
+    ServiceCall call = chosen.call(ServiceCall.isIdempotent(request.httpMethod().name()));
     Response response =
         call.send(
             each -> {
               Response answer =
                   http.execute(at(chosen.at(each, URI.create(request.url())), request), options);
-              return new Call.Answer<>(answer, answer.status(), answer::close);
+              return new ServiceCall.Answer<>(answer, answer.status(), answer::close);
             });
     Response.Body body = response.body();
     if (body == null || body.isRepeatable()) {

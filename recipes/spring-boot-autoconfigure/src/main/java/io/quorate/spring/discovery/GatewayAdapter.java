@@ -22,7 +22,7 @@ import reactor.core.publisher.Mono;
  * Counts and retries the calls of Spring Cloud Gateway on WebFlux, after its load balancer filter.
  */
 final class GatewayAdapter implements GlobalFilter, Ordered {
-  private static final String CALL = Call.class.getName();
+  private static final String CALL = ServiceCall.class.getName();
 
   @Override
   public Mono<Void> filter(ServerWebExchange exchange, GatewayFilterChain chain) {
@@ -37,9 +37,9 @@ final class GatewayAdapter implements GlobalFilter, Ordered {
       return chain.filter(exchange);
     }
     close(exchange); // A Retry filter of the route comes here several times.
-    Call call =
+    ServiceCall call =
         chosen.call(
-            Call.isRepeatable(
+            ServiceCall.isRepeatable(
                 exchange.getRequest().getMethod(), exchange.getRequest().getHeaders()));
     exchange.getAttributes().put(CALL, call);
     return ReactiveCalls.send(
@@ -58,10 +58,10 @@ final class GatewayAdapter implements GlobalFilter, Ordered {
         .then();
   }
 
-  private static Call.Answer<ServerWebExchange> answer(ServerWebExchange exchange) {
+  private static ServiceCall.Answer<ServerWebExchange> answer(ServerWebExchange exchange) {
     HttpStatusCode status = exchange.getResponse().getStatusCode();
     // If a later filter has written the response, the status is not that of the instance.
-    return new Call.Answer<>(
+    return new ServiceCall.Answer<>(
         exchange,
         status == null || exchange.getResponse().isCommitted() ? 200 : status.value(),
         () -> discard(exchange));
@@ -76,7 +76,7 @@ final class GatewayAdapter implements GlobalFilter, Ordered {
   }
 
   private static void close(ServerWebExchange exchange) {
-    if (exchange.getAttributes().remove(CALL) instanceof Call call) {
+    if (exchange.getAttributes().remove(CALL) instanceof ServiceCall call) {
       call.close();
     }
   }

@@ -37,7 +37,7 @@ public final class LoadBalancingFilter implements ExchangeFilterFunction {
 
   /** A body can be a stream that a second subscription would find empty. */
   static boolean isRepeatable(ClientRequest request) {
-    return Call.isIdempotent(request.method().name())
+    return ServiceCall.isIdempotent(request.method().name())
         && request.body().equals(BodyInserters.empty());
   }
 
@@ -45,7 +45,7 @@ public final class LoadBalancingFilter implements ExchangeFilterFunction {
    * @param address returns the URL of a call at one instance
    */
   static Mono<ClientResponse> exchange(
-      Call call,
+      ServiceCall call,
       ClientRequest request,
       ExchangeFunction next,
       BiFunction<Instance, URI, URI> address) {
@@ -60,14 +60,14 @@ public final class LoadBalancingFilter implements ExchangeFilterFunction {
         .map(response -> counted(call, response));
   }
 
-  private static Call.Answer<ClientResponse> answer(ClientResponse response) {
-    return new Call.Answer<>(
+  private static ServiceCall.Answer<ClientResponse> answer(ClientResponse response) {
+    return new ServiceCall.Answer<>(
         response,
         response.statusCode().value(),
         () -> response.releaseBody().onErrorComplete().subscribe());
   }
 
-  private static ClientResponse counted(Call call, ClientResponse response) {
+  private static ClientResponse counted(ServiceCall call, ClientResponse response) {
     call.closeIfUnread();
     return response
         .mutate()

@@ -32,11 +32,11 @@ public final class LoadBalancingInterceptor implements ClientHttpRequestIntercep
   @Override
   public ClientHttpResponse intercept(
       HttpRequest request, byte[] body, ClientHttpRequestExecution execution) throws IOException {
-    Call call =
+    ServiceCall call =
         services
             .load(ServiceUrls.serviceOf(request.getURI()))
             .join()
-            .call(Call.isIdempotent(request.getMethod().name()));
+            .call(ServiceCall.isIdempotent(request.getMethod().name()));
     return new CountedResponse(
         call,
         call.send(

@@ -20,7 +20,7 @@ record MvcGatewayAdapter(ProxyExchange http) implements ProxyExchange {
   static final String ATTRIBUTE = "io.quorate.spring.discovery.calls";
 
   /** Filters copy the attributes, and a Retry filter makes several calls. */
-  private record Calls(List<Call> open) {}
+  private record Calls(List<ServiceCall> open) {}
 
   @Override
   public ProxyExchange.RequestBuilder request(ServerRequest request) {
@@ -34,8 +34,9 @@ record MvcGatewayAdapter(ProxyExchange http) implements ProxyExchange {
         || !(incoming.attributes().get(ATTRIBUTE) instanceof Calls calls)) {
       return http.exchange(request);
     }
-    Call call =
-        chosen.call(Call.isRepeatable(request.getMethod(), incoming.headers().asHttpHeaders()));
+    ServiceCall call =
+        chosen.call(
+            ServiceCall.isRepeatable(request.getMethod(), incoming.headers().asHttpHeaders()));
     calls.open().add(call);
     try {
       return call.send(instance -> send(request, chosen.at(instance, request.getUri())));
@@ -46,7 +47,7 @@ record MvcGatewayAdapter(ProxyExchange http) implements ProxyExchange {
     }
   }
 
-  private Call.Answer<ServerResponse> send(ProxyExchange.Request request, URI url)
+  private ServiceCall.Answer<ServerResponse> send(ProxyExchange.Request request, URI url)
       throws IOException {
     ServerRequest incoming = request.getServerRequest();
     ProxyExchange.RequestBuilder attempt =
@@ -61,7 +62,7 @@ record MvcGatewayAdapter(ProxyExchange http) implements ProxyExchange {
       }
       throw new IOException(e); // The gateway reports network errors as unchecked exceptions.
     }
-    return new Call.Answer<>(
+    return new ServiceCall.Answer<>(
         response,
         response.statusCode().value(),
         () -> {
@@ -89,7 +90,7 @@ record MvcGatewayAdapter(ProxyExchange http) implements ProxyExchange {
     @Override
     public void requestDestroyed(ServletRequestEvent event) {
       if (event.getServletRequest().getAttribute(ATTRIBUTE) instanceof Calls calls) {
-        calls.open().forEach(Call::close);
+        calls.open().forEach(ServiceCall::close);
       }
     }
   }

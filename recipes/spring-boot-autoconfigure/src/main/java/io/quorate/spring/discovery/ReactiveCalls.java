@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Makes the attempts of a {@link Call} without blocking. */
+/** Makes the attempts of a {@link ServiceCall} without blocking. */
 final class ReactiveCalls {
   private ReactiveCalls() {}
 
@@ -23,8 +23,9 @@ final class ReactiveCalls {
         });
   }
 
-  /** Like {@link Call#send}. Subscribe once. */
-  static <T> Mono<T> send(Call call, Function<Instance, Mono<Call.Answer<T>>> sender) {
+  /** Like {@link ServiceCall#send}. Subscribe once. */
+  static <T> Mono<T> send(
+      ServiceCall call, Function<Instance, Mono<ServiceCall.Answer<T>>> sender) {
     AtomicBoolean answered = new AtomicBoolean();
     return attempt(call, sender)
         .doOnNext(response -> answered.set(true))
@@ -36,7 +37,8 @@ final class ReactiveCalls {
             });
   }
 
-  private static <T> Mono<T> attempt(Call call, Function<Instance, Mono<Call.Answer<T>>> sender) {
+  private static <T> Mono<T> attempt(
+      ServiceCall call, Function<Instance, Mono<ServiceCall.Answer<T>>> sender) {
     Mono<T> retry = Mono.defer(() -> attempt(call, sender));
     // The next step is a value until the last line, so that a retry's failure is not counted twice.
     return Mono.defer(() -> sender.apply(call.instance()))
@@ -48,7 +50,7 @@ final class ReactiveCalls {
         .flatMap(step -> step);
   }
 
-  private static <T> Mono<T> after(Call call, Call.Answer<T> answer, Mono<T> retry) {
+  private static <T> Mono<T> after(ServiceCall call, ServiceCall.Answer<T> answer, Mono<T> retry) {
     Mono<T> response = Mono.just(answer.response());
     return call.wantsRetryAfter(answer.status())
         ? decide(call::moveOn)

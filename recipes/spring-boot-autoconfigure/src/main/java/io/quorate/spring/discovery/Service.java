@@ -130,9 +130,9 @@ final class Service implements AutoCloseable {
   /**
    * @throws io.quorate.recipes.discovery.NoInstanceException if no instance takes calls
    */
-  Call call(boolean repeatable) {
+  ServiceCall call(boolean repeatable) {
     setCalled(true);
-    return new Call(name, repeatable, balancer.pick(), this::pick);
+    return new ServiceCall(name, repeatable, balancer.pick(), this::pick);
   }
 
   Optional<Pick> pick(Set<String> triedIds) {

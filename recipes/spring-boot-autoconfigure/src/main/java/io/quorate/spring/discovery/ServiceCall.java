@@ -27,8 +27,8 @@ import org.springframework.http.HttpMethod;
  * after a broken connection or a first answer of 502 or 503. A request is repeatable if its method
  * is idempotent and its body is in memory.
  */
-final class Call implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Call.class);
+final class ServiceCall implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceCall.class);
 
   /** RFC 9110, section 9.2.2. */
   private static final Set<String> IDEMPOTENT =
@@ -68,7 +68,7 @@ final class Call implements AutoCloseable {
   private volatile Pick target;
   private volatile boolean closed;
 
-  Call(String service, boolean repeatable, Pick first, Alternatives alternatives) {
+  ServiceCall(String service, boolean repeatable, Pick first, Alternatives alternatives) {
     this.service = service;
     this.repeatable = repeatable;
     this.target = first;
@@ -204,7 +204,7 @@ final class Call implements AutoCloseable {
 
       private int closeAtEnd(int result) {
         if (result < 0) {
-          Call.this.close();
+          ServiceCall.this.close();
         }
         return result;
       }
@@ -214,7 +214,7 @@ final class Call implements AutoCloseable {
         try {
           in.close();
         } finally {
-          Call.this.close();
+          ServiceCall.this.close();
         }
       }
     };
