@@ -170,7 +170,10 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "order(step, Phase.CONFIRMING);",
               "enter(Phase.CONFIRMING);"),
           ofRollouts(
-              "health-is-ignored", "internal/HealthProbe.java", "round > 0 && !failures.isEmpty()", "false"),
+              "health-is-ignored",
+              "internal/HealthProbe.java",
+              "round > 0 && !failures.isEmpty()",
+              "false"),
           new SimMutant(
               new Mutant(
                   "item-without-a-common-name",

@@ -340,8 +340,11 @@ class TreeCacheTest extends EnsembleFixture {
   void w12_closedInEveryWay_tellsNothingAnyMore() throws InterruptedException {
     QuorateClient client = client("reader");
     for (int i = 0; i < 20; i++) {
-      TreeCache brief = cache(client).start();
-      brief.close();
+      TreeCache brief = cache(client);
+      // Otherwise it could load the tree before it is closed.
+      try (Subscription frozen = ensemble.freeze(client)) {
+        brief.start().close();
+      }
       brief.close();
       assertThatThrownBy(brief::snapshot).isInstanceOf(UnavailableException.class);
     }
