@@ -3,7 +3,6 @@ package io.quorate.recipes.discovery.internal;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,9 +12,10 @@ import io.quorate.recipes.Codec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,42 +30,13 @@ final class InstanceFields {
           .disable(JsonNodeFeature.READ_NULL_PROPERTIES)
           .build();
 
-  /** The known names at all levels, in the order in which Quorate writes them. */
-  @SuppressWarnings("ImmutableEnumChecker") // A SerializedString only caches its bytes.
-  private enum Field {
-    NAME("name"),
-    ID("id"),
-    ADDRESS("address"),
-    PORT("port"),
-    SSL_PORT("sslPort"),
-    URI_SPEC("uriSpec"),
-    PARTS("parts"),
-    VALUE("value"),
-    VARIABLE("variable"),
-    ENABLED("enabled"),
-    PAYLOAD("payload"),
-    SCHEME("scheme"),
-    ZONE("zone"),
-    WEIGHT("weight"),
-    HEALTH("health"),
-    DRAINING("draining"),
-    ATTRIBUTES("attributes"),
-    REGISTRATION("registration"),
-    WARMTH("warmth"),
-    REGISTRATION_TIME_UTC("registrationTimeUTC"),
-    SERVICE_TYPE("serviceType");
-
-    static final List<Field> ALL = List.of(values());
-    static final Map<String, Field> BY_NAME =
-        ALL.stream()
-            .collect(Collectors.toUnmodifiableMap(each -> each.json.getValue(), each -> each));
-
-    final SerializedString json;
-
-    Field(String json) {
-      this.json = new SerializedString(json);
-    }
-  }
+  /** The names that an object may contain only once, at any level. */
+  private static final Set<String> KNOWN =
+      Set.of(
+          ("name id address port sslPort uriSpec parts value variable enabled payload scheme zone"
+               + " weight health draining attributes registration warmth registrationTimeUTC"
+               + " serviceType")
+              .split(" "));
 
   /** A part of Curator's {@code uriSpec}. */
   record UriPart(String value, boolean isVariable) {}
@@ -93,9 +64,6 @@ final class InstanceFields {
   private @Nullable Map<String, String> ownAttributes;
   private @Nullable JsonNode payload;
   private final JsonParser parser;
-
-  /** The position of the field that probably comes next. */
-  private int likely;
 
   private InstanceFields(JsonParser parser) {
     this.parser = parser;
@@ -150,27 +118,27 @@ final class InstanceFields {
   }
 
   private void readAll() throws IOException {
-    Names names = new Names();
-    for (Field field = names.next(); field != null; field = names.next()) {
+    Set<String> seen = new HashSet<>();
+    for (String field = nextField(seen); field != null; field = nextField(seen)) {
       switch (field) {
-        case NAME -> name = anyText();
-        case ID -> id = anyText();
-        case ADDRESS -> address = text();
-        case PORT -> port = number();
-        case SSL_PORT -> sslPort = number();
-        case ENABLED -> enabled = flag();
-        case REGISTRATION_TIME_UTC -> registrationTime = anyText();
-        case SERVICE_TYPE -> serviceType = anyText();
-        case URI_SPEC -> readUriSpec();
-        case PAYLOAD -> payload = JSON.readTree(parser); // Curator can write a name twice there.
-        case SCHEME -> scheme = text();
-        case ZONE -> zone = text();
-        case WEIGHT -> weight = number();
-        case WARMTH -> warmth = number();
-        case HEALTH -> health = text();
-        case DRAINING -> draining = flag();
-        case ATTRIBUTES -> ownAttributes = isObject("attributes") ? readAttributes() : null;
-        case REGISTRATION -> registration = anyText();
+        case "name" -> name = anyText();
+        case "id" -> id = anyText();
+        case "address" -> address = text();
+        case "port" -> port = number();
+        case "sslPort" -> sslPort = number();
+        case "enabled" -> enabled = flag();
+        case "registrationTimeUTC" -> registrationTime = anyText();
+        case "serviceType" -> serviceType = anyText();
+        case "uriSpec" -> readUriSpec();
+        case "payload" -> payload = JSON.readTree(parser); // Curator can write a name twice there.
+        case "scheme" -> scheme = text();
+        case "zone" -> zone = text();
+        case "weight" -> weight = number();
+        case "warmth" -> warmth = number();
+        case "health" -> health = text();
+        case "draining" -> draining = flag();
+        case "attributes" -> ownAttributes = isObject("attributes") ? readAttributes() : null;
+        case "registration" -> registration = anyText();
         default -> parser.skipChildren();
       }
     }
@@ -190,9 +158,9 @@ final class InstanceFields {
     if (!isObject("uriSpec")) {
       return;
     }
-    Names names = new Names();
-    for (Field field = names.next(); field != null; field = names.next()) {
-      if (field != Field.PARTS) {
+    Set<String> seen = new HashSet<>();
+    for (String field = nextField(seen); field != null; field = nextField(seen)) {
+      if (!field.equals("parts")) {
         parser.skipChildren();
       } else if (expect(parser.isExpectedStartArrayToken(), "a list", "parts")) {
         while (parser.nextToken() != JsonToken.END_ARRAY) {
@@ -207,54 +175,32 @@ final class InstanceFields {
   private UriPart readUriPart() throws IOException {
     String value = "";
     boolean isVariable = false;
-    Names names = new Names();
-    for (Field field = names.next(); field != null; field = names.next()) {
+    Set<String> seen = new HashSet<>();
+    for (String field = nextField(seen); field != null; field = nextField(seen)) {
       switch (field) {
-        case VALUE -> value = text();
-        case VARIABLE -> isVariable = flag();
+        case "value" -> value = text();
+        case "variable" -> isVariable = flag();
         default -> parser.skipChildren();
       }
     }
     return new UriPart(value, isVariable);
   }
 
-  /** The field names of one object. */
-  private final class Names {
-    /** One bit for each field. */
-    private int seen;
-
-    /** Moves to the next known field that is not null. Returns null at the end of the object. */
-    @Nullable Field next() throws IOException {
-      while (true) {
-        // Comparing with the likely name is faster than looking the name up.
-        Field field = Field.ALL.get(likely);
-        if (!parser.nextFieldName(field.json)) {
-          if (!parser.hasToken(JsonToken.FIELD_NAME)) {
-            return null;
-          }
-          field = Field.BY_NAME.get(parser.currentName());
-        }
-        boolean isNull = parser.nextToken() == JsonToken.VALUE_NULL;
-        if (field == null) {
-          parser.skipChildren();
-        } else {
-          note(field);
-          if (!isNull) {
-            return field;
-          }
-        }
+  /**
+   * Moves to the next field that is not null, and returns its name; null at the end of the object.
+   *
+   * @param seen the earlier names of the object
+   */
+  private @Nullable String nextField(Set<String> seen) throws IOException {
+    for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+      if (KNOWN.contains(field) && !seen.add(field)) {
+        throw twice(field);
+      }
+      if (parser.nextToken() != JsonToken.VALUE_NULL) {
+        return field;
       }
     }
-
-    @SuppressWarnings("EnumOrdinal") // The numbers are not stored.
-    private void note(Field field) throws IOException {
-      int bit = 1 << field.ordinal();
-      if ((seen & bit) != 0) {
-        throw twice(field.json.getValue());
-      }
-      seen |= bit;
-      likely = (field.ordinal() + 1) % Field.ALL.size();
-    }
+    return null;
   }
 
   private static IOException twice(String field) {
