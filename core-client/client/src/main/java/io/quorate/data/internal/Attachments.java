@@ -3,10 +3,9 @@ package io.quorate.data.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Identity;
-import java.io.ByteArrayOutputStream;
-import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -70,7 +69,10 @@ public record Attachments(Permission permission, String topic) {
      * identity and admins may read it.
      */
     public String usageOf(String author) {
-      return USAGE + name().toLowerCase(Locale.ROOT) + "/" + URLEncoder.encode(author, UTF_8);
+      return USAGE
+          + name().toLowerCase(Locale.ROOT)
+          + "/"
+          + HexFormat.of().formatHex(author.getBytes(UTF_8));
     }
 
     /** Returns the permission that a path names; null if it names none. */
@@ -106,11 +108,14 @@ public record Attachments(Permission permission, String topic) {
 
     /** Reads the author, and moves the position to the data. */
     public static String readAuthor(ByteBuffer stored) {
-      ByteArrayOutputStream line = new ByteArrayOutputStream();
-      for (byte next; stored.hasRemaining() && (next = stored.get()) != '\n'; ) {
-        line.write(next);
+      ByteBuffer line = stored.slice();
+      int length = 0;
+      while (stored.hasRemaining() && stored.get() != '\n') {
+        length++;
       }
-      return line.toString(UTF_8);
+      byte[] author = new byte[length];
+      line.get(author);
+      return new String(author, UTF_8);
     }
 
     /** Returns the data that the servers store. */

@@ -3,7 +3,6 @@ package io.quorate.data.internal;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -387,7 +386,6 @@ public sealed interface WriteOp {
    * @param text any text; may be empty
    */
   record Label(String path, String name, String text) implements WriteOp {
-    private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,32}");
 
     @Override
     public Kind kind() {
@@ -397,7 +395,7 @@ public sealed interface WriteOp {
     /** {@return whether the path, the name and the text are valid} */
     public boolean isValid() {
       return ZnodePath.isValid(path)
-          && NAME.matcher(name).matches()
+          && name.matches("[a-z0-9-]{1,32}")
           && Utf8Size.of(text) <= DataLimits.LABEL_BYTES_MAX;
     }
 
