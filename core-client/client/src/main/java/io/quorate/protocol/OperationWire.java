@@ -310,8 +310,8 @@ final class OperationWire {
     Wire.Result.Builder wire = Wire.Result.newBuilder();
     if (result instanceof OpResult.Data data) {
       wire.setData(dataToWire(data));
-    } else if (result instanceof OpResult.DataSet set) {
-      wire.setDataSet(Wire.DataSet.newBuilder().setStat(toWire(set.stat())));
+    } else if (result instanceof OpResult.Changed set) {
+      wire.setChanged(Wire.Changed.newBuilder().setStat(toWire(set.stat())));
     } else if (result instanceof OpResult.Created created) {
       wire.setCreated(
           Wire.Created.newBuilder().setPath(created.path()).setStat(toWire(created.stat())));
@@ -349,10 +349,6 @@ final class OperationWire {
       wire.setChecked(Wire.Checked.getDefaultInstance());
     } else if (result instanceof OpResult.Done) {
       wire.setDone(Wire.Done.getDefaultInstance());
-    } else if (result instanceof OpResult.AclSet set) {
-      wire.setAclSet(Wire.AclSet.newBuilder().setStat(toWire(set.stat())));
-    } else if (result instanceof OpResult.ExpirySet set) {
-      wire.setExpirySet(Wire.ExpirySet.newBuilder().setStat(toWire(set.stat())));
     } else if (result instanceof OpResult.AclRead read) {
       wire.setAclRead(
           Wire.AclRead.newBuilder().addAllAcl(toWire(read.acl())).setStat(toWire(read.stat())));
@@ -402,7 +398,7 @@ final class OperationWire {
       throws ProtocolException {
     return switch (result.getResultCase()) {
       case DATA -> dataFromWire(result.getData());
-      case DATA_SET -> new OpResult.DataSet(fromWire(result.getDataSet().getStat()));
+      case CHANGED -> new OpResult.Changed(fromWire(result.getChanged().getStat()));
       case CREATED ->
           new OpResult.Created(
               result.getCreated().getPath(), fromWire(result.getCreated().getStat()));
@@ -430,8 +426,6 @@ final class OperationWire {
       }
       case CHECKED -> new OpResult.Checked();
       case DONE -> new OpResult.Done();
-      case ACL_SET -> new OpResult.AclSet(fromWire(result.getAclSet().getStat()));
-      case EXPIRY_SET -> new OpResult.ExpirySet(fromWire(result.getExpirySet().getStat()));
       case ACL_READ ->
           new OpResult.AclRead(
               aclFromWire(result.getAclRead().getAclList()),

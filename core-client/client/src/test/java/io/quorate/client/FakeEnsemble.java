@@ -237,7 +237,7 @@ final class FakeEnsemble implements AutoCloseable {
       changed.expiresAtMillis = node.expiresAtMillis;
       tree.put(path, changed);
       events.add(new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, path, zxid));
-      return new OpResult.DataSet(stat(path));
+      return new OpResult.Changed(stat(path));
     }
     if (op instanceof WriteOp.SetAcl set) {
       if (set.expectedAversion() != WriteOp.ANY_VERSION
@@ -247,11 +247,11 @@ final class FakeEnsemble implements AutoCloseable {
       }
       node.acl = set.acl();
       node.aversion++;
-      return new OpResult.AclSet(stat(path));
+      return new OpResult.Changed(stat(path));
     }
     if (op instanceof WriteOp.SetExpiry set) {
       node.expiresAtMillis = set.expireAfterMillis();
-      return new OpResult.ExpirySet(stat(path));
+      return new OpResult.Changed(stat(path));
     }
     if (op instanceof WriteOp.Delete) {
       if (!children(path).isEmpty()) {

@@ -244,7 +244,7 @@ final class QuorateClientTest {
     assertThat(result.count(6)).isEqualTo(1);
     assertThat(result.acl(8).acl()).isEqualTo(Acl.READ_ONLY);
     assertThat(result.stat(9).expiresAtMillis()).isEqualTo(1_000);
-    assertThatThrownBy(() -> result.znode(0)).hasMessage("operation 0 returned DataSet, not Data");
+    assertThatThrownBy(() -> result.znode(0)).hasMessage("operation 0 returned Changed, not Data");
     NoNodeException none =
         catchThrowableOfType(
             NoNodeException.class,

@@ -109,7 +109,7 @@ public final class ExampleMessages {
     List<OpResult> results = new ArrayList<>();
     results.add(new OpResult.Created("/a0000000001", STAT));
     results.add(new OpResult.Deleted());
-    results.add(new OpResult.DataSet(STAT));
+    results.add(new OpResult.Changed(STAT));
     results.add(new OpResult.Checked());
     results.add(new OpResult.Data(null, STAT));
     results.add(new OpResult.Data(new byte[0], STAT));
@@ -119,8 +119,6 @@ public final class ExampleMessages {
     results.add(new OpResult.ChildNames(List.of("a", "b"), true, STAT));
     results.add(new OpResult.ChildNames(List.of(), false, STAT));
     results.add(new OpResult.Done());
-    results.add(new OpResult.AclSet(STAT));
-    results.add(new OpResult.ExpirySet(STAT));
     results.add(new OpResult.AclRead(ACL, STAT));
     results.add(
         new OpResult.ChildZnodes(

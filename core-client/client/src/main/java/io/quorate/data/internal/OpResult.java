@@ -53,11 +53,11 @@ public sealed interface OpResult {
   record Deleted() implements OpResult {}
 
   /**
-   * The data was replaced.
+   * The data, the access control list or the expiry of a znode was set.
    *
    * @param stat the stat after the change
    */
-  record DataSet(ZnodeStat stat) implements OpResult {}
+  record Changed(ZnodeStat stat) implements OpResult {}
 
   /** The condition was met. */
   record Checked() implements OpResult {}
@@ -87,20 +87,6 @@ public sealed interface OpResult {
       return new MultiDone(results.stream().map(result -> result.withPaths(mapping)).toList());
     }
   }
-
-  /**
-   * The access control list was replaced.
-   *
-   * @param stat the stat after the change
-   */
-  record AclSet(ZnodeStat stat) implements OpResult {}
-
-  /**
-   * The expiry was set.
-   *
-   * @param stat the stat after the change
-   */
-  record ExpirySet(ZnodeStat stat) implements OpResult {}
 
   /**
    * An access control list.

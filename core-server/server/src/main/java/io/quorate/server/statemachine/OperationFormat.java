@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  *    13 Label         path, kind, text: string each
  *
  *   result: kind byte, then
- *     1 Created  path string, stat     2 Deleted      3 DataSet    stat        4 Checked
+ *     1 Created  path string, stat     2 Deleted      3 Changed    stat        4 Checked
  *     5 Failure  code int, operation index int, expected long, found long
  *     6 MultiDone  list of results other than MultiDone
- *     7 AclSet   stat                  8 ExpirySet   stat          9 Data  data bytes or null, stat
+ *     9 Data  data bytes or null, stat
  *    10 Existence  boolean, stat if true            11 ChildNames  list of names, more boolean, stat
  *    12 AclRead  acl, stat            13 Count  long              14 Paths  list of paths, more boolean
  *    15 Identities  identities        16 Recorded  number long, time long, author string
@@ -227,7 +227,7 @@ public final class OperationFormat {
       putStat(out.putByte(1).putString(created.path()), created.stat());
     } else if (result instanceof OpResult.Deleted) {
       out.putByte(2);
-    } else if (result instanceof OpResult.DataSet set) {
+    } else if (result instanceof OpResult.Changed set) {
       putStat(out.putByte(3), set.stat());
     } else if (result instanceof OpResult.Checked) {
       out.putByte(4);
@@ -236,10 +236,6 @@ public final class OperationFormat {
       out.putLong(failure.expected()).putLong(failure.found());
     } else if (result instanceof OpResult.MultiDone multi) {
       out.putByte(6).putList(multi.results(), one -> put(out, one));
-    } else if (result instanceof OpResult.AclSet set) {
-      putStat(out.putByte(7), set.stat());
-    } else if (result instanceof OpResult.ExpirySet set) {
-      putStat(out.putByte(8), set.stat());
     } else if (result instanceof OpResult.Data data) {
       putStat(out.putByte(9).putBytes(data.data()), data.stat());
     } else if (result instanceof OpResult.Existence existence) {
@@ -268,7 +264,7 @@ public final class OperationFormat {
     return switch (kind) {
       case 1 -> new OpResult.Created(in.readString(), readStat(in));
       case 2 -> new OpResult.Deleted();
-      case 3 -> new OpResult.DataSet(readStat(in));
+      case 3 -> new OpResult.Changed(readStat(in));
       case 4 -> new OpResult.Checked();
       case 5 -> {
         ErrorCode code = ErrorCode.ofWireNumber(in.readInt());
@@ -280,8 +276,6 @@ public final class OperationFormat {
         }
         yield new OpResult.MultiDone(in.readList(1, element -> readResult(element, false)));
       }
-      case 7 -> new OpResult.AclSet(readStat(in));
-      case 8 -> new OpResult.ExpirySet(readStat(in));
       case 9 -> new OpResult.Data(in.readBytesOrNull(), readStat(in));
       case 10 -> new OpResult.Existence(readStatOrNull(in));
       case 11 -> new OpResult.ChildNames(readStrings(in), in.readBoolean(), readStat(in));

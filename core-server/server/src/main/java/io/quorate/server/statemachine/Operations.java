@@ -301,7 +301,7 @@ final class Operations {
     }
     context.recorder().aclFor(op, op.path(), found.acl());
     int version = nextVersion(stat.version());
-    return new OpResult.DataSet(context.setData(op, data, version, found));
+    return new OpResult.Changed(context.setData(op, data, version, found));
   }
 
   private static OpResult checkVersion(ApplyContext context, WriteOp.CheckVersion op) {
@@ -324,7 +324,7 @@ final class Operations {
     requireVersion(op.expectedAversion(), terms.aversion());
     long more = context.excessBytes(op.path(), acl) - context.excessBytes(op.path(), terms.acl());
     context.requireQuota(op.path(), 0, more);
-    return new OpResult.AclSet(
+    return new OpResult.Changed(
         context.setTerms(op, terms.withAcl(acl, nextVersion(terms.aversion()))));
   }
 
@@ -346,7 +346,7 @@ final class Operations {
         checkChange(context, op.path());
       }
     }
-    return new OpResult.ExpirySet(
+    return new OpResult.Changed(
         context.setTerms(op, terms.withExpiry(expiresAt, op.expireAfterMillis())));
   }
 

@@ -85,7 +85,7 @@ class AccessAndSweepTest {
     assertThat(client.failure(refused)).isEqualTo(ErrorCode.NO_AUTH);
     assertThat(client.failure(refusedWrite)).isEqualTo(ErrorCode.NO_AUTH);
     assertThat(client.text(read)).isEqualTo("x");
-    assertThat(client.result(write)).isInstanceOf(OpResult.DataSet.class);
+    assertThat(client.result(write)).isInstanceOf(OpResult.Changed.class);
   }
 
   @Test
@@ -135,7 +135,7 @@ class AccessAndSweepTest {
     secured.settle();
     assertThat(client.failure(before)).isEqualTo(ErrorCode.NO_AUTH);
     assertThat(client.failure(guessed)).isEqualTo(ErrorCode.NO_AUTH);
-    assertThat(client.result(after)).isInstanceOf(OpResult.AclSet.class);
+    assertThat(client.result(after)).isInstanceOf(OpResult.Changed.class);
   }
 
   @Test

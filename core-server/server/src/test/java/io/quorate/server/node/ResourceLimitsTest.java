@@ -152,7 +152,7 @@ class ResourceLimitsTest {
 
     usable(ensemble, server, AMPLE);
     assertThat(write(ensemble, client, TestClient.set("/a", "y")))
-        .isInstanceOf(OpResult.DataSet.class);
+        .isInstanceOf(OpResult.Changed.class);
   }
 
   @Test
@@ -340,7 +340,7 @@ class ResourceLimitsTest {
     ensemble.run(2_000);
     assertThat(client.text(readNow(ensemble, client, "/a"))).isEqualTo("y");
     assertThat(write(ensemble, client, TestClient.set("/a", "z")))
-        .isInstanceOf(OpResult.DataSet.class);
+        .isInstanceOf(OpResult.Changed.class);
   }
 
   private static long readNow(TestEnsemble ensemble, TestClient client, String path) {
@@ -398,7 +398,7 @@ class ResourceLimitsTest {
     assertThat(write(ensemble, greedy, TestClient.set("/greedy0", "x".repeat(1_001))))
         .isInstanceOf(OpResult.Failure.class);
     assertThat(write(ensemble, greedy, TestClient.set("/greedy0", "x".repeat(1_000))))
-        .isInstanceOf(OpResult.DataSet.class);
+        .isInstanceOf(OpResult.Changed.class);
     OpResult both =
         write(
             ensemble,

@@ -410,7 +410,7 @@ class SingleNodeTest {
     ensemble.server(1).holdDisk(false);
     ensemble.settle();
 
-    assertThat(greedy.result(last)).isInstanceOf(OpResult.DataSet.class);
+    assertThat(greedy.result(last)).isInstanceOf(OpResult.Changed.class);
     assertThat(greedy.response(last).zxid() - other.response(small).zxid()).isGreaterThan(200);
   }
 
@@ -1073,7 +1073,7 @@ class SingleNodeTest {
     long resent = again.writeAgain(61, TestClient.set("/a", "60"));
     ensemble.settle();
     assertThat(again.text(read)).isEqualTo("60");
-    assertThat(((OpResult.DataSet) again.result(resent)).stat().version()).isEqualTo(60);
+    assertThat(((OpResult.Changed) again.result(resent)).stat().version()).isEqualTo(60);
   }
 
   /**

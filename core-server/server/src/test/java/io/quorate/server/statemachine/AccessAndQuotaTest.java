@@ -124,7 +124,7 @@ class AccessAndQuotaTest {
     assertThat(subject.events()).isEmpty();
     assertThat(set)
         .isEqualTo(
-            new OpResult.AclSet(
+            new OpResult.Changed(
                 new ZnodeStat(
                     before.czxid(),
                     before.mzxid(),
@@ -257,12 +257,12 @@ class AccessAndQuotaTest {
     WriteOp.SetData grow = new WriteOp.SetData("/q/a/b", new byte[7], -1);
     assertThat(subject.write(grow)).isEqualTo(exceeded(10, 11));
     assertThat(subject.write(new WriteOp.SetData("/q/a/b", new byte[6], -1)))
-        .isInstanceOf(OpResult.DataSet.class);
+        .isInstanceOf(OpResult.Changed.class);
     assertThat(create("/qa", Acl.OPEN)).isInstanceOf(OpResult.Created.class);
     setLimit("/q", "byteHardLimit=1", OPERATOR);
     assertThat(subject.write(new WriteOp.SetData("/q/a/b", new byte[5], -1)))
         .as("shrinks, though it is over its limit")
-        .isInstanceOf(OpResult.DataSet.class);
+        .isInstanceOf(OpResult.Changed.class);
     assertThat(create("/q/a/c", Acl.OPEN)).isEqualTo(exceeded(1, 12));
     unlimit("/q", OPERATOR);
     assertThat(create("/q/a/c", Acl.OPEN)).isInstanceOf(OpResult.Created.class);
@@ -293,7 +293,7 @@ class AccessAndQuotaTest {
       assertThat(limit(shared, "count=1", ANN)).isInstanceOf(OpResult.Created.class);
       assertThat(setLimit(shared, "byteHardLimit=1", ANN)).isEqualTo(refused);
       assertThat(setLimit(shared, "byteHardLimit=900", OPERATOR))
-          .isInstanceOf(OpResult.DataSet.class);
+          .isInstanceOf(OpResult.Changed.class);
       assertThat(setLimit(shared, "count=1", ANN)).isEqualTo(refused);
     }
     for (String shared : List.of("", "/locks")) {
@@ -317,7 +317,7 @@ class AccessAndQuotaTest {
 
     for (String ancestor : ancestors) {
       assertThat(subject.write(new WriteOp.SetAcl(ancestor, ofBob, -1)))
-          .isInstanceOf(OpResult.AclSet.class);
+          .isInstanceOf(OpResult.Changed.class);
       assertThat(limit(ancestor, "countHardLimit=1", BOB)).as(ancestor).isEqualTo(refused);
       assertThat(limit(ancestor, "count=1", BOB)).isInstanceOf(OpResult.Created.class);
       assertThat(setLimit(ancestor, "byteHardLimit=0", BOB)).isEqualTo(refused);

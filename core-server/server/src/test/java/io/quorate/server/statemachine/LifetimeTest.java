@@ -52,7 +52,7 @@ class LifetimeTest {
     ZnodeStat before = subject.stat("/x");
     OpResult renewed = subject.write(new WriteOp.SetExpiry("/x", 100));
     assertThat(subject.events()).isEmpty();
-    assertThat(((OpResult.ExpirySet) renewed).stat().expiresAtMillis()).isEqualTo(start + 101);
+    assertThat(((OpResult.Changed) renewed).stat().expiresAtMillis()).isEqualTo(start + 101);
     assertThat(subject.stat("/x").version()).isEqualTo(before.version());
     assertThat(subject.stat("/x").mzxid()).isEqualTo(before.mzxid());
     assertThat(due(start + 100)).isEmpty();

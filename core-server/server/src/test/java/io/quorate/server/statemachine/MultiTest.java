@@ -38,7 +38,7 @@ class MultiTest {
     List<OpResult> results = ((OpResult.MultiDone) done).results();
     assertThat(((OpResult.Created) results.get(1)).path()).isEqualTo("/a/s-0000000000");
     assertThat(((OpResult.Created) results.get(2)).path()).isEqualTo("/a/s-0000000001");
-    assertThat(((OpResult.DataSet) results.get(3)).stat().numChildren()).isEqualTo(2);
+    assertThat(((OpResult.Changed) results.get(3)).stat().numChildren()).isEqualTo(2);
     assertThat(results.subList(4, 7))
         .containsExactly(new OpResult.Checked(), new OpResult.Checked(), new OpResult.Deleted());
     assertThat(subject.stat("/a").cversion()).isEqualTo(3);

@@ -223,7 +223,7 @@ class OperationTableTest {
             0,
             5,
             0);
-    assertThat(set).isEqualTo(new OpResult.DataSet(wanted));
+    assertThat(set).isEqualTo(new OpResult.Changed(wanted));
     assertThat(subject.stat("/leaf")).isEqualTo(wanted);
     assertThat(subject.stat("/")).isEqualTo(root);
     assertThat(subject.events())

@@ -615,7 +615,7 @@ final class ReferenceTree {
     node.mzxid = zxid;
     node.mtime = time;
     event(WatchEvent.Type.NODE_DATA_CHANGED, path, zxid, node.acl);
-    return new OpResult.DataSet(stat(path));
+    return new OpResult.Changed(stat(path));
   }
 
   private OpResult setAcl(WriteOp.SetAcl op) {
@@ -636,7 +636,7 @@ final class ReferenceTree {
     }
     node.acl = acl;
     node.aversion++;
-    return new OpResult.AclSet(stat(op.path()));
+    return new OpResult.Changed(stat(op.path()));
   }
 
   private OpResult setExpiry(WriteOp.SetExpiry op, long time) {
@@ -659,7 +659,7 @@ final class ReferenceTree {
       return fail(ErrorCode.NO_AUTH);
     }
     node.expiresAt = end;
-    return new OpResult.ExpirySet(stat(op.path()));
+    return new OpResult.Changed(stat(op.path()));
   }
 
   /** Returns null if the znode exists and the caller has the permission. */

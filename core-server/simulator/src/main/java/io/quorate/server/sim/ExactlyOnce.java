@@ -55,7 +55,7 @@ final class ExactlyOnce extends Checker {
   @Override
   void answered(SimClient client, ClientCall call) {
     if (call.outcome == ClientCall.Outcome.ANSWERED
-        && (call.result instanceof OpResult.DataSet || call.result instanceof OpResult.MultiDone)) {
+        && (call.result instanceof OpResult.Changed || call.result instanceof OpResult.MultiDone)) {
       count(call, 1);
     }
   }

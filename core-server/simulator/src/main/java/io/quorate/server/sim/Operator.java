@@ -215,7 +215,7 @@ final class Operator extends Checker {
   void committed(int leader, long zxid, Command command, ApplyResult result) {
     if (command instanceof Command.Write write
         && write.op().path().equals(ServerList.PATH)
-        && result.answer() instanceof OpResult.DataSet
+        && result.answer() instanceof OpResult.Changed
         && result.answerZxid() == zxid) {
       String text = new String(write.op().data(), UTF_8);
       ServerList list = ServerList.parse(text.substring(text.indexOf('\n')));

@@ -678,7 +678,7 @@ final class ReferenceModel {
                 Attachments.contains(op.path()) ? signed(session, op) : set.data(), zxid, time);
         tree.put(set.path(), changed);
         changed(WatchEvent.Type.NODE_DATA_CHANGED, set.path(), changed);
-        return new OpResult.DataSet(changed.stat());
+        return new OpResult.Changed(changed.stat());
       }
       case CHECK_VERSION -> {
         WriteOp.CheckVersion check = (WriteOp.CheckVersion) op;
@@ -709,7 +709,7 @@ final class ReferenceModel {
         Terms next =
             new Terms(acl, terms.aversion() + 1, terms.ttl(), terms.expiresAt(), terms.container());
         tree.put(set.path(), znode.withTerms(next));
-        return new OpResult.AclSet(tree.get(set.path()).stat());
+        return new OpResult.Changed(tree.get(set.path()).stat());
       }
       case SET_EXPIRY -> {
         WriteOp.SetExpiry set = (WriteOp.SetExpiry) op;
@@ -723,7 +723,7 @@ final class ReferenceModel {
         refuseUnless(postpones || may(session, Acl.DELETE, parent), ErrorCode.NO_AUTH);
         Terms next = new Terms(terms.acl(), terms.aversion(), terms.ttl(), end, terms.container());
         tree.put(set.path(), znode.withTerms(next));
-        return new OpResult.ExpirySet(tree.get(set.path()).stat());
+        return new OpResult.Changed(tree.get(set.path()).stat());
       }
       case READ -> {
         OpResult read = answer(((WriteOp.Read) op).op(), session, tree);

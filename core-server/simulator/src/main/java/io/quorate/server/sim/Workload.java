@@ -474,7 +474,7 @@ final class Workload {
   private void learnVersion(int which, @Nullable OpResult result) {
     if (result instanceof OpResult.Data data) {
       registerVersions[which] = data.stat().version();
-    } else if (result instanceof OpResult.DataSet set) {
+    } else if (result instanceof OpResult.Changed set) {
       registerVersions[which] = set.stat().version();
     }
   }

@@ -116,7 +116,7 @@ final class ReconfigRequests {
 
   private void written(
       Request request, boolean conditional, ServerList wanted, ServerMessage.Response response) {
-    if (response.result() instanceof OpResult.DataSet set) {
+    if (response.result() instanceof OpResult.Changed set) {
       ServerList stored = new ServerList(wanted.servers(), set.stat().mzxid());
       byte[] text = stored.toBytes();
       ZnodeStat stat = MembersZnode.shown(set.stat(), MembersZnode.VERSION_OF_A_LIST, text.length);
@@ -207,10 +207,12 @@ final class ReconfigRequests {
       }
       return new OpResult.MultiDone(results);
     }
-    if (result instanceof OpResult.DataSet set && op.path().equals(ServerList.PATH)) {
+    if (op instanceof WriteOp.SetData
+        && result instanceof OpResult.Changed set
+        && op.path().equals(ServerList.PATH)) {
       byte[] data = op.data();
       int length = data == null ? 0 : data.length;
-      return new OpResult.DataSet(MembersZnode.shown(set.stat(), set.stat().version(), length));
+      return new OpResult.Changed(MembersZnode.shown(set.stat(), set.stat().version(), length));
     }
     return result;
   }

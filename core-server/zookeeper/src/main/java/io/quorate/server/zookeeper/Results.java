@@ -47,10 +47,7 @@ final class Results {
           ? new ZooKeeperReply.PathOnly(created.path())
           : new ZooKeeperReply.Created(created.path(), created.stat());
     }
-    if (result instanceof OpResult.DataSet set) {
-      return new ZooKeeperReply.StatOnly(stat(request.path(), set.stat()));
-    }
-    if (result instanceof OpResult.AclSet set) {
+    if (result instanceof OpResult.Changed set) {
       return new ZooKeeperReply.StatOnly(stat(request.path(), set.stat()));
     }
     if (result instanceof OpResult.Existence existence && existence.stat() != null) {
