@@ -255,10 +255,10 @@ public final class Op {
   }
 
   /**
-   * Turns the history of an existing subtree on or off.
+   * Turns the history of an existing subtree on, or turns it off and erases it.
    *
    * @param path the root of the subtree
-   * @param isOn true needs WRITE or ADMIN on each znode there, and false needs ADMIN on the root
+   * @param isOn true needs WRITE or ADMIN on each znode there, and false needs ADMIN on each
    * @return the operation
    */
   public static Op setHistory(String path, boolean isOn) {

@@ -22,7 +22,6 @@ import io.quorate.recipes.config.Config;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.lock.Acquirable;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
@@ -134,8 +133,7 @@ class RequestCountsTest extends EnsembleFixture {
   void largeService_isInspectedInPages() throws Exception {
     createChildren();
     long reads = proxy.reads();
-    assertThat(get(RemoteTree.read(client, tree -> Roster.read(tree, path))).invalid())
-        .hasSize(1000);
+    assertThat(get(Roster.load(client, path)).invalid()).hasSize(1000);
     assertThat(proxy.reads() - reads).isLessThan(30);
   }
 

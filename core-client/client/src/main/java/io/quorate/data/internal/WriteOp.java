@@ -425,7 +425,8 @@ public sealed interface WriteOp {
 
   /**
    * Turns the history of an existing subtree on or off. Turning it on needs WRITE or ADMIN on each
-   * of its znodes. Turning it off needs ADMIN, and keeps the settings of the znodes below the path.
+   * of its znodes. Turning it off needs ADMIN on each, and erases the recorded changes. It fails
+   * unless the history of the subtree begins at the path, and keeps the settings below it.
    *
    * @param path the root of the subtree
    * @param isOn whether the servers record its changes

@@ -138,6 +138,7 @@ class HelpTest {
             "config purge",
             "config approve",
             "config abort",
+            "config adopt",
             "config policy",
             "queue discard",
             "break",

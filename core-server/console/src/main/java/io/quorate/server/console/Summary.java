@@ -86,9 +86,10 @@ final class Summary {
       summary.tallies.put(kind, new Tally(0, 0));
     }
     try {
-      new ConfigFleet(tree).subtreesIn(Topics.READERS).forEach(summary::checkReaders);
-      new ConfigFleet(tree).subtreesIn(Topics.ROLLOUTS).forEach(summary::checkRollouts);
       summary.gaps.addAll(new RecipeFinder(tree).find(path -> true, summary::check));
+      // These come last, so that a flood of reports cannot hide a lock with two holders.
+      new ConfigFleet(tree).subtreesIn(Topics.ROLLOUTS).forEach(summary::checkRollouts);
+      new ConfigFleet(tree).subtreesIn(Topics.READERS).forEach(summary::checkReaders);
     } catch (HttpProblem e) {
       summary.gaps.add("The check ended early, because the tree is too large or too busy.");
     }

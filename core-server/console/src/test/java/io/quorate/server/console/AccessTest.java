@@ -159,7 +159,7 @@ class AccessTest extends ConsoleFixture {
 
     useTokenOf("vera");
     assertThat(views).noneMatch(view -> request(view, null).body().contains("hush"));
-    assertThat(get(views.get(1)).path("warnings").toString()).contains("may not read");
+    assertThat(get(views.get(1)).path("gaps").toString()).contains("may not read");
     assertThat(request("value?path=/config/hush.yml", null).status()).isEqualTo(403);
     useTokenOf("otto");
     assertThat(views).allMatch(view -> get(view).toString().contains("hush"));

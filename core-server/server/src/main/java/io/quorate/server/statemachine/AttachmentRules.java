@@ -27,9 +27,6 @@ final class AttachmentRules {
   /** For the permission, the topic and the name together. */
   private static final int NAMES_CHARS_MAX = 256;
 
-  /** An attachment can always grow to this size, so that a full room does not silence it. */
-  private static final int GUARANTEED_BYTES = 1 << 10;
-
   private AttachmentRules() {}
 
   /** Returns the list that decides about an attachment or its folder. */
@@ -159,9 +156,6 @@ final class AttachmentRules {
     byte[] data = new Attachments.Signed(author, op.data()).encode();
     long used = context.rooms().used(author, kind) + Rooms.weight(op.path(), data.length, acl);
     if (old != null && Attachments.Signed.readAuthor(old.dataView()).equals(author)) {
-      if (data.length <= Math.max(old.stat().dataLength(), GUARANTEED_BYTES)) {
-        return data;
-      }
       used -= Rooms.weight(op.path(), old.stat().dataLength(), acl);
     }
     unless(used <= kind.roomBytes(), ErrorCode.QUOTA_EXCEEDED, kind.roomBytes(), used);

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the values that one transaction replaces, and stores them when it has succeeded. */
@@ -78,15 +77,21 @@ final class HistoryRecorder {
   }
 
   OpResult set(WriteOp.SetHistory op) {
-    unless(HistoryReads.isPossible(op.path()), ErrorCode.BAD_ARGUMENTS);
-    List<Acl> acl = context.require(op.path(), op).acl();
-    unless(
-        op.isOn()
-            ? context.mayBelow(op.kind().permission(), op.path())
-            : context.may(Acl.ADMIN, acl),
-        ErrorCode.NO_AUTH);
-    mark(op.path(), op.isOn() ? HistoryStore.SUBTREE : HistoryStore.OFF);
+    String path = op.path();
+    unless(canBeMarked(path), ErrorCode.BAD_ARGUMENTS);
+    FoundZnode found = context.require(path, op);
+    int needed = op.isOn() ? op.kind().permission() : Acl.ADMIN;
+    unless(context.may(needed, found.acl()) && context.mayBelow(needed, path), ErrorCode.NO_AUTH);
+    unless(op.isOn() ? found.owner() == 0 : store.beginsAt(path), ErrorCode.BAD_ARGUMENTS);
+    mark(path, op.isOn() ? HistoryStore.SUBTREE : HistoryStore.OFF);
     return new OpResult.Checked();
+  }
+
+  /**
+   * The end of a session can delete hidden znodes. It records nothing, and would leave their marks.
+   */
+  private static boolean canBeMarked(String path) {
+    return HistoryReads.isPossible(path) && !ZnodePath.isHidden(path);
   }
 
   private void mark(String path, int scope) {
@@ -179,7 +184,7 @@ final class HistoryRecorder {
 
   /** Must precede each creation of a znode that is not ephemeral. */
   void creating(String path, boolean isFolder) {
-    if (isFolder && keep != null && HistoryReads.isPossible(path)) {
+    if (isFolder && keep != null && canBeMarked(path)) {
       boolean isAbove = ZnodePath.isInSubtree(keep.path(), path);
       if (isAbove
           ? TreeLimits.depth(keep.path()) - TreeLimits.depth(path) < keep.levels()
@@ -239,7 +244,8 @@ final class HistoryRecorder {
             .findAny()
             .map(it -> store.nextNumber(topOf(it.getKey())))
             .orElse(0L);
-    return new OpResult.Recorded(number, context.timeMillis(), author());
+    return new OpResult.Recorded(
+        number, context.timeMillis(), Identity.authorOf(context.requester().identities()));
   }
 
   private boolean isRecorded(String path, Replaced old) {
@@ -262,14 +268,13 @@ final class HistoryRecorder {
             byTop.computeIfAbsent(topOf(path), top -> new ArrayList<>()).add(path);
           }
         });
-    String author = author();
+    String author = Identity.authorOf(context.requester().identities());
     byTop.forEach(
         (top, paths) -> {
           long number = store.nextNumber(top);
           paths.forEach(path -> add(path, number, zxid, author, paths.size()));
         });
-    Stream.concat(replaced.keySet().stream(), marks.keySet().stream())
-        .forEach(path -> store.dropUnusedMark(path, context.tree()));
+    replaced.keySet().forEach(path -> store.dropUnusedMark(path, context.tree()));
     for (String path : purged) {
       for (Version version : versions(path)) {
         if (version.entry().purgedBy().isEmpty()) {
@@ -277,6 +282,10 @@ final class HistoryRecorder {
         }
       }
     }
+    // Later changes would be missing, so a rollback or a read must not rely on the earlier ones.
+    marks.keySet().stream()
+        .filter(path -> marks.get(path) == HistoryStore.OFF)
+        .forEach(path -> store.shrink(HistoryStore.TOP + path, 0, context.tree()));
     store.trim(context.tree());
   }
 
@@ -299,9 +308,5 @@ final class HistoryRecorder {
             old.stat(),
             "");
     store.add(path, new Version(entry, old.deletedAcl()), old.data());
-  }
-
-  private String author() {
-    return Identity.authorOf(context.requester().identities());
   }
 }

@@ -140,8 +140,7 @@ final class HistoryStore {
   void add(String path, Version version, @Nullable ByteBuffer oldData) {
     long number = version.entry().number();
     raise(TOP + path, number);
-    String folder = versionsOf(path);
-    put(folder, new byte[0]);
+    put(versionsOf(path), new byte[0]);
     List<Acl> acl = Objects.requireNonNullElse(version.deletedAcl(), Acl.OPEN);
     String at = versionOf(path, number);
     tree.create(at, version.encode(""), 0, ZnodeTerms.USUAL.withAcl(acl, 0), 1, 0);
@@ -150,7 +149,7 @@ final class HistoryStore {
       oldData.get(data);
       put(at + DATA, data);
     }
-    dropVersions(folder, VALUE_BYTES_MAX);
+    dropVersions(versionsOf(path), VALUE_BYTES_MAX);
   }
 
   private Summary raise(String at, long number) {
@@ -190,10 +189,10 @@ final class HistoryStore {
    * Gives each child an equal share, and passes the unused part on to the larger ones. So a folder
    * that needs less than its share loses nothing.
    */
-  private void shrink(String at, long budget, TreeView values) {
+  void shrink(String at, long budget, TreeView values) {
     record Child(String name, long weight) {}
-    FoundZnode found = existing(at);
-    if (weight(found) <= budget) {
+    FoundZnode found = tree.at(at);
+    if (found == null || weight(found) <= budget) {
       return;
     }
     List<Child> children = new ArrayList<>();
@@ -206,10 +205,6 @@ final class HistoryStore {
     for (Child child : children) {
       long share = left / count--;
       String below = at + "/" + child.name();
-      if (child.weight() <= share) {
-        left -= child.weight();
-        continue;
-      }
       if (child.name().equals(VERSIONS)) {
         dropVersions(below, share);
       } else {
@@ -233,6 +228,12 @@ final class HistoryStore {
       }
     }
     return markAt(history, path) != OFF;
+  }
+
+  /** Whether the history of a subtree is on because of its own mark alone. */
+  boolean beginsAt(String path) {
+    return markAt(tree, path) == SUBTREE
+        && !isOn(tree, ZnodePath.child(ZnodePath.parent(path), VERSIONS));
   }
 
   static int markAt(TreeView history, String path) {

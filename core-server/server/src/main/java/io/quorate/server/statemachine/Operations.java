@@ -296,7 +296,7 @@ final class Operations {
     byte[] data = op.data();
     if (Attachments.contains(op.path())) {
       data = AttachmentRules.sign(context, op, found, found.acl());
-    } else if (found.owner() == 0 && (data != null || found.hasData())) {
+    } else if (found.hasData() ? found.owner() == 0 : data != null) {
       checkChange(context, op.path());
     }
     context.recorder().aclFor(op, op.path(), found.acl());

@@ -23,6 +23,9 @@ final class Rooms {
   /** Each name in the subject counts as a folder, even if other attachments share it. */
   private static final int NAME_BYTES = 256;
 
+  /** An attachment can always grow to this size, so that a full room does not silence it. */
+  private static final int RESERVED_BYTES = 1 << 10;
+
   /** The bytes by the path that shows them. */
   private final Map<String, Long> used = new HashMap<>();
 
@@ -30,7 +33,7 @@ final class Rooms {
   static long weight(String entry, int dataBytes, List<Acl> acl) {
     return NAME_BYTES * (TreeLimits.depth(Attachments.subjectOf(entry)) + 1L)
         + 2L * entry.getBytes(UTF_8).length
-        + dataBytes
+        + Math.max(dataBytes, RESERVED_BYTES)
         + ApplyContext.bytes(acl);
   }
 

@@ -61,12 +61,7 @@ public final class StateMachine {
     this(SessionLimits.STANDARD, VERSION);
   }
 
-  /** For tests of limits. */
-  StateMachine(SessionLimits limits) {
-    this(limits, VERSION);
-  }
-
-  private StateMachine(SessionLimits limits, int supportedVersion) {
+  StateMachine(SessionLimits limits, int supportedVersion) {
     this.supportedVersion = supportedVersion;
     sessions = new SessionTable(generations, limits);
   }

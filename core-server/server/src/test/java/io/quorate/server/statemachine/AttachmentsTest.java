@@ -152,6 +152,7 @@ class AttachmentsTest {
     } while (last instanceof OpResult.Created);
 
     assertThat(Subject.code(last)).isEqualTo(ErrorCode.QUOTA_EXCEEDED);
+    String full = usage(subject, "user:ann");
     assertThat(subject.machine.stateBytes()).isLessThan(2L * NOTES.permission().roomBytes());
     assertThat(Subject.code(subject.write(ANN, new WriteOp.SetData(early, new byte[max], -1))))
         .isEqualTo(ErrorCode.QUOTA_EXCEEDED);
@@ -162,6 +163,9 @@ class AttachmentsTest {
                 file(BOB, NOTES.entry("/a", "x"), max),
                 subject.create("/c")))
         .noneMatch(OpResult.Failure.class::isInstance);
+    assertThat(usage(subject, "user:ann"))
+        .as("growth within the reserve")
+        .startsWith(full.split(" ", -1)[0] + " ");
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.tree.TreeView;
 import java.util.ArrayList;
@@ -294,6 +295,43 @@ class HistoryTest {
       assertThat(view.withholds("/c/restricted", first, acl -> true)).isFalse();
       assertThat(view.withholds("/c/purged", first + 1, acl -> true)).isTrue();
     }
+    assertSurvivesASnapshot();
+  }
+
+  @Test
+  void znodesThatEndWithASession_getNoMark() {
+    long digest = subject.machine.history.tree.digest();
+    subject.create("/e", CreateMode.EPHEMERAL);
+    subject.multi(
+        release("/a"),
+        new WriteOp.Create("/a", null, CreateMode.PERSISTENT),
+        new WriteOp.Create("/a/" + ZnodePath.MISSING, null, CreateMode.PERSISTENT));
+
+    assertThat(List.of("/e", "/a/" + ZnodePath.MISSING))
+        .map(path -> Subject.code(subject.write(new WriteOp.SetHistory(path, true))))
+        .containsOnly(ErrorCode.BAD_ARGUMENTS);
+    subject.write(new WriteOp.SetHistory("/a", false));
+    assertThat(subject.machine.history.tree.digest()).isEqualTo(digest);
+  }
+
+  @Test
+  void endOfAHistory_needsAdminOnEachZnode_andErasesIt() {
+    subject.write(write("/c/d/secret", 1));
+    subject.multi(new WriteOp.SetHistory("/c", true), new WriteOp.SetHistory("/c/d", true));
+    subject.multi(write("/c/d/secret", 2), new WriteOp.SetAcl("/c/d/secret", Acl.CLOSED, -1));
+    List<Identity> admin = Requester.ENSEMBLE.identities();
+
+    assertThat(Subject.code(subject.write(new WriteOp.SetHistory("/c", false))))
+        .isEqualTo(ErrorCode.NO_AUTH);
+    assertThat(Subject.code(subject.write(admin, new WriteOp.SetHistory("/c/d", false))))
+        .as("it would stay on")
+        .isEqualTo(ErrorCode.BAD_ARGUMENTS);
+    assertThat(entries("/c")).hasSize(1);
+    subject.write(admin, new WriteOp.SetHistory("/c", false));
+
+    assertThat(entries("/c")).isEmpty();
+    assertThat(Subject.code(subject.machine.read(new ReadOp.ValueAt("/c/d/secret", 0))))
+        .isEqualTo(ErrorCode.NO_NODE);
     assertSurvivesASnapshot();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ReadOp;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 
 /**
  * Goal: no name, mode or operation escapes a protection or a history.
@@ -94,6 +96,20 @@ class NoEscapeTest {
       }
     }
     assertThat(changes).isPositive();
+  }
+
+  @Test
+  void ephemeralZnode_getsNoDataUnderTheNameOfAValue() {
+    subject.write(new WriteOp.Create(ROOT, null, CreateMode.PERSISTENT));
+    subject.write(new WriteOp.Create(Protection.pathOf(ROOT), null, CreateMode.PERSISTENT));
+    subject.write(new WriteOp.Create(ROOT + "/a", null, CreateMode.EPHEMERAL));
+
+    assertThat(
+            List.of(
+                new WriteOp.Create(ROOT + "/b", new byte[1], CreateMode.EPHEMERAL),
+                new WriteOp.SetData(ROOT + "/a", new byte[1], -1)))
+        .map(op -> Subject.code(subject.write(op)))
+        .containsOnly(ErrorCode.PROTECTED);
   }
 
   private void start(long seed) {

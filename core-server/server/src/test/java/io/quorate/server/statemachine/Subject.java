@@ -31,7 +31,7 @@ final class Subject {
   }
 
   Subject(SessionLimits limits) {
-    this(new StateMachine(limits));
+    this(new StateMachine(limits, StateMachine.VERSION));
   }
 
   Subject(StateMachine machine) {

@@ -163,6 +163,9 @@ final class ReferenceModel {
   /** The last lists of the deleted values in {@link #newest}. */
   private final Map<String, List<Acl>> deletedAcls = new TreeMap<>();
 
+  /** The newest number of a top-level znode whose history was erased. */
+  private long erased;
+
   private WriteOp.@Nullable Label label;
   private WriteOp.@Nullable KeepHistory keep;
 
@@ -406,6 +409,8 @@ final class ReferenceModel {
     Asker asker = new Asker(session.id, write.identities());
     TreeMap<String, Znode> before = new TreeMap<>(tree);
     Map<String, Boolean> marksBefore = new TreeMap<>(marks);
+    Map<String, Long> newestBefore = new TreeMap<>(newest);
+    long erasedBefore = erased;
     recorded.clear();
     OpResult result = operations(asker, write.op());
     if (lacksMemory && !(result instanceof OpResult.Failure)) {
@@ -415,6 +420,8 @@ final class ReferenceModel {
     if (result instanceof OpResult.Failure) {
       tree = before;
       marks = marksBefore;
+      newest.putAll(newestBefore);
+      erased = erasedBefore;
       changes.clear();
     } else {
       recordHistory(before);
@@ -461,7 +468,8 @@ final class ReferenceModel {
   }
 
   private long nextNumber(String path) {
-    return newestNumber(path.substring(0, (path + "/").indexOf('/', 1))) + 1;
+    long own = newestNumber(path.substring(0, (path + "/").indexOf('/', 1)));
+    return 1 + (own == 0 ? erased : own);
   }
 
   /** Each protection at or above the path must accept the label. */
@@ -560,7 +568,9 @@ final class ReferenceModel {
     refuseUnless(!tree.containsKey(path), ErrorCode.NODE_EXISTS);
     missingParents(path).forEach(folder -> add(folder, null, 0, Terms.USUAL));
     List<Acl> acl =
-        needs("write", path) && create.mode().isEphemeral()
+        needs("write", path)
+                && create.mode().isEphemeral()
+                && newest.containsKey(Attachments.subjectOf(path))
             ? deletedAcls.getOrDefault(
                 Attachments.subjectOf(path), subjectOf(path, tree).terms().acl())
             : Acl.OPEN;
@@ -672,7 +682,7 @@ final class ReferenceModel {
         int more = length(set.data()) - length(znode.data());
         refuseUnless(isWithinQuotas(set.path(), 0, more), ErrorCode.QUOTA_EXCEEDED);
         checkVersion(znode, set.expectedVersion());
-        requireKind(op.path(), isValue(znode) || (znode.owner() == 0 && set.data() != null));
+        requireKind(op.path(), isValue(znode) || (znode.data() == null && set.data() != null));
         Znode changed =
             znode.withData(
                 Attachments.contains(op.path()) ? signed(session, op) : set.data(), zxid, time);
@@ -742,8 +752,11 @@ final class ReferenceModel {
           refuseUnless(mayInSubtree(session, Acl.WRITE | Acl.ADMIN, op.path()), ErrorCode.NO_AUTH);
           marks.put(op.path(), true);
         } else {
-          refuseUnless(may(session, Acl.ADMIN, tree.get(op.path())), ErrorCode.NO_AUTH);
-          marks.remove(op.path());
+          refuseUnless(mayInSubtree(session, Acl.ADMIN, op.path()), ErrorCode.NO_AUTH);
+          // The workload turns only the history of a top-level znode off, and never in a multi.
+          refuseUnless(marks.remove(op.path(), true), ErrorCode.BAD_ARGUMENTS);
+          erased = Math.max(erased, newestNumber(op.path()));
+          newest.keySet().removeIf(path -> isWithin(path, op.path()));
         }
         return new OpResult.Checked();
       }

@@ -63,7 +63,9 @@ final class HttpAttacks {
         attack("each read of many instances", HttpAttacks::manyInstances),
         attack("each operation on a room full of large reports", it -> it.fullOfReports(16_000)),
         attack("each operation on a room full of small reports", it -> it.fullOfReports(0)),
-        attack("each operation on a room full of proposals", HttpAttacks::fullOfProposals),
+        attack(
+            "each operation on a room full of large proposals", it -> it.fullOfProposals(200_000)),
+        attack("each operation on a room full of small proposals", it -> it.fullOfProposals(0)),
         attack("each operation on a room full of policies", HttpAttacks::fullOfPolicies),
         attack("each operation on a full history", HttpAttacks::fullHistory),
         attack("a lease with long paths", it -> it.hoard(i -> LONG + i, "")),
@@ -256,13 +258,18 @@ final class HttpAttacks {
     readStores();
   }
 
-  private void fullOfProposals() {
+  private void fullOfProposals(int padding) {
     create(TARGET, null);
-    String text = "a".repeat(200_000);
+    String text = "a".repeat(padding);
+    String progress =
+        ("{'id':'%%d','message':'%s','paths':[],'stages':[],'stage':0,'phase':'ASKING','outcome':'RUNNING','reason':'','release':0,'processes':[],'restartKeys':[],'unvalidatedKeys':[],'unknownKeys':[],'lines':[]}")
+            .formatted(text)
+            .replace('\'', '"');
     fillStore(
         i ->
-            attachment(
-                (i % 2 == 0 ? Topics.CANDIDATES : Topics.ROLLOUTS).entry(TARGET, "p" + i), text));
+            i % 2 == 0
+                ? attachment(Topics.CANDIDATES.entry(TARGET, "p" + i), text)
+                : attachment(Topics.ROLLOUTS.entry(ROOT, "p" + i), progress.formatted(i)));
     readStores();
   }
 
@@ -310,7 +317,7 @@ final class HttpAttacks {
         break;
       }
     }
-    if (bytes < 1 << 18) {
+    if (bytes < 1 << 17) {
       throw new IllegalStateException("The server has refused after " + bytes + " bytes.");
     }
   }

@@ -79,7 +79,7 @@ public final class Releases {
    *
    * @param client the client that sends the requests
    * @param root a folder of values, or a single value
-   * @param parser checks the syntax of new values, and can complete the futures of a draft
+   * @param parser checks the syntax of new values and decodes reports, and can complete the futures
    */
   public Releases(QuorateClient client, String root, Executor parser) {
     this.parser = parser;
@@ -747,7 +747,8 @@ public final class Releases {
         .syncAsync()
         .thenCompose(
             synced ->
-                RemoteTree.read(client, path -> true, tree -> question.apply(new Fleet(tree))));
+                RemoteTree.read(
+                    client, path -> true, parser, tree -> question.apply(new Fleet(tree))));
   }
 
   private ReleaseNotFoundException unknown(long number) {

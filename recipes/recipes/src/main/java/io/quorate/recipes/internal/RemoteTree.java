@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -55,17 +56,26 @@ public final class RemoteTree implements ZnodeReader {
    */
   public static <T> CompletableFuture<T> read(
       QuorateClient client, Predicate<String> skips, Function<ZnodeReader, T> inspection) {
-    return new RemoteTree(client, skips).run(inspection);
+    return read(client, skips, Runnable::run, inspection);
   }
 
-  private <T> CompletableFuture<T> run(Function<ZnodeReader, T> inspection) {
+  /** As above, for an inspection that can take long. The executor runs all rounds but the first. */
+  public static <T> CompletableFuture<T> read(
+      QuorateClient client,
+      Predicate<String> skips,
+      Executor executor,
+      Function<ZnodeReader, T> inspection) {
+    return new RemoteTree(client, skips).run(inspection, executor);
+  }
+
+  private <T> CompletableFuture<T> run(Function<ZnodeReader, T> inspection, Executor executor) {
     answered.putAll(pending);
     pending.clear();
     T result = inspection.apply(this);
     return pending.isEmpty()
         ? CompletableFuture.completedFuture(result)
         : CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
-            .thenCompose(done -> run(inspection));
+            .thenComposeAsync(done -> run(inspection, executor), executor);
   }
 
   @SuppressWarnings("unchecked") // the key names the operation, and so the type of its answer

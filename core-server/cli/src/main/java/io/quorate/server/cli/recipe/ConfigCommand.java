@@ -1,5 +1,6 @@
 package io.quorate.server.cli.recipe;
 
+import io.quorate.client.BadArgumentsException;
 import io.quorate.client.Consistency;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
@@ -398,10 +399,20 @@ public record ConfigCommand(QuorateCommand quorate) {
       @Parameters(paramLabel = "PATH") String path,
       @Option(
               names = "--undo",
-              description = "Turn the history of this path off. Needs the permission ADMIN.")
+              description =
+                  "Undo the adoption of exactly this path, and erase all history below it. Needs"
+                      + " the permission ADMIN.")
           boolean undo)
       throws InterruptedException {
-    quorate.client.connect().multi(Op.setHistory(path, !undo));
+    try {
+      quorate.client.connect().multi(Op.setHistory(path, !undo));
+    } catch (BadArgumentsException e) {
+      throw failure(
+          path
+              + (undo
+                  ? " was not adopted, or a folder above it has a history."
+                  : " cannot have a history."));
+    }
   }
 
   @Command(

@@ -231,12 +231,8 @@ final class ConfigFolder {
   /** Returns the data without that of the root, which has no file. */
   static SortedMap<String, byte[]> belowRoot(SortedMap<String, StoredValue> values) {
     SortedMap<String, byte[]> data = new TreeMap<>();
-    values.forEach(
-        (key, value) -> {
-          if (!key.isEmpty()) {
-            data.put(key, value.data());
-          }
-        });
+    values.forEach((key, value) -> data.put(key, value.data()));
+    data.remove("");
     return data;
   }
 

@@ -368,15 +368,16 @@ class TenantTest {
     assertThat(run("ann", "quota rm /billing").err()).contains("not permitted");
     assertThat(run("admin", "tenant show billing").out().lines())
         .containsExactly(
-            "path     /billing",
-            "config   /config/billing",
-            "service  /services/billing",
-            "owner    user:ann",
-            "reader   user:reader",
-            "znodes   2 of 4",
-            "bytes    5 of 1024");
+            "path      /billing",
+            "config    /config/billing",
+            "service   /services/billing",
+            "owner     user:ann",
+            "reader    user:reader",
+            "znodes    2 of 4",
+            "bytes     5 of 1024",
+            "attached  0 of 37748736");
     assertThat(run("admin", "tenant list").out())
-        .containsPattern("billing +2 +4 +5 +1024 +user:ann");
+        .containsPattern("billing +2 +4 +5 +1024 +0 +37748736 +user:ann");
     assertThat(run("admin", "tenant list --json").out()).contains("\"owners\":[\"user:ann\"]");
 
     assertThat(run("operator", "quota set /billing --count-hard 5").exitCode()).isZero();

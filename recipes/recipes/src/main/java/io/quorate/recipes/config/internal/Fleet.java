@@ -19,9 +19,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,12 +101,13 @@ public final class Fleet {
    * @param root a value or a folder
    */
   public List<RolloutStatus> rollouts(String root) {
+    Set<String> proposed =
+        entries(places.candidates(root)).map(Attachments::nameOf).collect(Collectors.toSet());
     return around(PROGRESS, root)
         .filter(
             it ->
                 ZnodePath.isInSubtree(it.subject(), places.absolute(root))
-                    || !find(places.candidates(root), it.value().id() + RolloutZnodes.ORDER)
-                        .isEmpty())
+                    || proposed.contains(it.value().id() + RolloutZnodes.ORDER))
         .sorted(Comparator.comparingLong(it -> it.stat().czxid()))
         .map(it -> copy(it.value(), places::relative, true, MARKS_MAX))
         .toList();
@@ -158,19 +161,17 @@ public final class Fleet {
     return Stream.concat(
             Stream.of(places.absolute(root)),
             around(PROGRESS, root).filter(it -> it.value().id().equals(id)).map(Filed::subject))
-        .flatMap(
-            subject -> find(Topics.CANDIDATES.folder(subject), id + RolloutZnodes.ORDER).stream())
+        .distinct()
+        .flatMap(subject -> entries(Topics.CANDIDATES.folder(subject)))
+        .filter(entry -> Attachments.nameOf(entry).equals(id + RolloutZnodes.ORDER))
         .distinct()
         .toList();
   }
 
-  private List<String> find(String path, String name) {
-    if (Attachments.isEntry(path)) {
-      return Attachments.nameOf(path).equals(name) ? List.of(path) : List.of();
-    }
-    return tree.children(path).stream()
-        .flatMap(child -> find(ZnodePath.child(path, child), name).stream())
-        .toList();
+  private Stream<String> entries(String path) {
+    return Attachments.isEntry(path)
+        ? Stream.of(path)
+        : tree.children(path).stream().flatMap(child -> entries(ZnodePath.child(path, child)));
   }
 
   /** Returns the entries about a path, its ancestors and its descendants. */

@@ -173,18 +173,6 @@ public final class Roster {
   }
 
   /**
-   * {@return the instances of a service}
-   *
-   * @param tree the znodes to read
-   * @param path the znode above the instances
-   */
-  public static Instances read(ZnodeReader tree, String path) {
-    Roster roster = new Roster(path);
-    roster.refresh(tree);
-    return roster.instances();
-  }
-
-  /**
    * Reads a service from the servers once, without becoming one of its callers.
    *
    * @param client the client that sends the requests

@@ -38,7 +38,8 @@ public record Reports<T>(Attachments topic, Codec<T> codec) {
     public String signed(String claim) {
       boolean isShown = !author.startsWith(Identity.IP + ":");
       String login = isShown ? " [" + cut(author, AUTHOR_CHARS_MAX) + "]" : "";
-      return cut(claim.replace(" [", " ("), NAME_CHARS_MAX - login.length()) + login;
+      return cut(claim.replace('[', '(').replace(']', ')'), NAME_CHARS_MAX - login.length())
+          + login;
     }
 
     private static String cut(String text, int charsMax) {
