@@ -70,7 +70,7 @@ public final class MethodProbes {
           exit(SERVER + "node.ApplyLoop", "apply", "has applied"),
           entry(SERVER + "transport.client.ClientSocket", "flush", "sends the reply"),
           entry(CLIENT + "connection.ServerConnection", "channelRead", "has read the reply"),
-          entry(CLIENT + "Call", "complete", "wakes the caller"),
+          entry(CLIENT + "ClientCall", "complete", "wakes the caller"),
           exit(BENCHMARK + "QuorateContender$Blocking", "set", END));
 
   private static final List<Step> OF_ZOOKEEPER =
