@@ -180,8 +180,12 @@ function SourceList({ root, parameters: { application = SHARED, profiles = '' } 
       <${Gaps} gaps=${gaps} />
       <${Section} title="Highest priority first">
         <${Table} rows=${values} id=${(row) => row.key} pageSizes=${[50, 6]} empty="It reads no value here." columns=${[
-          ['Value', ({ key, isBroken }) => html`<${ValueLink} root=${root} name=${key} />${' '}
-            ${isBroken && html`<${Badge} tone="bad">syntax error<//>`}`, 'wide'],
+          [
+            'Value',
+            ({ key, isBroken }) => html`<${ValueLink} root=${root} name=${key} />${' '}
+            ${isBroken && html`<${Badge} tone="bad">syntax error<//>`}`,
+            'wide',
+          ],
           ['Profile', (row) => row.profile],
           ['Changed', (row) => html`<${Ago} millis=${row.modifiedMillis} />`],
         ]} />
