@@ -446,6 +446,7 @@ final class ReferenceModel {
       }
     }
     newest.putAll(numbers);
+    deletedAcls.keySet().retainAll(newest.keySet());
     marks.keySet().removeIf(path -> !tree.containsKey(path) && newestNumber(path) == 0);
   }
 
@@ -568,9 +569,7 @@ final class ReferenceModel {
     refuseUnless(!tree.containsKey(path), ErrorCode.NODE_EXISTS);
     missingParents(path).forEach(folder -> add(folder, null, 0, Terms.USUAL));
     List<Acl> acl =
-        needs("write", path)
-                && create.mode().isEphemeral()
-                && newest.containsKey(Attachments.subjectOf(path))
+        needs("write", path) && create.mode().isEphemeral()
             ? deletedAcls.getOrDefault(
                 Attachments.subjectOf(path), subjectOf(path, tree).terms().acl())
             : Acl.OPEN;
