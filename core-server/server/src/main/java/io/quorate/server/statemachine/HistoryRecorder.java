@@ -283,9 +283,9 @@ final class HistoryRecorder {
       }
     }
     // Later changes would be missing, so a rollback or a read must not rely on the earlier ones.
-    marks.keySet().stream()
-        .filter(path -> marks.get(path) == HistoryStore.OFF)
-        .forEach(path -> store.shrink(HistoryStore.TOP + path, 0, context.tree()));
+    marks.entrySet().stream()
+        .filter(mark -> mark.getValue() == HistoryStore.OFF)
+        .forEach(mark -> store.shrink(HistoryStore.TOP + mark.getKey(), 0, context.tree()));
     store.trim(context.tree());
   }
 
