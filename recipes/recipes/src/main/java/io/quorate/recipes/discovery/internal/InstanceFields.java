@@ -34,8 +34,8 @@ final class InstanceFields {
   private static final Set<String> KNOWN =
       Set.of(
           ("name id address port sslPort uriSpec parts value variable enabled payload scheme zone"
-               + " weight health draining attributes registration warmth registrationTimeUTC"
-               + " serviceType")
+                  + " weight health draining attributes registration warmth registrationTimeUTC"
+                  + " serviceType")
               .split(" "));
 
   /** A part of Curator's {@code uriSpec}. */
