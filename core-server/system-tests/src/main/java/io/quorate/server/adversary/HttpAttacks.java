@@ -262,7 +262,9 @@ final class HttpAttacks {
     create(TARGET, null);
     String text = "a".repeat(padding);
     String progress =
-        ("{'id':'%%d','message':'%s','paths':[],'stages':[],'stage':0,'phase':'ASKING','outcome':'RUNNING','reason':'','release':0,'processes':[],'restartKeys':[],'unvalidatedKeys':[],'unknownKeys':[],'lines':[]}")
+        ("{'id':'%%d','message':'%s','paths':[],'stages':[],'stage':0,'phase':'ASKING',"
+                + "'outcome':'RUNNING','reason':'','release':0,'processes':[],'restartKeys':[],"
+                + "'unvalidatedKeys':[],'unknownKeys':[],'lines':[]}")
             .formatted(text)
             .replace('\'', '"');
     fillStore(
