@@ -255,14 +255,13 @@ public final class Op {
   }
 
   /**
-   * Turns the history of an existing subtree on, or turns it off and erases it.
+   * Turns the history of an existing subtree on. Needs WRITE or ADMIN on each of its znodes.
    *
    * @param path the root of the subtree
-   * @param isOn true needs WRITE or ADMIN on each znode there, and false needs ADMIN on each
    * @return the operation
    */
-  public static Op setHistory(String path, boolean isOn) {
-    return new Op(Paths.valid(path), at -> new WriteOp.SetHistory(at, isOn));
+  public static Op startHistory(String path) {
+    return new Op(Paths.valid(path), WriteOp.StartHistory::new);
   }
 
   /**

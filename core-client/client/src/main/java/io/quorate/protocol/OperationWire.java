@@ -107,11 +107,7 @@ final class OperationWire {
                 .setAfter(keep.after())
                 .setRestores(keep.restores()));
       }
-      case SET_HISTORY ->
-          wire.setSetHistory(
-              Wire.SetHistory.newBuilder()
-                  .setPath(op.path())
-                  .setOn(((WriteOp.SetHistory) op).isOn()));
+      case START_HISTORY -> wire.setStartHistory(Wire.StartHistory.newBuilder().setPath(op.path()));
       case LABEL -> {
         WriteOp.Label label = (WriteOp.Label) op;
         wire.setLabel(
@@ -184,8 +180,7 @@ final class OperationWire {
         yield new WriteOp.KeepHistory(
             keep.getPath(), keep.getLevels(), keep.getAfter(), keep.getRestores());
       }
-      case SET_HISTORY ->
-          new WriteOp.SetHistory(op.getSetHistory().getPath(), op.getSetHistory().getOn());
+      case START_HISTORY -> new WriteOp.StartHistory(op.getStartHistory().getPath());
       case LABEL ->
           new WriteOp.Label(
               op.getLabel().getPath(), op.getLabel().getKind(), op.getLabel().getText());

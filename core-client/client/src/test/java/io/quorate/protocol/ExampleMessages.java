@@ -54,7 +54,7 @@ public final class ExampleMessages {
             new WriteOp.SetAcl("/a", ACL, -1),
             new WriteOp.Label("/a", "import", "why"),
             new WriteOp.KeepHistory("/a", 2, -1, 7),
-            new WriteOp.SetHistory("/a", true),
+            new WriteOp.StartHistory("/a"),
             new WriteOp.PurgeHistory("/a"),
             new WriteOp.SetExpiry("/a", 30_000));
     List<ClientMessage> messages = new ArrayList<>();

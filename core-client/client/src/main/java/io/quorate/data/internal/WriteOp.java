@@ -52,8 +52,8 @@ public sealed interface WriteOp {
     /** The kind of {@link PurgeHistory}. */
     PURGE_HISTORY(11, "purgeHistory", Acl.ADMIN, Growth.NOTHING),
 
-    /** The kind of {@link SetHistory}. */
-    SET_HISTORY(12, "setHistory", Acl.WRITE | Acl.ADMIN, Growth.STATE),
+    /** The kind of {@link StartHistory}. */
+    START_HISTORY(12, "startHistory", Acl.WRITE | Acl.ADMIN, Growth.STATE),
 
     /** The kind of {@link Label}. */
     LABEL(13, "label", 0, Growth.NOTHING);
@@ -424,17 +424,15 @@ public sealed interface WriteOp {
   }
 
   /**
-   * Turns the history of an existing subtree on or off. Turning it on needs WRITE or ADMIN on each
-   * of its znodes. Turning it off needs ADMIN on each, and erases the recorded changes. It fails
-   * unless the history of the subtree begins at the path, and keeps the settings below it.
+   * Turns the history of an existing subtree on. Needs WRITE or ADMIN on each of its znodes. The
+   * history stays on until the root is deleted and its last change has left the history.
    *
    * @param path the root of the subtree
-   * @param isOn whether the servers record its changes
    */
-  record SetHistory(String path, boolean isOn) implements WriteOp {
+  record StartHistory(String path) implements WriteOp {
     @Override
     public Kind kind() {
-      return Kind.SET_HISTORY;
+      return Kind.START_HISTORY;
     }
   }
 

@@ -300,8 +300,6 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       String detail = "";
       if (op instanceof WriteOp.Label label) {
         detail = label.name() + (label.text().isBlank() ? "" : ": " + label.text().strip());
-      } else if (op instanceof WriteOp.SetHistory set) {
-        detail = set.isOn() ? "on" : "off";
       }
       record(source, op.title(), op.path(), op.acl(), result, detail, null);
     }

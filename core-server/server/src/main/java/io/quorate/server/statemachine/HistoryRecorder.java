@@ -43,8 +43,8 @@ final class HistoryRecorder {
   private final Map<String, Replaced> replaced = new TreeMap<>();
   private final List<String> purged = new ArrayList<>(0);
 
-  /** The marks that the transaction has changed. */
-  private final Map<String, Integer> marks = new TreeMap<>();
+  /** The subtrees whose history the transaction has turned on. */
+  private final Set<String> marks = new TreeSet<>();
 
   private WriteOp.@Nullable KeepHistory keep;
 
@@ -76,14 +76,13 @@ final class HistoryRecorder {
     return result();
   }
 
-  OpResult set(WriteOp.SetHistory op) {
+  OpResult start(WriteOp.StartHistory op) {
     String path = op.path();
     unless(canBeMarked(path), ErrorCode.BAD_ARGUMENTS);
     FoundZnode found = context.require(path, op);
-    int needed = op.isOn() ? op.kind().permission() : Acl.ADMIN;
-    unless(context.may(needed, found.acl()) && context.mayBelow(needed, path), ErrorCode.NO_AUTH);
-    unless(op.isOn() ? found.owner() == 0 : store.beginsAt(path), ErrorCode.BAD_ARGUMENTS);
-    mark(path, op.isOn() ? HistoryStore.SUBTREE : HistoryStore.OFF);
+    unless(context.mayBelow(op.kind().permission(), path), ErrorCode.NO_AUTH);
+    unless(found.owner() == 0, ErrorCode.BAD_ARGUMENTS);
+    mark(path);
     return new OpResult.Checked();
   }
 
@@ -94,24 +93,19 @@ final class HistoryRecorder {
     return HistoryReads.isPossible(path) && !ZnodePath.isHidden(path);
   }
 
-  private void mark(String path, int scope) {
+  private void mark(String path) {
     extraBytes += HistoryStore.ZNODE_BYTES;
     context.addWork((long) TreeLimits.depth(path) * TreeLimits.depth(path) * STEP_WORK);
-    marks.put(path, scope);
+    marks.add(path);
   }
 
-  /** Whether a write of a path is recorded. A history ends only after the commit. */
+  /** Whether a write of a path is recorded. */
   boolean isOn(String path) {
     if (keeps(path) || (store.bytes() > 0 && HistoryStore.isOn(store.tree, path))) {
       return true;
     }
     context.addWork((long) marks.size() * STEP_WORK);
-    return !marks.isEmpty()
-        && marks.entrySet().stream()
-            .anyMatch(
-                it ->
-                    it.getValue() == HistoryStore.SUBTREE
-                        && ZnodePath.isInSubtree(path, it.getKey()));
+    return !marks.isEmpty() && marks.stream().anyMatch(top -> ZnodePath.isInSubtree(path, top));
   }
 
   private boolean keeps(String path) {
@@ -189,7 +183,7 @@ final class HistoryRecorder {
       if (isAbove
           ? TreeLimits.depth(keep.path()) - TreeLimits.depth(path) < keep.levels()
           : keeps(path)) {
-        mark(path, HistoryStore.SUBTREE);
+        mark(path);
       }
     }
     changing(path, null, false);
@@ -260,7 +254,7 @@ final class HistoryRecorder {
     if (replaced.isEmpty() && purged.isEmpty() && marks.isEmpty()) {
       return;
     }
-    marks.forEach(store::mark);
+    marks.forEach(path -> store.mark(path, HistoryStore.SUBTREE));
     Map<String, List<String>> byTop = new TreeMap<>();
     replaced.forEach(
         (path, old) -> {
@@ -282,16 +276,14 @@ final class HistoryRecorder {
         }
       }
     }
-    // Later changes would be missing, so a rollback or a read must not rely on the earlier ones.
-    marks.entrySet().stream()
-        .filter(mark -> mark.getValue() == HistoryStore.OFF)
-        .forEach(mark -> store.shrink(HistoryStore.TOP + mark.getKey(), 0, context.tree()));
     store.trim(context.tree());
   }
 
   private void add(String path, long number, long zxid, String author, int values) {
     Replaced old = Objects.requireNonNull(replaced.get(path));
-    if (keeps(path) && HistoryStore.markAt(store.tree, path) == HistoryStore.OFF) {
+    if (keeps(path)
+        && canBeMarked(path)
+        && HistoryStore.markAt(store.tree, path) == HistoryStore.OFF) {
       store.mark(path, HistoryStore.ZNODE);
     }
     WriteOp.Label label = context.labelOf(path);

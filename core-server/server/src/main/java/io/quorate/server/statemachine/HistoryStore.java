@@ -189,7 +189,7 @@ final class HistoryStore {
    * Gives each child an equal share, and passes the unused part on to the larger ones. So a folder
    * that needs less than its share loses nothing.
    */
-  void shrink(String at, long budget, TreeView values) {
+  private void shrink(String at, long budget, TreeView values) {
     record Child(String name, long weight) {}
     FoundZnode found = tree.at(at);
     if (found == null || weight(found) <= budget) {
@@ -230,12 +230,6 @@ final class HistoryStore {
     return markAt(history, path) != OFF;
   }
 
-  /** Whether the history of a subtree is on because of its own mark alone. */
-  boolean beginsAt(String path) {
-    return markAt(tree, path) == SUBTREE
-        && !isOn(tree, ZnodePath.child(ZnodePath.parent(path), VERSIONS));
-  }
-
   static int markAt(TreeView history, String path) {
     FoundZnode mark = history.at(MARKS + path);
     return mark == null ? OFF : mark.stat().dataLength();
@@ -251,9 +245,10 @@ final class HistoryStore {
     }
   }
 
-  /** Ends the history of a path that has neither a znode nor a recorded change. */
+  /** Ends the history of a path that has neither a lasting znode nor a recorded change. */
   void dropUnusedMark(String path, TreeView values) {
-    if (!values.exists(path) && !tree.exists(TOP + path)) {
+    FoundZnode znode = values.at(path);
+    if ((znode == null || znode.owner() != 0) && !tree.exists(TOP + path)) {
       mark(path, OFF);
     }
   }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *                     3 Children, 6 Ephemerals: path string, after string, limit int; 7 WhoAmI
  *    10 KeepHistory   path string, levels int, after long, restores long
  *    11 PurgeHistory  path string
- *    12 SetHistory    path string, on boolean
+ *    12 StartHistory  path string
  *    13 Label         path, kind, text: string each
  *
  *   result: kind byte, then
@@ -103,11 +103,9 @@ public final class OperationFormat {
       out.putString(set.path()).putLong(set.expireAfterMillis());
     } else if (op instanceof WriteOp.KeepHistory keep) {
       out.putString(keep.path()).putInt(keep.levels()).putLongs(keep.after(), keep.restores());
-    } else if (op instanceof WriteOp.SetHistory set) {
-      out.putString(set.path()).putBoolean(set.isOn());
     } else if (op instanceof WriteOp.Label label) {
       out.putString(label.path()).putString(label.name()).putString(label.text());
-    } else if (op instanceof WriteOp.PurgeHistory) {
+    } else if (op instanceof WriteOp.StartHistory || op instanceof WriteOp.PurgeHistory) {
       out.putString(op.path());
     } else {
       put(out, ((WriteOp.Read) op).op());
@@ -137,7 +135,7 @@ public final class OperationFormat {
       case SET_EXPIRY -> new WriteOp.SetExpiry(in.readString(), in.readLong());
       case KEEP_HISTORY ->
           new WriteOp.KeepHistory(in.readString(), in.readInt(), in.readLong(), in.readLong());
-      case SET_HISTORY -> new WriteOp.SetHistory(in.readString(), in.readBoolean());
+      case START_HISTORY -> new WriteOp.StartHistory(in.readString());
       case LABEL -> new WriteOp.Label(in.readString(), in.readString(), in.readString());
       case PURGE_HISTORY -> new WriteOp.PurgeHistory(in.readString());
       case READ -> new WriteOp.Read(readReadOperation(in));

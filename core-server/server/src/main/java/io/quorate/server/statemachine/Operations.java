@@ -86,7 +86,7 @@ final class Operations {
         case SET_EXPIRY -> setExpiry(context, (WriteOp.SetExpiry) op);
         case MULTI -> multi(context, (WriteOp.Multi) op, Long.MAX_VALUE);
         case PURGE_HISTORY -> context.recorder().purge((WriteOp.PurgeHistory) op);
-        case SET_HISTORY -> context.recorder().set((WriteOp.SetHistory) op);
+        case START_HISTORY -> context.recorder().start((WriteOp.StartHistory) op);
         case KEEP_HISTORY -> context.recorder().begin((WriteOp.KeepHistory) op);
         case LABEL -> context.setLabel((WriteOp.Label) op);
         case READ -> OpResult.Failure.of(ErrorCode.BAD_ARGUMENTS); // legal in a multi only
@@ -272,11 +272,8 @@ final class Operations {
     } else if (found.childCount() > 0) {
       Protections.check(context, path); // its hidden folders can have data
     }
-    if (above.hasLifetime()
-        && above.childCount() == 1
-        && HistoryReads.isValue(above)
-        && found.owner() == 0) {
-      Protections.check(context, parent); // a sweep would delete it next
+    if (above.hasLifetime() && HistoryReads.isValue(above) && found.owner() == 0) {
+      Protections.check(context, parent); // a sweep deletes it after its last child
     }
     if (found.childCount() > 0) {
       HiddenFolders.deleteBelow(context, path, found);
@@ -296,7 +293,7 @@ final class Operations {
     byte[] data = op.data();
     if (Attachments.contains(op.path())) {
       data = AttachmentRules.sign(context, op, found, found.acl());
-    } else if (found.hasData() ? found.owner() == 0 : data != null) {
+    } else if (found.owner() == 0 || (!found.hasData() && data != null)) {
       checkChange(context, op.path());
     }
     context.recorder().aclFor(op, op.path(), found.acl());

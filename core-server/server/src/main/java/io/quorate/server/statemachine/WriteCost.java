@@ -79,7 +79,7 @@ public final class WriteCost {
   /** Whether an operation may check a whole subtree, see {@link ApplyContext#mayBelow}. */
   private static boolean walksSubtree(WriteOp op) {
     return (op.data() != null && QuotaIndex.limitedBy(op.path()) != null)
-        || op instanceof WriteOp.SetHistory
+        || op instanceof WriteOp.StartHistory
         || (op instanceof WriteOp.Create
             && Attachments.Permission.of(op.path()) == Attachments.Permission.ADMIN);
   }
@@ -140,7 +140,7 @@ public final class WriteCost {
     return switch (op.kind()) {
       case SET_ACL, SET_EXPIRY, READ, PURGE_HISTORY -> DataLimits.DATA_BYTES_MAX;
       case CREATE, DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, MULTI -> 0;
-      case KEEP_HISTORY, SET_HISTORY, LABEL -> 0;
+      case KEEP_HISTORY, START_HISTORY, LABEL -> 0;
     };
   }
 
@@ -217,7 +217,7 @@ public final class WriteCost {
   public static boolean mayAmplify(WriteOp op) {
     return switch (op.kind()) {
       case MULTI -> ((WriteOp.Multi) op).ops().stream().anyMatch(WriteCost::mayAmplify);
-      case READ, KEEP_HISTORY, SET_HISTORY, LABEL -> true;
+      case READ, KEEP_HISTORY, START_HISTORY, LABEL -> true;
       case CREATE -> ((WriteOp.Create) op).inheritsAcl() || op.parents() > 0 || namesCreator(op);
       case SET_ACL -> namesCreator(op);
       case DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, SET_EXPIRY, PURGE_HISTORY -> false;

@@ -127,8 +127,8 @@ class CommandCodecTest {
             write(new WriteOp.Label("/a", "b", "")),
             "01 05 " + IDS + NOBODY + "0d 00000002 2f61 00000001 62 00000000" + USUAL_LIMITS),
         arguments(
-            write(new WriteOp.SetHistory("/a", true)),
-            "01 05 " + IDS + NOBODY + "0c 00000002 2f61 01" + USUAL_LIMITS),
+            write(new WriteOp.StartHistory("/a")),
+            "01 05 " + IDS + NOBODY + "0c 00000002 2f61" + USUAL_LIMITS),
         arguments(
             write(new WriteOp.KeepHistory("/a", 2, 1, -1)),
             "01 05 "

@@ -154,7 +154,7 @@ class TenantRulesTest {
       case SET_ACL -> existing.map(path -> new WriteOp.SetAcl(path, OF_ANN, -1));
       case SET_EXPIRY -> Stream.of(QUOTA, LIMITS).map(path -> new WriteOp.SetExpiry(path, 1));
       case PURGE_HISTORY -> existing.map(WriteOp.PurgeHistory::new);
-      case SET_HISTORY -> existing.map(path -> new WriteOp.SetHistory(path, true));
+      case START_HISTORY -> existing.map(path -> new WriteOp.StartHistory(path));
       case KEEP_HISTORY ->
           existing.map(
               path ->

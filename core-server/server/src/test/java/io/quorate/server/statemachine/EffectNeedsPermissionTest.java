@@ -45,8 +45,8 @@ class EffectNeedsPermissionTest {
           Stream.of(
               new WriteOp.Multi(
                   List.of(new WriteOp.Label(ZNODE, "a", ""), new WriteOp.Delete(ZNODE, -1))));
-      case SET_HISTORY ->
-          Stream.of(new WriteOp.SetHistory(ZNODE, false), new WriteOp.SetHistory(PARENT, true));
+      case START_HISTORY ->
+          Stream.of(new WriteOp.StartHistory(ZNODE), new WriteOp.StartHistory(PARENT));
       case KEEP_HISTORY ->
           Stream.of(
               release(new WriteOp.SetData(ZNODE, new byte[3], -1)),

@@ -79,7 +79,7 @@ class HistoryFuzzTest {
       case 4, 5, 6, 7 -> new WriteOp.SetData(path, data, -1);
       case 8, 9 -> new WriteOp.Delete(path, -1);
       case 10 -> new WriteOp.PurgeHistory(path);
-      case 11 -> new WriteOp.SetHistory(path, random.nextBoolean());
+      case 11 -> new WriteOp.StartHistory(path);
       case 12 -> new WriteOp.Label(path, "a", "why");
       default -> release(path);
     };

@@ -212,7 +212,7 @@ class HistoryTest {
     publish("/c/gone", 1_000_000);
     subject.write(new WriteOp.Delete("/c/gone", -1));
     subject.write(new WriteOp.Create("/c/empty", null, CreateMode.PERSISTENT));
-    subject.write(new WriteOp.SetHistory("/c/empty", true));
+    subject.write(new WriteOp.StartHistory("/c/empty"));
     subject.write(new WriteOp.Delete("/c/empty", -1));
 
     IntStream.range(0, 160).forEach(i -> publish("/c/" + i / 2, 500_000));
@@ -253,7 +253,7 @@ class HistoryTest {
     String path = version.substring(HistoryStore.TOP.length()) + HistoryStore.DATA;
 
     assertThat(subject.write(write(path, 1))).isInstanceOf(OpResult.Created.class);
-    subject.write(new WriteOp.SetHistory("/c", true));
+    subject.write(new WriteOp.StartHistory("/c"));
     assertThat(Subject.code(subject.write(write(path, 2)))).isEqualTo(ErrorCode.BAD_ARGUMENTS);
     assertThat(entries("/c")).hasSize(1);
   }
@@ -299,39 +299,23 @@ class HistoryTest {
   }
 
   @Test
-  void znodesThatEndWithASession_getNoMark() {
-    long digest = subject.machine.history.tree.digest();
-    subject.create("/e", CreateMode.EPHEMERAL);
+  void znodesThatEndWithASession_keepNoMark() {
+    String hidden = "/a/" + ZnodePath.MISSING;
+    subject.create("/a", CreateMode.PERSISTENT);
     subject.multi(
-        release("/a"),
-        new WriteOp.Create("/a", null, CreateMode.PERSISTENT),
-        new WriteOp.Create("/a/" + ZnodePath.MISSING, null, CreateMode.PERSISTENT));
+        release(hidden),
+        new WriteOp.Create(hidden, null, CreateMode.PERSISTENT),
+        new WriteOp.Create(hidden + "/x", new byte[1], CreateMode.PERSISTENT));
+    subject.multi(
+        new WriteOp.Create("/e", null, CreateMode.PERSISTENT),
+        new WriteOp.StartHistory("/e"),
+        new WriteOp.Delete("/e", -1),
+        new WriteOp.Create("/e", null, CreateMode.EPHEMERAL));
 
-    assertThat(List.of("/e", "/a/" + ZnodePath.MISSING))
-        .map(path -> Subject.code(subject.write(new WriteOp.SetHistory(path, true))))
+    assertThat(List.of("/e", hidden))
+        .map(path -> Subject.code(subject.write(new WriteOp.StartHistory(path))))
         .containsOnly(ErrorCode.BAD_ARGUMENTS);
-    subject.write(new WriteOp.SetHistory("/a", false));
-    assertThat(subject.machine.history.tree.digest()).isEqualTo(digest);
-  }
-
-  @Test
-  void endOfAHistory_needsAdminOnEachZnode_andErasesIt() {
-    subject.write(write("/c/d/secret", 1));
-    subject.multi(new WriteOp.SetHistory("/c", true), new WriteOp.SetHistory("/c/d", true));
-    subject.multi(write("/c/d/secret", 2), new WriteOp.SetAcl("/c/d/secret", Acl.CLOSED, -1));
-    List<Identity> admin = Requester.ENSEMBLE.identities();
-
-    assertThat(Subject.code(subject.write(new WriteOp.SetHistory("/c", false))))
-        .isEqualTo(ErrorCode.NO_AUTH);
-    assertThat(Subject.code(subject.write(admin, new WriteOp.SetHistory("/c/d", false))))
-        .as("it would stay on")
-        .isEqualTo(ErrorCode.BAD_ARGUMENTS);
-    assertThat(entries("/c")).hasSize(1);
-    subject.write(admin, new WriteOp.SetHistory("/c", false));
-
-    assertThat(entries("/c")).isEmpty();
-    assertThat(Subject.code(subject.machine.read(new ReadOp.ValueAt("/c/d/secret", 0))))
-        .isEqualTo(ErrorCode.NO_NODE);
-    assertSurvivesASnapshot();
+    assertThat(entries("/a")).hasSize(1);
+    assertThat(subject.machine.history.tree.exists(HistoryStore.MARKS)).isFalse();
   }
 }

@@ -112,10 +112,31 @@ class NoEscapeTest {
         .containsOnly(ErrorCode.PROTECTED);
   }
 
+  @Test
+  void valueInAContainer_keepsTheChildThatSavesItFromASweep() {
+    subject.write(new WriteOp.Create(ROOT, new byte[1], CreateMode.CONTAINER));
+    subject.write(new WriteOp.Create(ROOT + "/kept", null, CreateMode.PERSISTENT));
+    subject.write(new WriteOp.Create(Protection.pathOf(ROOT), null, CreateMode.PERSISTENT));
+    subject.write(new WriteOp.Create(ROOT + "/e", null, CreateMode.EPHEMERAL));
+
+    assertThat(Subject.code(subject.write(new WriteOp.Delete(ROOT + "/kept", -1))))
+        .isEqualTo(ErrorCode.PROTECTED);
+  }
+
+  /** A writer learns from the version 0 that it has to save the znode from a sweep. */
+  @Test
+  void emptyContainer_keepsItsVersion() {
+    subject.write(new WriteOp.Create(ROOT, null, CreateMode.CONTAINER));
+    subject.write(new WriteOp.Create(Protection.pathOf(ROOT), null, CreateMode.PERSISTENT));
+
+    assertThat(Subject.code(subject.write(new WriteOp.SetData(ROOT, null, -1))))
+        .isEqualTo(ErrorCode.PROTECTED);
+  }
+
   private void start(long seed) {
     random = new Random(seed);
     subject.write(new WriteOp.Create(ROOT, null, CreateMode.PERSISTENT));
-    subject.write(new WriteOp.SetHistory(ROOT, true));
+    subject.write(new WriteOp.StartHistory(ROOT));
   }
 
   private WriteOp send(String kind) {

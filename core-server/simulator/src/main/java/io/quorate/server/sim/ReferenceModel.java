@@ -163,9 +163,6 @@ final class ReferenceModel {
   /** The last lists of the deleted values in {@link #newest}. */
   private final Map<String, List<Acl>> deletedAcls = new TreeMap<>();
 
-  /** The newest number of a top-level znode whose history was erased. */
-  private long erased;
-
   private WriteOp.@Nullable Label label;
   private WriteOp.@Nullable KeepHistory keep;
 
@@ -409,8 +406,6 @@ final class ReferenceModel {
     Asker asker = new Asker(session.id, write.identities());
     TreeMap<String, Znode> before = new TreeMap<>(tree);
     Map<String, Boolean> marksBefore = new TreeMap<>(marks);
-    Map<String, Long> newestBefore = new TreeMap<>(newest);
-    long erasedBefore = erased;
     recorded.clear();
     OpResult result = operations(asker, write.op());
     if (lacksMemory && !(result instanceof OpResult.Failure)) {
@@ -420,8 +415,6 @@ final class ReferenceModel {
     if (result instanceof OpResult.Failure) {
       tree = before;
       marks = marksBefore;
-      newest.putAll(newestBefore);
-      erased = erasedBefore;
       changes.clear();
     } else {
       recordHistory(before);
@@ -446,7 +439,6 @@ final class ReferenceModel {
       }
     }
     newest.putAll(numbers);
-    deletedAcls.keySet().retainAll(newest.keySet());
     marks.keySet().removeIf(path -> !tree.containsKey(path) && newestNumber(path) == 0);
   }
 
@@ -469,8 +461,7 @@ final class ReferenceModel {
   }
 
   private long nextNumber(String path) {
-    long own = newestNumber(path.substring(0, (path + "/").indexOf('/', 1)));
-    return 1 + (own == 0 ? erased : own);
+    return newestNumber(path.substring(0, (path + "/").indexOf('/', 1))) + 1;
   }
 
   /** Each protection at or above the path must accept the label. */
@@ -681,7 +672,7 @@ final class ReferenceModel {
         int more = length(set.data()) - length(znode.data());
         refuseUnless(isWithinQuotas(set.path(), 0, more), ErrorCode.QUOTA_EXCEEDED);
         checkVersion(znode, set.expectedVersion());
-        requireKind(op.path(), isValue(znode) || (znode.data() == null && set.data() != null));
+        requireKind(op.path(), znode.owner() == 0 || (znode.data() == null && set.data() != null));
         Znode changed =
             znode.withData(
                 Attachments.contains(op.path()) ? signed(session, op) : set.data(), zxid, time);
@@ -745,18 +736,10 @@ final class ReferenceModel {
         label = (WriteOp.Label) op;
         return new OpResult.Checked();
       }
-      case SET_HISTORY -> {
+      case START_HISTORY -> {
         refuseUnless(tree.containsKey(op.path()), ErrorCode.NO_NODE);
-        if (((WriteOp.SetHistory) op).isOn()) {
-          refuseUnless(mayInSubtree(session, Acl.WRITE | Acl.ADMIN, op.path()), ErrorCode.NO_AUTH);
-          marks.put(op.path(), true);
-        } else {
-          refuseUnless(mayInSubtree(session, Acl.ADMIN, op.path()), ErrorCode.NO_AUTH);
-          // The workload turns only the history of a top-level znode off, and never in a multi.
-          refuseUnless(marks.remove(op.path(), true), ErrorCode.BAD_ARGUMENTS);
-          erased = Math.max(erased, newestNumber(op.path()));
-          newest.keySet().removeIf(path -> isWithin(path, op.path()));
-        }
+        refuseUnless(mayInSubtree(session, Acl.WRITE | Acl.ADMIN, op.path()), ErrorCode.NO_AUTH);
+        marks.put(op.path(), true);
         return new OpResult.Checked();
       }
       case KEEP_HISTORY -> {

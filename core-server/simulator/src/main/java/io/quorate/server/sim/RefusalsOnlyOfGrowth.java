@@ -102,7 +102,7 @@ final class RefusalsOnlyOfGrowth extends Checker {
     return op instanceof WriteOp.Create
         || op instanceof WriteOp.SetData
         || op instanceof WriteOp.SetAcl
-        || op instanceof WriteOp.SetHistory
+        || op instanceof WriteOp.StartHistory
         || op instanceof WriteOp.Read
         || op instanceof WriteOp.SetExpiry;
   }

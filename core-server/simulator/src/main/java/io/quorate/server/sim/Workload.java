@@ -270,7 +270,7 @@ final class Workload {
     return switch (random.below(10)) {
       case 0, 1 -> new WriteOp.Create(rule, kinds, CreateMode.PERSISTENT);
       case 2 -> new WriteOp.Delete(rule, WriteOp.ANY_VERSION);
-      case 3 -> new WriteOp.SetHistory(KEPT, random.chance(2, 3));
+      case 3 -> new WriteOp.StartHistory(KEPT);
       case 4 -> new WriteOp.Multi(List.of(label, write));
       case 5, 6 ->
           new WriteOp.Multi(List.of(label, new WriteOp.KeepHistory(path, 0, -1, -1), write));

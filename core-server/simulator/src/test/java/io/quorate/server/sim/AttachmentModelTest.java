@@ -72,7 +72,7 @@ class AttachmentModelTest {
             new WriteOp.SetData(path, new byte[2], -1),
             new WriteOp.Delete(path, -1),
             new WriteOp.CheckVersion(path, -1),
-            new WriteOp.SetHistory(subject, true),
+            new WriteOp.StartHistory(subject),
             new WriteOp.SetAcl(subject, acl, -1)));
   }
 

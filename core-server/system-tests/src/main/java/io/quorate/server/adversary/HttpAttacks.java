@@ -284,7 +284,7 @@ final class HttpAttacks {
   /** The history never refuses a change, so this writes more than it holds. */
   private void fullHistory() {
     create(TARGET, null);
-    Attacks.require(owner, List.of(new WriteOp.SetHistory(TARGET, true)));
+    Attacks.require(owner, List.of(new WriteOp.StartHistory(TARGET)));
     byte[] data = new byte[10_000];
     for (int from = 0; from < size(4_000, 300); from += 50) {
       List<WriteOp> ops =

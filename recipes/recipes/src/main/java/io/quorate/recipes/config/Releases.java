@@ -410,7 +410,7 @@ public final class Releases {
    * @param key the path of a value or a folder below the root
    */
   public CompletableFuture<Void> adoptAsync(String key) {
-    return client.multiAsync(Op.setHistory(pathOf(key), true)).thenAccept(done -> {});
+    return client.multiAsync(Op.startHistory(pathOf(key))).thenAccept(done -> {});
   }
 
   /**

@@ -37,6 +37,7 @@ public final class RemoteTree implements ZnodeReader {
   private final Map<List<?>, CompletableFuture<?>> answered = new HashMap<>();
   private final Map<List<?>, CompletableFuture<?>> pending = new LinkedHashMap<>();
   private final Map<String, Znode> prefetched = new ConcurrentHashMap<>();
+  private final Map<List<?>, Object> results = new HashMap<>();
 
   private RemoteTree(QuorateClient client, Predicate<String> skips) {
     this.client = client;
@@ -96,6 +97,12 @@ public final class RemoteTree implements ZnodeReader {
                           : CompletableFuture.failedFuture(failure)));
     }
     return ifMissing;
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // the key names the work, and so the type of its result
+  public <T> T once(List<?> key, Supplier<T> work) {
+    return (T) results.computeIfAbsent(key, unused -> work.get());
   }
 
   @Override

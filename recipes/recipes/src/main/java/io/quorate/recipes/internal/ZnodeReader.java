@@ -4,6 +4,7 @@ import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,11 @@ public interface ZnodeReader {
    * @return 0 if the znode is missing
    */
   long descendants(String path);
+
+  /** Returns the result of costly work. A reader that repeats an inspection does it only once. */
+  default <T> T once(List<?> key, Supplier<T> work) {
+    return work.get();
+  }
 
   /**
    * Returns the number of children of a znode.

@@ -390,28 +390,16 @@ public record ConfigCommand(QuorateCommand quorate) {
   @Command(
       name = "adopt",
       header = "Make existing znodes configuration",
-      footer = {"quorate config adopt /config/shop", "quorate config adopt /config/shop --undo"},
+      footer = "quorate config adopt /config/shop",
       description =
           "Turns the history on for a znode and all znodes below it. Rollbacks, policies and 'apply"
               + " --prune' then include them. Releases do this for the values and folders that they"
-              + " create.")
-  void adopt(
-      @Parameters(paramLabel = "PATH") String path,
-      @Option(
-              names = "--undo",
-              description =
-                  "Undo the adoption of exactly this path, and erase all history below it. Needs"
-                      + " the permission ADMIN.")
-          boolean undo)
-      throws InterruptedException {
+              + " create. The history cannot be turned off, so adopt no znodes of other programs.")
+  void adopt(@Parameters(paramLabel = "PATH") String path) throws InterruptedException {
     try {
-      quorate.client.connect().multi(Op.setHistory(path, !undo));
+      quorate.client.connect().multi(Op.startHistory(path));
     } catch (BadArgumentsException e) {
-      throw failure(
-          path
-              + (undo
-                  ? " was not adopted, or a folder above it has a history."
-                  : " cannot have a history."));
+      throw failure(path + " cannot have a history. It is ephemeral, reserved or too long.");
     }
   }
 

@@ -175,7 +175,7 @@ record TenantZnodes(QuorateClient client, String name) {
     if (!exists(config())) {
       client.multi(
           Op.create(config(), null, CreateOptions.DEFAULT.withAcl(hide.apply(inherited))),
-          Op.setHistory(config(), true));
+          Op.startHistory(config()));
     }
     boolean isMarked = exists(TenantConfig.markerOf(name));
     for (String path : configuration()) {

@@ -117,12 +117,6 @@ class SharedConfigFolderTest {
 
     run(0, "config adopt /app");
     assertThat(run(3, "config apply DIR --root /app --prune --dry-run")).contains("/app/old");
-    run(0, "set /app/old 2");
-    run(0, "config adopt /app --undo");
-    assertThat(run(1, "config rollback /app 0")).contains("left the history");
-    assertThat(run(1, "config adopt /app --undo")).contains("was not adopted");
-    run(0, "config apply DIR --root /app --prune --dry-run");
-    run(0, "config adopt /app/old");
     run(0, "config policy /app --stages 1");
     run(1, "create /app/new 1");
   }

@@ -65,7 +65,7 @@ public record Reports<T>(Attachments topic, Codec<T> codec) {
         .stream()
         .map(name -> ZnodePath.child(folder, name))
         .filter(Attachments::isEntry)
-        .flatMap(path -> decode(path, tree.get(path)).stream())
+        .flatMap(path -> get(tree, path).stream())
         .toList();
   }
 
@@ -77,12 +77,19 @@ public record Reports<T>(Attachments topic, Codec<T> codec) {
     for (String name : tree.children(folder)) {
       String path = ZnodePath.child(folder, name);
       if (Attachments.isEntry(path)) {
-        decode(path, tree.get(path)).ifPresent(found::add);
+        get(tree, path).ifPresent(found::add);
       } else {
         found.addAll(readBelow(tree, ZnodePath.child(subject, name)));
       }
     }
     return found;
+  }
+
+  private Optional<Filed<T>> get(ZnodeReader tree, String path) {
+    Znode znode = tree.get(path);
+    return znode == null
+        ? Optional.empty()
+        : tree.once(List.of(this, path), () -> decode(path, znode));
   }
 
   /** Returns empty for a missing znode, for a folder, and for invalid data. */
