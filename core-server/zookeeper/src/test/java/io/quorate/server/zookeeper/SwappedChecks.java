@@ -19,7 +19,14 @@ enum SwappedChecks {
           requireVersion(op.expectedVersion(), found.stat().version());
       """,
       """
-          context.policies().check(op, path, found);
+          if (HistoryReads.isValue(found)) {
+            checkChange(context, path);
+          } else if (found.childCount() > 0) {
+            Protections.check(context, path); // its hidden folders can have data
+          }
+          if (above.hasLifetime() && HistoryReads.isValue(above) && found.owner() == 0) {
+            Protections.check(context, parent); // a sweep deletes it after its last child
+          }
           if (found.childCount() > 0) {
             HiddenFolders.deleteBelow(context, path, found);
             found = context.existing(path);
@@ -31,7 +38,7 @@ enum SwappedChecks {
       """,
       """
           String parent = slash == 0 ? ZnodePath.ROOT : given.substring(0, slash);
-          unless(!isCallersAlready(context, op), ErrorCode.NODE_EXISTS);
+          unless(!isAlreadyOwn(context, op), ErrorCode.NODE_EXISTS);
           if (op.parents() > 0 && context.tree().at(parent) == null) {
             createParent(context, parent, op.parents() - 1, cause);
           }
