@@ -64,6 +64,10 @@ class NearCacheTest extends EnsembleFixture {
     return Quorate.on(client).nearCache(path, Codec.TEXT).start();
   }
 
+  private NearCache<String> bounded(int size) {
+    return Quorate.on(client("reader")).nearCache(path, Codec.TEXT).maximumSize(size).start();
+  }
+
   @Test
   void value_isLoadedOnce_andReplacedByTheEventOfAChange() throws InterruptedException {
     QuorateClient writer = writer(1);
@@ -186,7 +190,7 @@ class NearCacheTest extends EnsembleFixture {
   @Test
   void size_isBounded() throws InterruptedException {
     writer(60);
-    try (NearCache<String> cache = cache(client("reader")).maximumSize(20)) {
+    try (NearCache<String> cache = bounded(20)) {
       for (int i = 0; i < 60; i++) {
         assertThat(cache.get("" + i)).contains("v" + i);
       }
@@ -200,7 +204,7 @@ class NearCacheTest extends EnsembleFixture {
     Random random = new Random(7);
     Map<String, Integer> newest = new HashMap<>();
     List<CompletableFuture<?>> writes = new ArrayList<>();
-    try (NearCache<String> cache = cache(client("reader")).maximumSize(5)) {
+    try (NearCache<String> cache = bounded(5)) {
       for (int i = 0; i < 2_000; i++) {
         String key = "" + random.nextInt(8);
         if (random.nextInt(3) == 0) {
