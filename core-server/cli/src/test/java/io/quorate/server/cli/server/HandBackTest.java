@@ -183,7 +183,7 @@ class HandBackTest {
         .containsPattern("1 znodes have ACL entries .*: /private\n")
         .containsPattern("1 hidden folders .*: /service/.quorate-missing\n")
         .containsPattern("1 quotas .*: /private\n")
-        .containsPattern("1 policies .*: /config\n");
+        .containsPattern("1 protections.*: /config\n");
     assertThat(handBack(ExitCodes.UNAVAILABLE, 1).err()).contains("in use");
     stopQuorate(1);
     handBack(ExitCodes.OK, 1);
