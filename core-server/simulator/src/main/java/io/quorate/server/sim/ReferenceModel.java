@@ -489,8 +489,9 @@ final class ReferenceModel {
             .findFirst()
             .orElse(Identity.ANYONE)
             .text();
-    return (author + "\n" + new String(op.data(), StandardCharsets.ISO_8859_1))
-        .getBytes(StandardCharsets.ISO_8859_1);
+    String rest =
+        op.data() == null ? "" : "\n" + new String(op.data(), StandardCharsets.ISO_8859_1);
+    return (author + rest).getBytes(StandardCharsets.ISO_8859_1);
   }
 
   private boolean mayInSubtree(Asker asker, int permissions, String root) {
