@@ -32,14 +32,14 @@ final class HttpAccessMatrix {
       releaseLeadership closeSession no-op      no-op     /billing/http/election
       acquireLock       create       forbidden  forbidden $STUCK
       recallLock        set          forbidden  forbidden $STUCK
-      breakLock         break        forbidden  forbidden $STUCK
+      breakLock         label        forbidden  forbidden $STUCK
       revokeLease       closeSession ok         ok        -
       setConfig         set          forbidden  forbidden /billing/config
       getConfig         -            ok         forbidden /billing/config
-      publish           release      forbidden  forbidden /billing/config
+      publish           label        forbidden  forbidden /billing/config
       getReleases       -            ok         forbidden /billing/config
       getChanges        -            ok         forbidden /billing/config
-      rollBack          release      forbidden  forbidden /billing/config
+      rollBack          label        forbidden  forbidden /billing/config
       getConfigStatus   -            ok         forbidden /billing/config
       openReader        connect      ok         forbidden -
       pollReader        -            lease-ended lease-ended -
