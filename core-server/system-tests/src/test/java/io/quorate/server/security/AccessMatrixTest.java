@@ -276,6 +276,7 @@ class AccessMatrixTest {
 
   @Test
   void reader_reportsAsACaller_andStrangersCannot() throws Exception {
+    String login = " [x509:CN=reports]";
     try (var caller = clients.get(Actor.READER).discover("billing").start()) {
       ask(Actor.READER, Operation.of("getInstances").with(Map.of("service", "billing")));
       Await.until(
@@ -286,7 +287,8 @@ class AccessMatrixTest {
                   .stream()
                   .map(Callers.Caller::name)
                   .toList()
-                  .containsAll(List.of("client-READER", "HTTP client x509:CN=reports")));
+                  .containsAll(
+                      List.of("client-READER" + login, "HTTP client x509:CN=reports" + login)));
     }
     assertRefusesOthers(
         Allowed.READERS,
@@ -589,6 +591,7 @@ class AccessMatrixTest {
       READERS  ! config export $FOLDER --root /billing/applied
       OWNER      config delete /billing/applied/a
       OWNER      config purge /billing/applied/a
+      OWNER      config adopt /billing/applied
       OWNER      config policy /billing/limit --stages 1
       READERS    config policy /billing
       OWNER      config set /billing/limit 3 --force
