@@ -15,7 +15,7 @@ import io.quorate.server.tree.TreeView;
 final class Protections {
   private Protections() {}
 
-  /** Precedes each operation that creates, changes or deletes data . */
+  /** Precedes each operation that creates, changes or deletes data. */
   static void check(ApplyContext context, String path) {
     TreeView tree = context.tree();
     if (!tree.hasProtections()) {
