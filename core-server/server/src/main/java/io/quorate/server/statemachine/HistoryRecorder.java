@@ -108,6 +108,11 @@ final class HistoryRecorder {
     return !marks.isEmpty() && marks.stream().anyMatch(top -> ZnodePath.isInSubtree(path, top));
   }
 
+  /** Whether the history of a subtree was turned on at this very path. */
+  boolean beginsAt(String path) {
+    return store.bytes() > 0 && HistoryStore.markAt(store.tree, path) == HistoryStore.SUBTREE;
+  }
+
   private boolean keeps(String path) {
     return keep != null && ZnodePath.isInSubtree(path, keep.path());
   }

@@ -263,17 +263,14 @@ final class Operations {
         slash >= 0 && path.indexOf('\0') < 0 && !SystemPaths.isBuiltIn(path),
         ErrorCode.BAD_ARGUMENTS);
     String parent = slash == 0 ? ZnodePath.ROOT : path.substring(0, slash);
-    FoundZnode above = context.require(Attachments.contains(path) ? path : parent, op);
+    context.require(Attachments.contains(path) ? path : parent, op);
     FoundZnode found = context.require(path);
     unless(context.mayLimit(path, null), ErrorCode.NO_AUTH);
     requireVersion(op.expectedVersion(), found.stat().version());
     if (HistoryReads.isValue(found)) {
       checkChange(context, path);
-    } else if (found.childCount() > 0) {
-      Protections.check(context, path); // its hidden folders can have data
-    }
-    if (above.hasLifetime() && HistoryReads.isValue(above) && found.owner() == 0) {
-      Protections.check(context, parent); // a sweep deletes it after its last child
+    } else if (found.childCount() > 0 || context.recorder().beginsAt(path)) {
+      Protections.check(context, path); // it would take hidden data or a history along
     }
     if (found.childCount() > 0) {
       HiddenFolders.deleteBelow(context, path, found);
@@ -365,8 +362,19 @@ final class Operations {
           && stat.cversion() == target.cversion()
           && due == target.dueMillis()
           && (found.isContainer() || (due != 0 && due <= context.timeMillis()))) {
-        context.deleteExpired(target.path());
+        expire(context, target.path(), found);
       }
+    }
+  }
+
+  /** A sweep has no label. If a protection refuses its deletion, the znode stays for good. */
+  private static void expire(ApplyContext context, String path, FoundZnode found) {
+    boolean hasContent = HistoryReads.isValue(found) || context.recorder().beginsAt(path);
+    if (hasContent && Protections.refuse(context, path)) {
+      ZnodeTerms lasting = new ZnodeTerms(found.acl(), found.terms().aversion(), 0, 0, 0, false);
+      context.setTerms(new WriteOp.SetExpiry(path, 0), lasting);
+    } else {
+      context.deleteExpired(path);
     }
   }
 

@@ -17,9 +17,14 @@ final class Protections {
 
   /** Precedes each operation that creates, changes or deletes data. */
   static void check(ApplyContext context, String path) {
+    unless(!refuse(context, path), ErrorCode.PROTECTED);
+  }
+
+  /** Returns whether a protection refuses a change of a path by the present transaction. */
+  static boolean refuse(ApplyContext context, String path) {
     TreeView tree = context.tree();
     if (!tree.hasProtections()) {
-      return;
+      return false;
     }
     WriteOp.Label label = context.labelOf(path);
     for (String at = Attachments.subjectOf(tree.nearest(Protection.ALL.folder(path)));
@@ -30,11 +35,12 @@ final class Protections {
       if (found != null) {
         context.addWork(found.recordBytes());
         Protection rule = Protection.decode(Attachments.Signed.of(found.data().data()).data());
-        unless(
-            (label != null && rule.kinds().contains(label.name()))
-                || !(rule.coversAll() || context.recorder().isOn(path)),
-            ErrorCode.PROTECTED);
+        boolean accepts = label != null && rule.kinds().contains(label.name());
+        if (!accepts && (rule.coversAll() || context.recorder().isOn(path))) {
+          return true;
+        }
       }
     }
+    return false;
   }
 }

@@ -67,6 +67,11 @@ class NoEscapeTest {
         assertThat(kind).as("the kind of %s", sent).isEqualTo("good");
         changes++;
       }
+      if (step % 20 == 0) {
+        Map<String, String> values = contents(false);
+        sweep();
+        assertThat(contents(false)).as("the values after a sweep").isEqualTo(values);
+      }
     }
     assertThat(changes).isPositive();
   }
@@ -113,14 +118,33 @@ class NoEscapeTest {
   }
 
   @Test
-  void valueInAContainer_keepsTheChildThatSavesItFromASweep() {
+  void protectedValue_losesItsLifetime_inPlaceOfItsData() {
     subject.write(new WriteOp.Create(ROOT, new byte[1], CreateMode.CONTAINER));
     subject.write(new WriteOp.Create(ROOT + "/kept", null, CreateMode.PERSISTENT));
     subject.write(new WriteOp.Create(Protection.pathOf(ROOT), null, CreateMode.PERSISTENT));
-    subject.write(new WriteOp.Create(ROOT + "/e", null, CreateMode.EPHEMERAL));
+    subject.write(new WriteOp.SetExpiry(ROOT + "/kept", 1));
 
-    assertThat(Subject.code(subject.write(new WriteOp.Delete(ROOT + "/kept", -1))))
+    sweep();
+    sweep();
+
+    assertThat(subject.machine.tree.at(ROOT + "/kept")).isNull();
+    assertThat(contents(false)).containsKey(ROOT);
+    assertThat(subject.machine.tree.at(ROOT).hasLifetime()).isFalse();
+  }
+
+  @Test
+  void protectedFolder_keepsItsHistory_evenIfItIsEmpty() {
+    start(0);
+    Protection rule = new Protection(false, List.of("good"), "");
+    subject.write(
+        new WriteOp.Create(Protection.pathOf(ROOT), rule.encode(), CreateMode.PERSISTENT));
+
+    assertThat(Subject.code(subject.write(new WriteOp.Delete(ROOT, -1))))
         .isEqualTo(ErrorCode.PROTECTED);
+    subject.write(new WriteOp.SetExpiry(ROOT, 1));
+    sweep();
+
+    assertThat(subject.machine.tree.at(ROOT)).isNotNull();
   }
 
   /** A writer learns from the version 0 that it has to save the znode from a sweep. */
@@ -137,6 +161,15 @@ class NoEscapeTest {
     random = new Random(seed);
     subject.write(new WriteOp.Create(ROOT, null, CreateMode.PERSISTENT));
     subject.write(new WriteOp.StartHistory(ROOT));
+  }
+
+  /** Lets all lifetimes end, and offers each znode to a sweep. */
+  private void sweep() {
+    subject.laterMillis += 10_000;
+    List<Command.Sweep.Target> targets =
+        new ArrayList<>(subject.machine.dueAt(Long.MAX_VALUE, 100));
+    targets.addAll(subject.machine.emptyContainers("", 100, Long.MAX_VALUE).targets());
+    subject.entry(new Command.Sweep(targets));
   }
 
   private WriteOp send(String kind) {

@@ -23,6 +23,9 @@ final class Subject {
   private long attach;
   private long number;
 
+  /** Moves the time of all further entries. */
+  long laterMillis;
+
   /** What the newest entry did. */
   ApplyResult last;
 
@@ -46,7 +49,7 @@ final class Subject {
 
   ApplyResult entry(Command command) {
     long zxid = machine.appliedZxid() + 1;
-    last = machine.apply(zxid, time(zxid), command);
+    last = machine.apply(zxid, time(zxid) + laterMillis, command);
     return last;
   }
 

@@ -283,10 +283,20 @@ final class ReferenceModel {
           && znode.due() == target.dueMillis()
           && znode.children() == 0
           && (znode.terms().container() || (znode.due() != 0 && znode.due() <= time))) {
-        remove(target.path());
+        expire(target.path(), znode);
       }
     }
     return new OpResult.Done();
+  }
+
+  /** A protected value, or a protected folder with a history, loses its lifetime instead. */
+  private void expire(String path, Znode znode) {
+    if ((isValue(znode) || marks.getOrDefault(path, false)) && isProtected(path, null)) {
+      Terms terms = znode.terms();
+      tree.put(path, znode.withTerms(new Terms(terms.acl(), terms.aversion(), 0, 0, false)));
+    } else {
+      remove(path);
+    }
   }
 
   private OpResult attach(Command.AttachSession attach) {
@@ -467,18 +477,23 @@ final class ReferenceModel {
   /** Each protection at or above the path must accept the label. */
   private void requireKind(String path, boolean changesData) {
     String kind = label != null && isWithin(path, label.path()) ? label.name() : null;
-    for (String at = path; changesData && !at.equals(ZnodePath.ROOT); at = ZnodePath.parent(at)) {
+    refuseUnless(!changesData || !isProtected(path, kind), ErrorCode.PROTECTED);
+  }
+
+  private boolean isProtected(String path, @Nullable String kind) {
+    for (String at = path; !at.equals(ZnodePath.ROOT); at = ZnodePath.parent(at)) {
       Znode rule = tree.get(Protection.pathOf(at));
       if (rule != null) {
         List<String> words =
             List.of(
                 new String(rule.data(), StandardCharsets.UTF_8).split("\n", -1)[1].split(" ", -1));
-        refuseUnless(
-            words.lastIndexOf(String.valueOf(kind)) > 0
-                || (words.get(0).equals("recorded") && !hasHistory(path)),
-            ErrorCode.PROTECTED);
+        if (words.lastIndexOf(String.valueOf(kind)) <= 0
+            && (!words.get(0).equals("recorded") || hasHistory(path))) {
+          return true;
+        }
       }
     }
+    return false;
   }
 
   /** Returns the data of an attachment with its author. The simulated clients have no logins. */
@@ -656,7 +671,9 @@ final class ReferenceModel {
         refuseUnless(tree.containsKey(delete.path()), ErrorCode.NO_NODE);
         Znode znode = tree.get(delete.path());
         checkVersion(znode, delete.expectedVersion());
-        requireKind(op.path(), isValue(znode) || znode.children() > 0);
+        requireKind(
+            op.path(),
+            isValue(znode) || znode.children() > 0 || marks.getOrDefault(op.path(), false));
         refuseUnless(znode.children() == 0, ErrorCode.NOT_EMPTY);
         leave(delete.path());
         return new OpResult.Deleted();

@@ -21,11 +21,8 @@ enum SwappedChecks {
       """
           if (HistoryReads.isValue(found)) {
             checkChange(context, path);
-          } else if (found.childCount() > 0) {
-            Protections.check(context, path); // its hidden folders can have data
-          }
-          if (above.hasLifetime() && HistoryReads.isValue(above) && found.owner() == 0) {
-            Protections.check(context, parent); // a sweep deletes it after its last child
+          } else if (found.childCount() > 0 || context.recorder().beginsAt(path)) {
+            Protections.check(context, path); // it would take hidden data or a history along
           }
           if (found.childCount() > 0) {
             HiddenFolders.deleteBelow(context, path, found);
