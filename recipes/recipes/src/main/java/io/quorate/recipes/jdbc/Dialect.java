@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTimeoutException;
 import java.util.Set;
 
 /** The supported databases, with their table definitions and error codes. */
@@ -18,6 +19,7 @@ enum Dialect {
 
   private static final String POSTGRESQL_DEADLOCK = "40P01";
   private static final String POSTGRESQL_LOCK_TIMEOUT = "55P03";
+  private static final String POSTGRESQL_CANCELLED = "57014";
   private static final String POSTGRESQL_NO_TABLE = "42P01";
   private static final int MYSQL_RECORD_CHANGED = 1020;
   private static final int MYSQL_NO_TABLE = 1146;
@@ -77,6 +79,13 @@ enum Dialect {
       case SQLITE -> e.getErrorCode() == SQLITE_BUSY;
       case H2 -> e.getErrorCode() == H2_LOCK_TIMEOUT;
     };
+  }
+
+  /** Returns true if a statement has exceeded its query timeout. */
+  boolean isQueryTimeout(SQLException e) {
+    return this == POSTGRESQL
+        ? POSTGRESQL_CANCELLED.equals(e.getSQLState())
+        : e instanceof SQLTimeoutException && !isLockTimeout(e);
   }
 
   /** Returns true for a deadlock or a serialization failure. */

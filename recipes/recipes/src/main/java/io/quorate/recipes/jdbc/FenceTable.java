@@ -9,11 +9,19 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** The statements for the table {@code quorate_fence}, on one connection. */
-record FenceTable(Connection connection, Dialect dialect) {
+/**
+ * The statements for the table {@code quorate_fence}, on one connection.
+ *
+ * @param timeoutSeconds the limit for each statement; 0 keeps that of the connection
+ */
+record FenceTable(Connection connection, Dialect dialect, int timeoutSeconds) {
+  /** The first half of the key of our advisory locks on PostgreSQL. It is "quor" in ASCII. */
+  private static final int MARK = 0x71756f72;
+
   private static final int KEY_LENGTH = 255;
 
   /** Matches all but printable ASCII. Databases pad spaces, and '#' marks a hash. */
@@ -38,7 +46,13 @@ record FenceTable(Connection connection, Dialect dialect) {
               + " stricter level.",
           "0A000");
     }
-    return new FenceTable(connection, dialect);
+    return new FenceTable(connection, dialect, 0);
+  }
+
+  /** Returns a view whose statements end after this time, rounded up to at least one second. */
+  FenceTable within(Duration time) {
+    long seconds = time.plusNanos(999_999_999).toSeconds();
+    return new FenceTable(connection, dialect, (int) Math.max(1, Math.min(seconds, 1_000_000)));
   }
 
   /**
@@ -65,9 +79,13 @@ record FenceTable(Connection connection, Dialect dialect) {
           query(
               INSERT
                   + " ON CONFLICT (path) DO UPDATE"
-                  + " SET token = GREATEST(quorate_fence.token, EXCLUDED.token) RETURNING token",
+                  + " SET token = GREATEST(quorate_fence.token, EXCLUDED.token) RETURNING token,"
+                  // A shared lock blocks nobody. It only marks the holder, for blockerOf.
+                  + " pg_advisory_xact_lock_shared(?, ?)",
               key,
-              token);
+              token,
+              MARK,
+              markOf(key));
       case MYSQL, MARIADB -> {
         update(INSERT + " ON DUPLICATE KEY UPDATE token = GREATEST(token, ?)", key, token, token);
         // A plain SELECT could read an older snapshot.
@@ -85,6 +103,25 @@ record FenceTable(Connection connection, Dialect dialect) {
         yield query(SELECT, key);
       }
     };
+  }
+
+  private static int markOf(String key) {
+    return key.hashCode() & Integer.MAX_VALUE;
+  }
+
+  /**
+   * Returns the process id of the PostgreSQL session that holds the row of a key, or 0. The row
+   * names its holder, unless that has not committed the row yet.
+   */
+  long blockerOf(String key) throws SQLException {
+    return query(
+        "SELECT COALESCE(MIN(pid), 0) FROM pg_locks WHERE granted"
+            + " AND (transactionid = (SELECT xmax FROM quorate_fence WHERE path = ?)"
+            + " OR (locktype = 'advisory' AND classid = ?::oid AND objid = ?::oid"
+            + " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())))",
+        key,
+        MARK,
+        markOf(key));
   }
 
   /** Updates first, because H2's waiters spin if their blocker has had a failed statement. */
@@ -168,7 +205,11 @@ record FenceTable(Connection connection, Dialect dialect) {
     }
   }
 
-  private static void bind(PreparedStatement statement, Object... parameters) throws SQLException {
+  private void bind(PreparedStatement statement, Object... parameters) throws SQLException {
+    // H2 and SQLite would keep the limit for the whole connection. They have short ones anyway.
+    if (timeoutSeconds > 0 && dialect != Dialect.H2 && dialect != Dialect.SQLITE) {
+      statement.setQueryTimeout(timeoutSeconds);
+    }
     for (int i = 0; i < parameters.length; i++) {
       statement.setObject(i + 1, parameters[i]);
     }

@@ -8,6 +8,7 @@ import io.quorate.recipes.internal.Setup;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.Objects;
@@ -28,7 +29,8 @@ import javax.sql.DataSource;
  * has committed a transaction, the earlier holder gets {@link GrantLostException}.
  *
  * <p>A holder that has passed the check can still commit after it has lost the lock. The next
- * holder waits for that transaction to end, and then sees its changes. See {@link #idleTimeout}.
+ * holder waits for that transaction to end, and then sees its changes. It waits at most 5 s longer
+ * than the {@link #idleTimeout}, and then gets {@link SQLTimeoutException}.
  *
  * <p>The supported databases are PostgreSQL, MySQL, MariaDB, SQLite and H2. With any other, the
  * methods throw {@link SQLFeatureNotSupportedException}.
@@ -44,6 +46,9 @@ public final class FencedTransactions {
   private static final int CREATIONS_MAX = 3;
 
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+
+  /** A waiter outlasts an idle transaction by this time. */
+  private static final Duration WAIT_MARGIN = Duration.ofSeconds(5);
 
   /** PostgreSQL takes milliseconds as a 32-bit integer. */
   private static final Duration IDLE_TIMEOUT_MAX = Duration.ofDays(24);
@@ -70,9 +75,9 @@ public final class FencedTransactions {
    * Limits how long a transaction may be idle between two statements. The server then rolls it back
    * and closes its connection, so that the next lock holder can begin. The default is 30 s.
    *
-   * <p>On PostgreSQL, the limit applies to {@link #run}, {@link #call} and {@link #check}. On MySQL
-   * and MariaDB, it applies to {@code run} and {@code call}, rounded up to whole seconds. SQLite
-   * and H2 have no such limit.
+   * <p>On PostgreSQL, the limit applies to {@link #run}, {@link #call} and {@link
+   * #check(Connection, Grant)}. On MySQL and MariaDB, it applies to {@code run} and {@code call},
+   * rounded up to whole seconds. SQLite and H2 have no such limit.
    *
    * @param atMost at least 1 ms. Values above 24 days count as 24 days
    * @return this
@@ -120,8 +125,8 @@ public final class FencedTransactions {
 
   /**
    * Creates the table {@code quorate_fence} if it is missing, and verifies that it is safe. Call
-   * this at startup or before a transaction that uses {@link #check}. {@link #run} and {@link
-   * #call} prepare the table themselves.
+   * this at startup or before a transaction that uses {@link #check(Connection, Grant)}. {@link
+   * #run} and {@link #call} prepare the table themselves.
    *
    * <p>This method borrows one connection. After its first success it returns immediately. Several
    * threads and processes may call it at the same time.
@@ -214,7 +219,7 @@ public final class FencedTransactions {
         loan.set(table, "wait_timeout", idleSeconds);
       }
       prepare(table);
-      retry(table, () -> check(table, grant));
+      retry(table, () -> check(table, grant, idleTimeout.plus(WAIT_MARGIN)));
       T result = work.apply(table.connection());
       table.connection().commit();
       loan.succeeded();
@@ -277,28 +282,71 @@ public final class FencedTransactions {
    * @throws IllegalStateException if the connection is in auto-commit mode
    */
   public void check(Connection connection, Grant grant) throws SQLException {
+    check(connection, grant, idleTimeout.plus(WAIT_MARGIN));
+  }
+
+  /**
+   * Fences a transaction like {@link #check(Connection, Grant)}, with your own limit for the wait.
+   *
+   * @param connection the connection with the open transaction
+   * @param grant the lock or leadership that protects the data
+   * @param timeout how long to wait for the transaction of an earlier holder. It is rounded up to
+   *     whole seconds, and at least one. H2 and SQLite use their own lock timeouts instead
+   * @throws SQLTimeoutException after this time. On PostgreSQL, the transaction is then rolled
+   *     back, and the message names the session that blocks
+   * @throws SQLException as the other method does
+   */
+  public void check(Connection connection, Grant grant, Duration timeout) throws SQLException {
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
           "expected a transaction, found a connection in auto-commit mode");
     }
-    check(FenceTable.on(connection), grant);
+    check(FenceTable.on(connection), grant, timeout);
   }
 
-  private void check(FenceTable table, Grant grant) throws SQLException {
+  private void check(FenceTable table, Grant grant, Duration timeout) throws SQLException {
     setup.end();
     if (!verified.get()) {
       verify(table);
     }
+    FenceTable limited = table.within(timeout);
     long newest;
     try {
       limitIdleTime(table);
-      newest = table.raise(FenceTable.key(grant.path()), grant.fencingToken());
+      newest = limited.raise(FenceTable.key(grant.path()), grant.fencingToken());
     } catch (SQLException e) {
+      if (table.dialect().isQueryTimeout(e)) {
+        throw timedOut(limited, grant, e);
+      }
       throw explain(table.dialect(), e, "the fence of " + grant.path());
     }
     if (newest > grant.fencingToken()) {
       throw lost(grant, newest);
     }
+  }
+
+  private static SQLException timedOut(FenceTable table, Grant grant, SQLException cause) {
+    long blocker = 0;
+    // PostgreSQL answers no query in a transaction that has failed.
+    if (table.dialect() == Dialect.POSTGRESQL && rollBack(table, cause)) {
+      try {
+        blocker = table.blockerOf(FenceTable.key(grant.path()));
+      } catch (SQLException e) {
+        cause.addSuppressed(e);
+      }
+    }
+    return new SQLTimeoutException(
+        "The fence of %s was not free within %d s, because another transaction still holds it. %s"
+            .formatted(
+                grant.path(),
+                table.timeoutSeconds(),
+                blocker == 0
+                    ? "If it hangs, end its database session."
+                    : "It runs in the database session %1$d. If it hangs, run SELECT pg_terminate_backend(%1$d)."
+                        .formatted(blocker)),
+        cause.getSQLState(),
+        cause.getErrorCode(),
+        cause);
   }
 
   /** Only PostgreSQL has a setting that ends with the transaction. */

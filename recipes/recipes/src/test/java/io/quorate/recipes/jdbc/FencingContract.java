@@ -6,6 +6,7 @@ import static java.sql.Connection.TRANSACTION_REPEATABLE_READ;
 import static java.sql.Connection.TRANSACTION_SERIALIZABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
@@ -26,6 +27,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.sql.SQLTransientException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -374,6 +376,33 @@ abstract class FencingContract {
                         }))
         .isSameAs(conflict);
     assertThat(runs).hasValue(1);
+  }
+
+  /** The holder has either updated the row, or inserted it. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void waitForAHolderThatHangs_endsInTime(boolean rowExists) throws SQLException {
+    FencedTransactions transactions = prepared(source);
+    if (rowExists) {
+      transactions.run(OLD, connection -> {});
+    }
+    try (Connection old = begin(source);
+        Connection next = begin(source)) {
+      transactions.check(old, OLD);
+      if (kind == TestDatabase.H2 || kind == TestDatabase.SQLITE) {
+        execute(next, shortLockTimeout());
+      }
+
+      Throwable failure = catchThrowable(() -> transactions.check(next, NEW, Duration.ZERO));
+
+      assertThat(failure).isInstanceOf(SQLTransientException.class).hasMessageContaining(LOCK);
+      if (kind == TestDatabase.POSTGRESQL) {
+        long pid = FenceTable.on(old).query("SELECT pg_backend_pid()");
+        assertThat(failure).hasMessageContaining("pg_terminate_backend(" + pid + ")");
+      }
+      old.rollback();
+    }
+    assertThat(bill(transactions, NEW, "new")).isEqualTo("open");
   }
 
   @Test
