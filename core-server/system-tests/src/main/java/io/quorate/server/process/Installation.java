@@ -41,11 +41,19 @@ public final class Installation implements AutoCloseable {
     admin = Quorate.on(asAdmin(servers.connectString()).build());
     for (String name : List.of("billing", "pay")) {
       succeed("", "certificate issue %s --dir %s".formatted(name, files));
-      succeed(
-          servers.connectString(),
-          "tenant add %s --owner x509:CN=%1$s --timeout 60s --tls %s/admin --token-file %2$s/admin/token"
-              .formatted(name, files));
+      addTenant("", name, name);
     }
+  }
+
+  /**
+   * @param namespace the path of the environment, or empty
+   * @param owner the name of a certificate
+   */
+  public void addTenant(String namespace, String name, String owner) {
+    succeed(
+        servers.connectString() + namespace,
+        "tenant add %s --owner x509:CN=%s --timeout 60s --tls %s/admin --token-file %3$s/admin/token"
+            .formatted(name, owner, files));
   }
 
   private static void succeed(String servers, String words) {

@@ -9,6 +9,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.server.access.Access;
 import io.quorate.server.access.AclRules;
 import io.quorate.server.access.AclText;
@@ -30,8 +31,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code quorate tenant}. A tenant is a znode right below the root that has a quota. Its access
- * control list names its owners and readers. {@link TenantZnodes} has its other subtrees.
+ * {@code quorate tenant}. A tenant is a znode right below the namespace that has a quota. Its
+ * access control list names its owners and readers. {@link TenantZnodes} has its other subtrees.
  */
 @Command(
     name = "tenant",
@@ -39,6 +40,7 @@ import picocli.CommandLine.Parameters;
     footer = "quorate tenant add billing --owner user:billing",
     description = {
       "Gives each application a subtree with a quota, private configuration and a service name.",
+      "With --connect HOST/PATH, they work on the tenants of that environment.",
       "These commands need the role admin."
     })
 @Traits(group = Traits.Group.SECURITY)
@@ -114,7 +116,7 @@ public record TenantCommand(QuorateCommand quorate) {
         bytes == null
             ? NONE
             : limit("--bytes", bytes.matches("[0-9_]+") ? Quantity.NUMBER : Quantity.SIZE, bytes);
-    TenantZnodes tenant = new TenantZnodes(connectAsAdmin(), tenantName);
+    TenantZnodes tenant = new TenantZnodes(connectAsAdmin(), namespace(), tenantName);
     tenant.add(
         ownerIds,
         readerIds,
@@ -142,8 +144,9 @@ public record TenantCommand(QuorateCommand quorate) {
       throws InterruptedException {
     QuorateClient client = connectAsAdmin();
     List<Tenant> tenants = new ArrayList<>();
-    for (String name : client.children(SystemPaths.QUOTAS).names()) {
-      TenantZnodes tenant = new TenantZnodes(client, name);
+    for (String name :
+        client.join(Futures.names(client.childrenAsync(SystemPaths.QUOTAS + namespace())))) {
+      TenantZnodes tenant = new TenantZnodes(client, namespace(), name);
       if (TenantZnodes.isValidName(name) && tenant.exists()) {
         tenants.add(read(tenant));
       }
@@ -187,7 +190,7 @@ public record TenantCommand(QuorateCommand quorate) {
       @Option(names = "--json", description = JSON) boolean json)
       throws InterruptedException {
     String tenantName = nameOf(name);
-    TenantZnodes tenant = new TenantZnodes(connectAsAdmin(), tenantName);
+    TenantZnodes tenant = new TenantZnodes(connectAsAdmin(), namespace(), tenantName);
     if (!tenant.exists()) {
       throw unknown(tenant.path());
     }
@@ -213,11 +216,15 @@ public record TenantCommand(QuorateCommand quorate) {
           boolean recursive)
       throws InterruptedException {
     String tenantName = nameOf(name);
-    TenantZnodes tenant = new TenantZnodes(connectAsAdmin(), tenantName);
+    TenantZnodes tenant = new TenantZnodes(connectAsAdmin(), namespace(), tenantName);
     if (!tenant.hasQuota(tenant.path())) {
       throw unknown(tenant.path());
     }
     tenant.remove(recursive);
+  }
+
+  private String namespace() {
+    return quorate.client.connectString().namespace();
   }
 
   private QuorateClient connectAsAdmin() throws InterruptedException {
@@ -233,18 +240,22 @@ public record TenantCommand(QuorateCommand quorate) {
   }
 
   private void warnAboutOpenFolders(QuorateClient client) throws InterruptedException {
-    if (Access.isOpenToChanges(client.getAcl(ZnodePath.ROOT).acl())) {
+    String top = quorate.client.connectString().resolve(ZnodePath.ROOT);
+    if (client.exists(top).isPresent() && Access.isOpenToChanges(client.getAcl(top).acl())) {
       warn(
-          "every client can change /, and can store data there without a quota."
+          "every client can change "
+              + top
+              + ", and can store data there without a quota."
               + " Close it with: quorate set-acl / world:anyone:");
     }
-    for (String folder : TenantZnodes.SHARED) {
+    for (String name : TenantZnodes.SHARED) {
+      String folder = namespace() + name;
       if (client.exists(folder).isPresent()
           && Access.isOpenToChanges(client.getAcl(folder).acl())) {
         warn(
             ("every client can change %s, and can take the names of tenants there."
                     + " Close it with: quorate set-acl %s world:anyone:r")
-                .formatted(folder, folder));
+                .formatted(folder, name));
       }
     }
   }
@@ -297,7 +308,7 @@ public record TenantCommand(QuorateCommand quorate) {
 
   private void print(Tenant tenant) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("path", "/" + tenant.name()));
+    rows.add(List.of("path", namespace() + "/" + tenant.name()));
     rows.add(List.of("config", tenant.config()));
     rows.add(List.of("service", tenant.service()));
     tenant.owners().forEach(owner -> rows.add(List.of("owner", owner)));

@@ -33,9 +33,12 @@ import java.util.function.UnaryOperator;
  * The three subtrees of a tenant: its own, its service and its configuration. See ADR 0026.
  *
  * <p>A repeated call completes one that was interrupted.
+ *
+ * @param client has no namespace, because the quotas are outside of it
+ * @param namespace the path of the tenant's environment, or empty
  */
-record TenantZnodes(QuorateClient client, String name) {
-  /** Every client may read these folders, and only admins create their children. */
+record TenantZnodes(QuorateClient client, String namespace, String name) {
+  /** Every client may read these folders of a namespace, and only admins create their children. */
   static final List<String> SHARED = List.of(ConfigZnodes.DEFAULT_ROOT, ServiceZnodes.ROOT);
 
   /** Without ADMIN, an owner cannot let another application register under its name. */
@@ -56,15 +59,23 @@ record TenantZnodes(QuorateClient client, String name) {
   }
 
   String path() {
-    return "/" + name;
+    return namespace + "/" + name;
+  }
+
+  private String configRoot() {
+    return namespace + ConfigZnodes.DEFAULT_ROOT;
+  }
+
+  private String marker() {
+    return namespace + TenantConfig.markerOf(name);
   }
 
   String service() {
-    return ZnodePath.child(ServiceZnodes.ROOT, name);
+    return ZnodePath.child(namespace + ServiceZnodes.ROOT, name);
   }
 
   String config() {
-    return TenantConfig.folderOf(name);
+    return namespace + TenantConfig.folderOf(name);
   }
 
   boolean exists() throws InterruptedException {
@@ -107,13 +118,14 @@ record TenantZnodes(QuorateClient client, String name) {
           "%s already has instances, which keep getting calls. Check them with quorate ls."
               .formatted(service()));
     }
+    createNamespace();
     for (String folder : SHARED) {
-      share(folder, isNew, warnings);
+      share(namespace + folder, isNew, warnings);
     }
     if (isNew && !configuration().isEmpty()) {
       warnings.accept(
           "only the tenant and the clients in the ACL of %s keep their access to %s."
-              .formatted(ConfigZnodes.DEFAULT_ROOT, String.join(", ", configuration())));
+              .formatted(configRoot(), String.join(", ", configuration())));
     }
     addConfig(grants(Acl.READ, owners), isNew);
     addService(grants(REGISTER, owners), isNew, limits);
@@ -128,11 +140,26 @@ record TenantZnodes(QuorateClient client, String name) {
     }
   }
 
+  /** Creates the namespace and its ancestors. Each inherits the permissions of its parent. */
+  private void createNamespace() throws InterruptedException {
+    String at = "";
+    for (String segment :
+        namespace.isEmpty() ? new String[0] : namespace.substring(1).split("/", -1)) {
+      at += "/" + segment;
+      if (hasQuota(at)) {
+        throw refused(at + " is a tenant or has a quota", "Choose another namespace");
+      }
+      if (!exists(at)) {
+        client.create(at, null);
+      }
+    }
+  }
+
   /** An existing folder can contain secrets, so its children get no new readers by accident. */
   private void share(String folder, boolean isNew, Consumer<String> warnings)
       throws InterruptedException {
     if (!exists(folder)) {
-      List<Acl> acl = with(client.getAcl(ZnodePath.ROOT).acl(), Acl.READ_ONLY);
+      List<Acl> acl = with(client.getAcl(ZnodePath.parent(folder)).acl(), Acl.READ_ONLY);
       client.create(folder, null, CreateOptions.DEFAULT.withAcl(acl));
       return;
     }
@@ -144,7 +171,7 @@ record TenantZnodes(QuorateClient client, String name) {
     List<String> closed = new ArrayList<>();
     for (String child : client.children(folder).names()) {
       String path = ZnodePath.child(folder, child);
-      if (folder.equals(ConfigZnodes.DEFAULT_ROOT) && isForEveryApplication(child)) {
+      if (folder.equals(configRoot()) && isForEveryApplication(child)) {
         new AclEdits(client).subtree(path, acl -> acl.equals(old) ? shared : acl);
       } else if (!child.startsWith(".") && !TenantConfig.belongsTo(name, child)) {
         closed.add(path);
@@ -165,7 +192,7 @@ record TenantZnodes(QuorateClient client, String name) {
   }
 
   private void addConfig(List<Acl> grants, boolean isNew) throws InterruptedException {
-    List<Acl> inherited = client.getAcl(ConfigZnodes.DEFAULT_ROOT).acl();
+    List<Acl> inherited = client.getAcl(configRoot()).acl();
     // A client that has taken the name earlier loses it.
     UnaryOperator<List<Acl>> hide =
         acl ->
@@ -177,21 +204,21 @@ record TenantZnodes(QuorateClient client, String name) {
           Op.create(config(), null, CreateOptions.DEFAULT.withAcl(hide.apply(inherited))),
           Op.startHistory(config()));
     }
-    boolean isMarked = exists(TenantConfig.markerOf(name));
+    boolean isMarked = exists(marker());
     for (String path : configuration()) {
       // An admin can have shared single values in the folder since.
       boolean isPrivate = !isNew && isMarked && path.equals(config());
       new AclEdits(client).subtree(path, isPrivate ? acl -> with(acl, grants) : hide);
     }
     if (!isMarked) {
-      client.create(TenantConfig.markerOf(name), null);
+      client.create(marker(), null);
     }
   }
 
   private List<String> configuration() throws InterruptedException {
-    return children(ConfigZnodes.DEFAULT_ROOT).stream()
+    return children(configRoot()).stream()
         .filter(child -> TenantConfig.belongsTo(name, child))
-        .map(child -> ZnodePath.child(ConfigZnodes.DEFAULT_ROOT, child))
+        .map(child -> ZnodePath.child(configRoot(), child))
         .toList();
   }
 
@@ -261,7 +288,11 @@ record TenantZnodes(QuorateClient client, String name) {
         new Subtree(client, SystemPaths.QUOTAS + path).delete();
       }
     }
-    deleteIfEmpty(SystemPaths.QUOTAS + ServiceZnodes.ROOT);
+    for (String at = ZnodePath.parent(service());
+        !at.equals(ZnodePath.ROOT);
+        at = ZnodePath.parent(at)) {
+      deleteIfEmpty(SystemPaths.QUOTAS + at);
+    }
   }
 
   private void delete(String path, boolean recursive) throws InterruptedException {
@@ -287,11 +318,11 @@ record TenantZnodes(QuorateClient client, String name) {
 
   private void removeConfig() throws InterruptedException {
     for (String path : configuration()) {
-      List<Acl> inherited = client.getAcl(ConfigZnodes.DEFAULT_ROOT).acl();
+      List<Acl> inherited = client.getAcl(configRoot()).acl();
       new AclEdits(client)
           .subtree(path, acl -> withoutAnyone(acl.stream().filter(inherited::contains).toList()));
     }
-    deleteIfEmpty(TenantConfig.markerOf(name));
+    deleteIfEmpty(marker());
     deleteIfEmpty(config());
   }
 

@@ -354,6 +354,30 @@ class TenantTest {
   }
 
   @Test
+  void tenantsOfTwoEnvironments_haveTheSameName_andShareNothing() throws InterruptedException {
+    String staging = " --connect " + ensemble.connectString() + "/eu/staging";
+    String production = " --connect " + ensemble.connectString() + "/eu/production";
+    assertThat(run("admin", "tenant list" + staging).exitCode()).isZero();
+
+    assertThat(run("admin", "tenant add till --owner user:ann" + staging).err()).isEmpty();
+    assertThat(run("admin", "tenant add till --owner user:bob" + production).err()).isEmpty();
+
+    assertThat(run("admin", "tenant list" + staging).out())
+        .contains("user:ann")
+        .doesNotContain("bob");
+    assertThat(run("admin", "tenant list").out()).doesNotContain("till", "eu ");
+    assertThat(run("ann", "create /till/a" + staging).err()).isEmpty();
+    for (String line : List.of("create /till/a", "create /services/till/a", "ls /config/till")) {
+      assertThat(run("ann", line + production).err()).contains("not permitted");
+    }
+    assertThat(run("admin", "tenant add x --owner user:bob" + staging + "/till").err())
+        .contains("/eu/staging/till is a tenant");
+    assertThat(run("admin", "tenant remove -r till" + staging).err()).isEmpty();
+    assertThat(run("admin", "tenant remove till" + production).err()).isEmpty();
+    assertThat(admin.exists("/zookeeper/quota/eu")).isEmpty();
+  }
+
+  @Test
   void tenant_isAddedShownListedAndRemoved() throws InterruptedException {
     String add = "tenant add billing --owner user:ann --reader user:reader --znodes 4 --bytes 1KiB";
     assertThat(run("ann", add).err()).contains("expected an identity from auth.admins");
