@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -210,6 +211,21 @@ class GrpcTest {
       channel.shutdown();
     }
     assertThat(discoveries).hasValue(1);
+  }
+
+  @Test
+  void callWhoseInstanceDies_runsOnce() throws Exception {
+    Server a = server("a", 0);
+    register(at(a));
+    register(serve("b").weight(0));
+    ManagedChannel channel = channel("");
+    Future<String> open = send(channel, CallOptions.DEFAULT, "hold a");
+    held.take();
+
+    a.shutdownNow().awaitTermination();
+
+    assertThat(open).failsWithin(LONG).withThrowableOfType(ExecutionException.class);
+    awaitAnswers(channel, "b");
   }
 
   /** grpc-spring#1045 asks for a way to set this policy. */

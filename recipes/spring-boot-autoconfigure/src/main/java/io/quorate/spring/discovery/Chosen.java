@@ -42,7 +42,7 @@ final class Chosen extends CloudInstance {
 
   ServiceCall call(boolean repeatable) {
     Pick first = called.complete(true) ? target : service.track(target.instance());
-    return new ServiceCall(service.name(), repeatable, first, alternatives);
+    return new ServiceCall(service, repeatable, first, alternatives);
   }
 
   /** Returns the URL for an attempt, given the one that Spring Cloud has built for this choice. */

@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 
 /** What the exception of an HTTP client says about a call. */
 enum Failure {
-  /** The request was not sent. */
+  /**
+   * The last attempt of the client found no connection. An earlier one may have sent the request.
+   */
   NOT_CONNECTED,
   /** The connection broke, so the instance may have run the request. */
   BROKEN,

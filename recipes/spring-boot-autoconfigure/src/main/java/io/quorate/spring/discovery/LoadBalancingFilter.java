@@ -17,8 +17,8 @@ import reactor.core.publisher.Mono;
  * WebClient pay = WebClient.builder().baseUrl("http://pay").filter(balancer).build();
  * }</pre>
  *
- * <p>A call that cannot connect goes to another instance. If no instance takes calls, it fails with
- * {@code NoInstanceException}. It never blocks.
+ * <p>An idempotent call that fails goes to another instance. If no instance takes calls, it fails
+ * with {@code NoInstanceException}. It never blocks.
  */
 public final class LoadBalancingFilter implements ExchangeFilterFunction {
   private final Services services;

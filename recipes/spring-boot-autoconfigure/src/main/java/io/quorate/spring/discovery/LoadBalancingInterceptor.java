@@ -18,7 +18,7 @@ import org.springframework.http.client.support.HttpRequestWrapper;
  * RestClient pay = RestClient.builder().baseUrl("http://pay").requestInterceptor(balancer).build();
  * }</pre>
  *
- * <p>A call that cannot connect goes to another instance. If no instance takes calls, it throws
+ * <p>An idempotent call that fails goes to another instance. If no instance takes calls, it throws
  * {@code NoInstanceException}. Add this interceptor last, because Spring 6 does not call the later
  * ones again for the second instance.
  */

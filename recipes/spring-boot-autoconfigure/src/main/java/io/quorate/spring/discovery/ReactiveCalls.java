@@ -27,7 +27,9 @@ final class ReactiveCalls {
   static <T> Mono<T> send(
       ServiceCall call, Function<Instance, Mono<ServiceCall.Answer<T>>> sender) {
     AtomicBoolean answered = new AtomicBoolean();
-    return attempt(call, sender)
+    Mono<Boolean> probe = call.needsProbe() ? decide(call::skipUnreachable) : Mono.just(true);
+    return probe
+        .flatMap(done -> attempt(call, sender))
         .doOnNext(response -> answered.set(true))
         .doFinally(
             signal -> {

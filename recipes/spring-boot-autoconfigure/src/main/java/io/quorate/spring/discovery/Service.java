@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -22,11 +23,18 @@ import java.util.function.Predicate;
  */
 final class Service implements AutoCloseable {
 
+  /** An instance that has answered within this time gets a request without a probe. */
+  private static final Duration FRESH = Duration.ofMillis(100);
+
   private final String name;
   private final Discovery discovery;
   private final Balancer balancer;
   private final Predicate<Map<String, String>> required;
   private final CompletableFuture<Boolean> tried = new CompletableFuture<>();
+
+  /** The {@link System#nanoTime} of the last answer of each instance, by id. */
+  private final Map<String, Long> answers = new ConcurrentHashMap<>();
+
   private volatile boolean loaded;
   private volatile boolean existed;
   private volatile boolean called;
@@ -47,6 +55,7 @@ final class Service implements AutoCloseable {
     discovery.onChange(
         now -> {
           loaded = true;
+          answers.clear();
           if (!now.entries().isEmpty()) {
             existed = true;
           }
@@ -132,7 +141,16 @@ final class Service implements AutoCloseable {
    */
   ServiceCall call(boolean repeatable) {
     setCalled(true);
-    return new ServiceCall(name, repeatable, balancer.pick(), this::pick);
+    return new ServiceCall(this, repeatable, balancer.pick(), this::pick);
+  }
+
+  void answered(Instance instance) {
+    answers.put(instance.id(), System.nanoTime());
+  }
+
+  boolean hasJustAnswered(Instance instance) {
+    Long nanos = answers.get(instance.id());
+    return nanos != null && System.nanoTime() - nanos < FRESH.toNanos();
   }
 
   Optional<Pick> pick(Set<String> triedIds) {

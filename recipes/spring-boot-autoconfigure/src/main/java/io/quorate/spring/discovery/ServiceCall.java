@@ -23,9 +23,12 @@ import org.springframework.http.HttpMethod;
  * One HTTP call to a service. It has the rule for retries, which all HTTP clients share. A drain of
  * its instance waits until the call is closed. Thread-safe.
  *
- * <p>A request that was not sent goes to another instance. So does a <em>repeatable</em> request,
- * after a broken connection or a first answer of 502 or 503. A request is repeatable if its method
- * is idempotent and its body is in memory.
+ * <p>A request is <em>repeatable</em> if its method is idempotent and its body is in memory. It
+ * goes to another instance after a failed connection, or after a first answer of 502 or 503.
+ *
+ * <p>Any other request is given to the HTTP client only once. No exception proves that it was not
+ * sent, because a client can retry or follow a redirect by itself. Instead, we test the instance
+ * with a connection of our own before we send such a request.
  */
 final class ServiceCall implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceCall.class);
@@ -40,7 +43,7 @@ final class ServiceCall implements AutoCloseable {
   /** An interceptor that throws can drop a response without closing it. */
   private static final Duration UNREAD = Duration.ofSeconds(10);
 
-  private static final int PROBE_MILLIS = 250;
+  private static final int PROBE_MILLIS = 1000;
 
   /** Finds the instance for a retry. Can block. */
   @FunctionalInterface
@@ -59,7 +62,7 @@ final class ServiceCall implements AutoCloseable {
    */
   record Answer<T>(T response, int status, Runnable discard) {}
 
-  private final String service;
+  private final Service service;
   private final boolean repeatable;
   private final Alternatives alternatives;
   private final Set<String> tried = ConcurrentHashMap.newKeySet();
@@ -68,7 +71,7 @@ final class ServiceCall implements AutoCloseable {
   private volatile Pick target;
   private volatile boolean closed;
 
-  ServiceCall(String service, boolean repeatable, Pick first, Alternatives alternatives) {
+  ServiceCall(Service service, boolean repeatable, Pick first, Alternatives alternatives) {
     this.service = service;
     this.repeatable = repeatable;
     this.target = first;
@@ -99,6 +102,9 @@ final class ServiceCall implements AutoCloseable {
   /** Makes the attempts on this thread. The call stays open only if it returns a response. */
   <T> T send(Sender<T> sender) throws IOException {
     try {
+      if (needsProbe()) {
+        skipUnreachable();
+      }
       while (true) {
         Answer<T> answer;
         try {
@@ -120,9 +126,31 @@ final class ServiceCall implements AutoCloseable {
     }
   }
 
+  /** Returns whether to call {@link #skipUnreachable} before the first attempt. */
+  boolean needsProbe() {
+    return !repeatable && !service.hasJustAnswered(instance());
+  }
+
+  /**
+   * Passes over the instances that accept no connection. The last one gets the request anyway,
+   * because the HTTP client may reach it through a proxy. Can block.
+   *
+   * @return true
+   */
+  boolean skipUnreachable() {
+    while (!acceptsConnections()) {
+      blame("It accepts no connection.");
+      if (!moveOn()) {
+        break;
+      }
+    }
+    return true;
+  }
+
   /** Counts an answer. Only the first one can cause a retry, because retries add to an overload. */
   boolean wantsRetryAfter(int status) {
     target.answered(status);
+    service.answered(instance());
     return sends.incrementAndGet() == 1 && repeatable && (status == 502 || status == 503);
   }
 
@@ -132,19 +160,20 @@ final class ServiceCall implements AutoCloseable {
     if (kind == Failure.OTHER) {
       return false;
     }
-    if (kind == Failure.NOT_CONNECTED && acceptsConnections()) {
-      // The instance may have run the request, and redirected the client to a dead address.
-      return maySendAgain() && moveOn();
+    // An instance that accepts connections has probably redirected the client to a dead address.
+    if (kind != Failure.NOT_CONNECTED || !acceptsConnections()) {
+      blame(failure.toString());
     }
-    target.failed();
-    LOG.info(
-        "A call to the instance {} of {} has failed: {}", instance().id(), service, "" + failure);
-    return (kind == Failure.NOT_CONNECTED || (kind == Failure.BROKEN && maySendAgain()))
-        && moveOn();
+    return kind != Failure.TIMED_OUT
+        && repeatable
+        && sends.incrementAndGet() < SENDS_MAX
+        && moveOn()
+        && skipUnreachable();
   }
 
-  private boolean maySendAgain() {
-    return repeatable && sends.incrementAndGet() < SENDS_MAX;
+  private void blame(String reason) {
+    target.failed();
+    LOG.info("The instance {} of {} has failed: {}", instance().id(), service.name(), reason);
   }
 
   /** Changes to an instance that this call has not tried, if there is one. Can block. */

@@ -188,6 +188,18 @@ class LoadBalancingTest {
         .hasMessageContaining("no_body");
   }
 
+  /** More instances are dead than a call has attempts. */
+  @ParameterizedTest
+  @EnumSource
+  void get_passesOverAllDeadInstances(Client client) throws Exception {
+    for (int port = 1; port <= 5; port++) {
+      register(Instance.at("127.0.0.1", port).id("dead" + port));
+    }
+    answering("live", "");
+
+    assertThat(call(client, HttpMethod.GET, "http://pay/")).isEqualTo("live");
+  }
+
   @Test
   void redirectToADeadAddress_repeatsNoPost_andBlamesNoInstance() throws Exception {
     answering("a", "");
