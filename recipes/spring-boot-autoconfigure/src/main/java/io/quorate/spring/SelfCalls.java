@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -13,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
@@ -24,10 +24,8 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
-import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
-import org.objectweb.asm.tree.TypeInsnNode;
 import org.objectweb.asm.tree.analysis.Analyzer;
 import org.objectweb.asm.tree.analysis.AnalyzerException;
 import org.objectweb.asm.tree.analysis.BasicInterpreter;
@@ -40,57 +38,26 @@ import org.springframework.util.ReflectionUtils;
  * Finds calls of an advised method on {@code this}. Such a call bypasses the proxy, so the method
  * would run without its lock.
  *
- * <p>It follows {@code this} through the bytecode: into arguments, fields and results. That covers
- * the classes and static methods that Java and Kotlin generate for lambdas, references and default
- * arguments. A call on another object, such as an injected proxy of the same bean, is not reported.
+ * <p>It finds direct calls, lambdas and method references in the bean's classes and their inner
+ * classes. It does not follow {@code this} into other classes, fields, results or collections.
  */
 final class SelfCalls {
   /** Stands for {@code this}. Its type differs from all that the interpreter creates. */
   private static final BasicValue THIS = new BasicValue(Type.getObjectType("this"));
 
-  /** The fields of these libraries hold many objects, which we could not tell from the bean. */
-  private static final Pattern LIBRARY =
-      Pattern.compile("(java|jdk|kotlinx?|reactor|org/springframework)/.*");
-
-  /** Stands for an element of an array or a collection, after the bean was put into any of them. */
-  private static final BasicValue ELEMENT = new BasicValue(Type.getObjectType("element"));
-
-  private static final Pattern CONTAINER =
-      Pattern.compile(
-          "java/lang/Iterable|java/util/(?!Objects|function/|logging/).*|kotlin/collections/.*");
-
-  private static final Pattern REFLECTION =
-      Pattern.compile("java/lang/(reflect|invoke)/.*|kotlin/reflect/.*|.*/ReflectionUtils");
-
   /**
    * A call of a method.
    *
    * @param beanAt the positions of the bean among the arguments, which begin with the receiver
-   * @param functions the arguments that are known functions, by their positions
    */
-  private record Call(
-      ClassNode type,
-      MethodNode method,
-      List<Integer> beanAt,
-      Map<Integer, BasicValue> functions) {}
+  private record Call(ClassNode type, MethodNode method, List<Integer> beanAt) {}
 
   private final Class<?> beanType;
   private final Map<String, AdvisedMethod> bySignature = new HashMap<>();
   private final Set<String> supertypes = new LinkedHashSet<>();
   private final Map<String, Optional<ClassNode>> classes = new HashMap<>();
 
-  /** The values that stand for lambdas and Kotlin objects, with the instruction that made each. */
-  private final Map<BasicValue, AbstractInsnNode> origins = new HashMap<>();
-
-  /** The values that each lambda has captured. Kotlin wraps its own functions in those of Java. */
-  private final Map<AbstractInsnNode, List<BasicValue>> captured = new HashMap<>();
-
-  // These only grow. The analysis repeats until they stay the same.
-  private final Set<Call> calls = new LinkedHashSet<>();
-  private final Set<Call> returningBean = new HashSet<>();
-  private final Set<String> fieldsWithBean = new HashSet<>();
-  private final Set<String> constructedWithBean = new HashSet<>();
-  private boolean isInContainer;
+  private final Set<Call> seen = new HashSet<>();
 
   private SelfCalls(Class<?> beanType, List<AdvisedMethod> methods) {
     this.beanType = beanType;
@@ -117,20 +84,7 @@ final class SelfCalls {
 
   private void run() {
     addSupertypes(beanType);
-    supertypes.forEach(this::addClass);
-    int known;
-    do {
-      known = facts();
-      List.copyOf(calls).forEach(this::analyze);
-    } while (facts() > known);
-  }
-
-  private int facts() {
-    return calls.size()
-        + returningBean.size()
-        + fieldsWithBean.size()
-        + constructedWithBean.size()
-        + (isInContainer ? 1 : 0);
+    supertypes.forEach(this::analyzeClass);
   }
 
   static String signature(Method method) {
@@ -145,7 +99,7 @@ final class SelfCalls {
   }
 
   /** Assumes that each method of a class and of its inner classes is called. */
-  private void addClass(String name) {
+  private void analyzeClass(String name) {
     ClassNode type = load(name).orElse(null);
     if (type == null) {
       return;
@@ -153,13 +107,18 @@ final class SelfCalls {
     for (MethodNode method : type.methods) {
       if ((method.access & Opcodes.ACC_BRIDGE) == 0) {
         boolean onBean = supertypes.contains(name) && !isStatic(method);
-        calls.add(new Call(type, method, onBean ? List.of(0) : List.of(), Map.of()));
+        analyze(new Call(type, method, onBean ? List.of(0) : List.of()));
       }
     }
     type.innerClasses.stream()
         .map(inner -> inner.name)
         .filter(inner -> inner.startsWith(name + "$"))
-        .forEach(this::addClass);
+        .forEach(this::analyzeClass);
+  }
+
+  /** Returns whether Kotlin has generated a class for a reference such as {@code this::run}. */
+  private static boolean isKotlinReference(ClassNode type) {
+    return String.valueOf(type.superName).matches("kotlin/jvm/internal/.*FunctionReference.*");
   }
 
   private static boolean isStatic(MethodNode method) {
@@ -167,20 +126,7 @@ final class SelfCalls {
   }
 
   private Optional<ClassNode> load(String name) {
-    return LIBRARY.matcher(name).matches() && !supertypes.contains(name)
-        ? Optional.empty()
-        : classes.computeIfAbsent(name, missing -> Optional.ofNullable(read(beanType, name)));
-  }
-
-  /** Returns a class and its supertypes, in the order in which the JVM looks for a member. */
-  private Stream<ClassNode> hierarchy(String name) {
-    return load(name).stream()
-        .flatMap(
-            type ->
-                Stream.concat(
-                    Stream.of(type),
-                    Stream.concat(Stream.ofNullable(type.superName), type.interfaces.stream())
-                        .flatMap(this::hierarchy)));
+    return classes.computeIfAbsent(name, missing -> Optional.ofNullable(read(beanType, name)));
   }
 
   /** Returns null for a generated class, which has no class file. */
@@ -201,6 +147,9 @@ final class SelfCalls {
   }
 
   private void analyze(Call call) {
+    if (!seen.add(call)) {
+      return;
+    }
     TrackingThis interpreter = new TrackingThis(call);
     try {
       new Analyzer<>(interpreter).analyze(call.type().name, call.method());
@@ -215,6 +164,7 @@ final class SelfCalls {
               .formatted(Type.getObjectType(call.type().name).getClassName(), call.method().name),
           null);
     }
+    interpreter.callees.forEach(this::analyze);
   }
 
   /** Returns the method that an instruction calls or refers to. */
@@ -233,32 +183,6 @@ final class SelfCalls {
             && lambda.bsmArgs[1] instanceof Handle reference
         ? reference
         : null;
-  }
-
-  private Optional<Call> resolve(
-      Handle target, List<Integer> beanAt, Map<Integer, BasicValue> functions) {
-    boolean onBean = target.getTag() == Opcodes.H_INVOKEVIRTUAL && beanAt.contains(0);
-    return hierarchy(onBean ? Type.getInternalName(beanType) : target.getOwner())
-        .flatMap(
-            type ->
-                type.methods.stream()
-                    .filter(
-                        each ->
-                            each.name.equals(target.getName())
-                                && each.desc.equals(target.getDesc()))
-                    .map(each -> new Call(type, each, beanAt, functions)))
-        .findFirst();
-  }
-
-  /** Returns the same name for a field, whichever subclass uses it. */
-  private String nameOf(FieldInsnNode field) {
-    return hierarchy(field.owner)
-            .filter(type -> type.fields.stream().anyMatch(each -> each.name.equals(field.name)))
-            .map(type -> type.name)
-            .findFirst()
-            .orElse(field.owner)
-        + "."
-        + field.name;
   }
 
   /** Returns whether the caller already provides everything that the callee promises. */
@@ -290,9 +214,13 @@ final class SelfCalls {
     return method.annotation(Locked.class).synthesize(MergedAnnotation::isPresent);
   }
 
-  /** Follows {@code this} through one method, and records where it goes. */
+  /** Follows {@code this} through one method. */
   private final class TrackingThis extends BasicInterpreter {
     private final Call caller;
+
+    /** The methods to which it passes the bean, and that we follow. */
+    private final List<Call> callees = new ArrayList<>();
+
     private int parameters;
     private @Nullable AdvisedMethod bypassed;
 
@@ -303,226 +231,76 @@ final class SelfCalls {
 
     @Override
     public BasicValue newParameterValue(boolean isInstanceMethod, int local, Type type) {
-      int position = parameters++;
-      return caller.beanAt().contains(position)
-          ? THIS
-          : caller.functions().getOrDefault(position, newValue(type));
-    }
-
-    @Override
-    public BasicValue newOperation(AbstractInsnNode instruction) throws AnalyzerException {
-      if (readsBean(instruction)) {
-        return THIS;
-      }
-      if (instruction instanceof TypeInsnNode created
-          && load(created.desc)
-              .filter(type -> type.superName.endsWith("SuspendLambda"))
-              .isPresent()) {
-        return function(created.desc, created);
-      }
-      return instruction instanceof FieldInsnNode field
-              && field.name.equals("INSTANCE")
-              && field.desc.startsWith("L")
-          ? function(field.owner, field)
-          : super.newOperation(instruction);
-    }
-
-    private BasicValue function(String name, AbstractInsnNode origin) {
-      BasicValue value = new BasicValue(Type.getObjectType("function " + name));
-      origins.put(value, origin);
-      return value;
+      return caller.beanAt().contains(parameters++) ? THIS : newValue(type);
     }
 
     @Override
     public BasicValue unaryOperation(AbstractInsnNode instruction, BasicValue value)
         throws AnalyzerException {
-      if (instruction.getOpcode() == Opcodes.PUTSTATIC) {
-        store((FieldInsnNode) instruction, value);
-      }
       if (instruction.getOpcode() == Opcodes.CHECKCAST) {
-        return ELEMENT.equals(value) && supertypes.contains(((TypeInsnNode) instruction).desc)
-            ? THIS
-            : value;
+        return value;
       }
-      return readsBean(instruction) ? THIS : super.unaryOperation(instruction, value);
+      return instruction instanceof FieldInsnNode field && hasBean(field, value)
+          ? THIS
+          : super.unaryOperation(instruction, value);
     }
 
-    @Override
-    public BasicValue binaryOperation(
-        AbstractInsnNode instruction, BasicValue first, BasicValue second)
-        throws AnalyzerException {
-      if (instruction instanceof FieldInsnNode field) {
-        store(field, second);
-      }
-      if (instruction.getOpcode() == Opcodes.AALOAD && isInContainer) {
-        return ELEMENT;
-      }
-      return super.binaryOperation(instruction, first, second);
-    }
-
-    @Override
-    public BasicValue ternaryOperation(
-        AbstractInsnNode instruction, BasicValue array, BasicValue index, BasicValue value)
-        throws AnalyzerException {
-      isInContainer |= THIS.equals(value);
-      return super.ternaryOperation(instruction, array, index, value);
-    }
-
-    private void store(FieldInsnNode field, BasicValue value) {
-      // A coroutine saves different variables in L$0. We see them on the path that does not
-      // suspend. A suspend lambda also gets its parameters that way, in other methods.
-      boolean isSaved =
-          field.name.startsWith("L$")
-              && !List.of("create", "invoke").contains(caller.method().name);
-      if (THIS.equals(value) && !isSaved && fieldsWithBean.add(nameOf(field))) {
-        addClass(field.owner);
-      }
-    }
-
-    private boolean readsBean(AbstractInsnNode instruction) {
-      if (!(instruction instanceof FieldInsnNode field)) {
-        return false;
-      }
-      boolean outer =
+    private boolean hasBean(FieldInsnNode field, BasicValue owner) {
+      boolean isOuter =
           field.name.startsWith("this$")
               && supertypes.contains(Type.getType(field.desc).getInternalName());
-      // Kotlin keeps the receiver of a function reference in a superclass from its library.
-      boolean bound =
-          field.name.equals("receiver")
-              && caller.type().superName.startsWith("kotlin/")
-              && constructedWithBean.contains(caller.type().name);
-      return outer
-          || bound
-          || (!fieldsWithBean.isEmpty() && fieldsWithBean.contains(nameOf(field)));
+      // We call the methods of a Kotlin reference with the bean in place of the reference.
+      return isOuter || (THIS.equals(owner) && isKotlinReference(caller.type()));
     }
 
     @Override
     public BasicValue naryOperation(AbstractInsnNode instruction, List<? extends BasicValue> values)
         throws AnalyzerException {
       Handle target = target(instruction);
-      if (target == null) {
-        return super.naryOperation(instruction, values);
+      List<Integer> beanAt =
+          IntStream.range(0, values.size())
+              .filter(i -> THIS.equals(values.get(i)))
+              .boxed()
+              .toList();
+      if (target != null && !beanAt.isEmpty()) {
+        follow(instruction, target, beanAt);
       }
-      if (!(instruction instanceof MethodInsnNode call)) {
-        captured.put(instruction, List.copyOf(values));
-        follow(instruction, target, values);
-        return function(target + " " + values.size(), instruction);
-      }
-      List<BasicValue> arguments = new ArrayList<>(values);
-      if (ELEMENT.equals(values.isEmpty() ? null : values.get(0))
-          && call.getOpcode() != Opcodes.INVOKESTATIC
-          && supertypes.contains(call.owner)) {
-        arguments.set(0, THIS);
-      }
-      if (values.contains(THIS) && REFLECTION.matcher(call.owner).matches()) {
-        findNamedMethod();
-      }
-      AbstractInsnNode receiver =
-          call.getOpcode() == Opcodes.INVOKEINTERFACE ? origins.get(values.get(0)) : null;
-      if (receiver instanceof InvokeDynamicInsnNode lambda && lambda.name.equals(call.name)) {
-        // The method of a lambda takes the captured values first.
-        target = (Handle) lambda.bsmArgs[1];
-        arguments.remove(0);
-        arguments.addAll(
-            0,
-            Collections.nCopies(
-                Type.getArgumentTypes(lambda.desc).length, BasicValue.REFERENCE_VALUE));
-      } else if (receiver instanceof FieldInsnNode object) {
-        target = new Handle(target.getTag(), object.owner, call.name, call.desc, false);
-      } else if (receiver instanceof TypeInsnNode created) {
-        target = new Handle(target.getTag(), created.desc, call.name, call.desc, false);
-      }
-      boolean returnsBean = follow(instruction, target, arguments);
-      if (!returnsBean && CONTAINER.matcher(call.owner).matches()) {
-        // An executor runs the bean, but does not hand it back.
-        isInContainer |=
-            values.contains(THIS)
-                && call.desc.substring(0, call.desc.indexOf(')')).contains("Ljava/lang/Object;");
-        if (isInContainer) {
-          values.forEach(this::passElements);
-          if (call.desc.endsWith(")Ljava/lang/Object;")) {
-            return ELEMENT;
-          }
-        }
-      }
-      return returnsBean ? THIS : super.naryOperation(instruction, values);
+      return super.naryOperation(instruction, values);
     }
 
-    /** Assumes that a collection calls a lambda with the bean, if its types allow that. */
-    private void passElements(BasicValue function) {
-      if (origins.get(function) instanceof InvokeDynamicInsnNode lambda
-          && lambda.bsmArgs.length > 2
-          && lambda.bsmArgs[2] instanceof Type declared) {
-        List<BasicValue> arguments = new ArrayList<>(captured.getOrDefault(lambda, List.of()));
-        for (Type parameter : declared.getArgumentTypes()) {
-          boolean fits =
-              supertypes.contains(parameter.getInternalName())
-                  || parameter.equals(Type.getType(Object.class));
-          arguments.add(fits ? THIS : BasicValue.REFERENCE_VALUE);
-        }
-        follow(lambda, (Handle) lambda.bsmArgs[1], arguments);
-      }
-    }
-
-    /** Assumes that reflection calls an advised method if its name is a constant of the class. */
-    private void findNamedMethod() {
-      for (MethodNode method : caller.type().methods) {
-        for (AbstractInsnNode instruction : method.instructions) {
-          if (instruction instanceof LdcInsnNode constant) {
-            bySignature.values().stream()
-                .filter(advised -> advised.method().getName().equals(constant.cst))
-                .findAny()
-                .ifPresent(advised -> bypassed = advised);
-          }
-        }
-      }
-    }
-
-    /** Returns whether the result of the target can be the bean. */
-    private boolean follow(
-        AbstractInsnNode instruction, Handle target, List<? extends BasicValue> arguments) {
-      List<Integer> beanAt = new ArrayList<>();
-      Map<Integer, BasicValue> functions = new HashMap<>();
-      for (int i = 0; i < arguments.size(); i++) {
-        if (THIS.equals(arguments.get(i))) {
-          beanAt.add(i);
-        } else if (origins.containsKey(arguments.get(i))) {
-          functions.put(i, arguments.get(i));
-        }
-      }
-      if (beanAt.isEmpty()) {
-        return !returningBean.isEmpty()
-            && resolve(target, beanAt, Map.of()).filter(returningBean::contains).isPresent();
-      }
-      AdvisedMethod callee = bySignature.get(target.getName() + target.getDesc());
-      if (callee != null
+    private void follow(AbstractInsnNode instruction, Handle target, List<Integer> beanAt) {
+      String signature = target.getName() + target.getDesc();
+      boolean isOwn = supertypes.contains(target.getOwner());
+      AdvisedMethod callee = bySignature.get(signature);
+      if (isOwn
+          && callee != null
           && beanAt.contains(0)
-          && target.getTag() != Opcodes.H_INVOKESTATIC
-          && supertypes.contains(target.getOwner())) {
+          && target.getTag() != Opcodes.H_INVOKESTATIC) {
         MethodNode method = caller.method();
-        boolean onBean = !isStatic(method) && caller.beanAt().contains(0);
+        boolean onBean = !isStatic(method) && supertypes.contains(caller.type().name);
         if (!isCovered(
             instruction, callee, onBean ? bySignature.get(method.name + method.desc) : null)) {
           bypassed = callee;
         }
-        return false;
+      } else if (isOwn || target.getOwner().equals(caller.type().name)) {
+        // Lambdas and Kotlin's default arguments get the bean as a parameter.
+        add(target.getOwner(), method -> signature.equals(method.name + method.desc), beanAt);
+      } else if (target.getName().equals("<init>")
+          && target.getOwner().startsWith(caller.type().name + "$")) {
+        // Kotlin generates these classes for references and for inlined lambdas.
+        boolean isReference =
+            load(target.getOwner()).filter(SelfCalls::isKotlinReference).isPresent();
+        add(target.getOwner(), method -> true, isReference ? List.of(0) : List.of());
       }
-      if (target.getName().equals("<init>") && constructedWithBean.add(target.getOwner())) {
-        addClass(target.getOwner());
-      }
-      Optional<Call> call = resolve(target, beanAt, functions);
-      call.ifPresent(calls::add);
-      return call.filter(returningBean::contains).isPresent()
-          || (target.getOwner().equals("java/util/Objects")
-              && target.getName().startsWith("requireNonNull"));
     }
 
-    @Override
-    public void returnOperation(
-        AbstractInsnNode instruction, BasicValue value, BasicValue expected) {
-      if (THIS.equals(value)) {
-        returningBean.add(caller);
-      }
+    private void add(String owner, Predicate<MethodNode> methods, List<Integer> beanAt) {
+      load(owner)
+          .ifPresent(
+              type ->
+                  type.methods.stream()
+                      .filter(methods)
+                      .forEach(it -> callees.add(new Call(type, it, beanAt))));
     }
 
     @Override

@@ -10,7 +10,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jetbrains.kotlin.cli.common.ExitCode;
@@ -29,12 +28,9 @@ class KotlinTest {
       """
       fun outer() = runBlocking { X.go() }
       fun outer() = runBlocking { launch { delay(1); withContext(Dispatchers.IO) { X.go() } } }
-      suspend fun outer() { val me = X; delay(1); me.go() }
       fun outer() = sequence { yield(X.go()) }
       val later by lazy { X.go() }
       fun outer() = object : Runnable { override fun run() { X.go() } }
-      fun outer(): Any { val me = X; return object { fun run() = me.go() } }
-      fun outer(): Any { var me: Bean? = null; me = X; return suspend { me?.go() } }
       fun outer(): () -> Int = X::go
       fun outer(): suspend () -> Unit = X::go
       fun outer() = Runnable(X::go)
@@ -42,20 +38,8 @@ class KotlinTest {
       fun inner(n: Int = X.go()) {}; fun outer() = inner()
       fun outer() { fun local() { X.go() }; local() }
       inner class A { inner class B { fun run() = X.go() } }
-      fun outer() = on(X); companion object { fun on(bean: Bean) = bean.go() }
-      fun outer() = X.extension()
-      fun outer() = runBlocking { X.suspending() }
       fun outer() = inlined { X.go() }
-      fun outer() = Helper(X).bean.go()
-      open fun me() = X; fun outer() = me().go()
       fun outer() = with(X) { go() }
-      fun outer() = X.receiving { go() }
-      fun outer() = X.receiving(Bean::go)
-      suspend fun outer() = X.awaiting { delay(1); go() }
-      fun outer() = listOf(X).map { it.go() }
-      fun outer() = arrayOf(X)[0].go()
-      fun outer() = java.util.Optional.of(X).map(Bean::go)
-      fun outer() = javaClass.getMethod("go").invoke(X)
       """
           .lines()
           .toList();
@@ -70,23 +54,8 @@ class KotlinTest {
         @Locked("/locks/a") open fun withDefault(n: Long = 1) = n
         CALL
       }
+      inline fun inlined(crossinline work: () -> Int) = suspend { work() }
       """;
-
-  /** A source gets only the declarations that it uses, which saves compile time. */
-  private static final Map<String, String> HELPERS =
-      Map.of(
-          "extension",
-          "fun Bean.extension() = go()",
-          "suspending",
-          "suspend fun Bean.suspending() = coroutineScope { delay(1); go() }",
-          "inlined",
-          "inline fun inlined(crossinline work: () -> Int) = suspend { work() }",
-          "receiving",
-          "fun <T> T.receiving(work: T.() -> Int) = work()",
-          "awaiting",
-          "suspend fun <T> T.awaiting(work: suspend T.() -> Int) = work()",
-          "Helper",
-          "class Helper(val bean: Bean)");
 
   @TempDir private static Path directory;
 
@@ -124,14 +93,8 @@ class KotlinTest {
   }
 
   private static void write(String name, String call) throws IOException {
-    String helpers =
-        HELPERS.keySet().stream()
-            .filter(call::contains)
-            .map(HELPERS::get)
-            .collect(Collectors.joining("\n"));
     Files.writeString(
-        directory.resolve(name + ".kt"),
-        SOURCE.replace("NAME", name).replace("CALL", call) + helpers);
+        directory.resolve(name + ".kt"), SOURCE.replace("NAME", name).replace("CALL", call));
   }
 
   @ParameterizedTest

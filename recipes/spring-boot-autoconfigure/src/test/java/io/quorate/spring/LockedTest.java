@@ -264,18 +264,6 @@ class LockedTest {
     }
   }
 
-  static class SelfCallThroughAList {
-    private final List<SelfCallThroughAList> all = new ArrayList<>();
-
-    public void outer() {
-      all.add(this);
-      all.forEach(SelfCallThroughAList::run);
-    }
-
-    @Locked("/locks/a")
-    public void run() {}
-  }
-
   static class FutureWithATimeout {
     @Locked("/locks/a")
     public CompletableFuture<?> run(Runnable work) {
@@ -331,7 +319,6 @@ class LockedTest {
         Arguments.of(ObjectWithoutText.class, "has no toString"),
         Arguments.of(TimeoutWithoutUnit.class, "with a unit"),
         Arguments.of(NegativeHold.class, "from zero"),
-        Arguments.of(SelfCallThroughAList.class, "calls it directly"),
         Arguments.of(FutureWithATimeout.class, "calls orTimeout"),
         Arguments.of(FutureInATimedMono.class, "calls fromFuture"),
         Arguments.of(FutureInAFlux.class, "Return a Mono"),

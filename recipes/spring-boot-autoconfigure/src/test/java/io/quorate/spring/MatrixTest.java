@@ -191,6 +191,9 @@ public class MatrixTest {
     SELF_CALL("class Bean extends Base { ADVICE public void run() WORK void go() { run(); } }"),
     SELF_CALL_IN_LAMBDA(
         "class Bean extends Base { ADVICE public void run() WORK Runnable r = () -> run(); }"),
+    SELF_CALL_ON_A_CAPTURED_COPY(
+        "class Bean extends Base { ADVICE public void run() WORK void go() { Bean me = this;"
+            + " Runnable r = () -> { toString(); me.run(); }; } }"),
     SELF_REFERENCE(
         "class Bean extends Base { ADVICE public void run() WORK Runnable r = this::run; }"),
     SELF_CALL_IN_INNER_CLASS(
