@@ -29,6 +29,11 @@ jobs:
             run: samples/bin/dev recipe-sim --job turns --minutes 30 --from "$((GITHUB_RUN_NUMBER * 1000000))"
           - name: Simulated rollouts
             run: samples/bin/dev recipe-sim --job rollout --minutes 30 --from "$((GITHUB_RUN_NUMBER * 1000000))"
+          # The starter uses private details of these libraries; see docs/recipes/internals/spring.md.
+          - name: The newest Spring Boot, Spring Cloud and Reactor
+            run: .ci/newest spring-boot.version,spring-cloud.version
+          - name: The newest Jasypt
+            run: .ci/newest jasypt.version -Pspring-boot-3
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }

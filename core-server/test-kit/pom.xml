@@ -123,7 +123,7 @@
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- Only @EmbeddedQuorate needs these. -->
+    <!-- Only @EmbeddedQuorate and quorate.connect=embedded need these. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>

@@ -348,8 +348,6 @@
             <ignore>*:spring-boot-starter-web</ignore>
             <ignore>*:spring-boot-starter-validation</ignore>
             <ignore>*:spring-boot-starter-data-jpa</ignore>
-            <!-- It has the superclass of LoadBalancerClientFactory. -->
-            <ignore>*:spring-cloud-context</ignore>
             <!-- MatrixTest compiles code against it. -->
             <ignore>*:rxjava</ignore>
             <!-- JDBC drivers and dialects, which the tests select by URL or by name. -->

@@ -123,12 +123,6 @@
       <artifactId>quorate-zookeeper</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The starters of the gateways bring it. -->
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-properties-migrator</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -141,7 +135,6 @@
             <ignore>*:quorate-spring-boot-autoconfigure</ignore>
             <ignore>*:spring-cloud-openfeign-core</ignore>
             <ignore>*:reactor-netty-http</ignore>
-            <ignore>*:spring-boot-properties-migrator</ignore>
             <!-- A starter has no classes of its own. -->
             <ignore>*:spring-cloud-starter-zookeeper-config</ignore>
             <ignore>*:spring-cloud-starter-zookeeper-discovery</ignore>

@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Compares the configuration import with local files and with Spring Cloud Config Server. It is not a
-  module of the build, because it runs with two versions of Spring Boot:
+  Compares the configuration import with local files and with Spring Cloud Config Server, and tests the
+  starter with other libraries. It is not a module of the build, because it runs with several versions
+  of Spring Boot. The nightly workflow also runs it with the newest libraries.
 
     mvn -DskipTests install
     mvn -f samples/spring-config clean test
@@ -20,6 +21,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-cloud.version>5.1.0</spring-cloud.version>
+    <feign.version>13.6</feign.version>
+    <!-- Version 4.0.4 does not start with Spring Boot 4.2. -->
+    <jasypt.version>3.0.5</jasypt.version>
     <quorate.version>0.1.0-SNAPSHOT</quorate.version>
   </properties>
 
@@ -67,12 +71,49 @@
     <dependency>
       <groupId>com.github.ulisesbocchio</groupId>
       <artifactId>jasypt-spring-boot</artifactId>
-      <!-- Version 4.0.4 does not start with Spring Boot 4.2. -->
-      <version>3.0.5</version>
+      <version>${jasypt.version}</version>
+    </dependency>
+    <!-- The HTTP clients. -->
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-openfeign</artifactId>
+      <version>${spring-cloud.version}</version>
     </dependency>
     <dependency>
-      <groupId>io.projectreactor</groupId>
-      <artifactId>reactor-core</artifactId>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+      <version>${spring-cloud.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webflux</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor.netty</groupId>
+      <artifactId>reactor-netty-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.httpcomponents.core5</groupId>
+      <artifactId>httpcore5-reactive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.jetty</groupId>
+      <artifactId>jetty-reactive-httpclient</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.openfeign</groupId>
+      <artifactId>feign-hc5</artifactId>
+      <version>${feign.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.github.openfeign</groupId>
+      <artifactId>feign-java11</artifactId>
+      <version>${feign.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.github.openfeign</groupId>
+      <artifactId>feign-okhttp</artifactId>
+      <version>${feign.version}</version>
     </dependency>
   </dependencies>
 
@@ -103,6 +144,13 @@
         <spring-boot.version>3.5.16</spring-boot.version>
         <spring-cloud.version>4.3.0</spring-cloud.version>
       </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.eclipse.jetty</groupId>
+          <artifactId>jetty-reactive-httpclient</artifactId>
+          <version>4.0.13</version>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

@@ -153,8 +153,8 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "Processes need a restart to use their configuration. The console names them."
-          runbook: docs/operations/runbook.md#configuration-that-needs-a-restart
+          summary: "Processes are still unhealthy after a rollback, and need a restart. The console names them."
+          runbook: docs/operations/runbook.md#processes-that-need-a-restart
       - alert: QuorateMixedReleases
         expr: count by (namespace, job) (count by (namespace, job, version) (quorate_server_release{job="quorate"})) > 1
         for: 24h

@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The application at the top of {@code docs/spring.md} compiles as it stands there, and works. */
 @QuorateEnsemble(servers = 1)
@@ -36,9 +37,11 @@ class SpringPageTest {
         .toList();
   }
 
-  @Test
-  void firstApplication_doesTheFourJobs(EmbeddedEnsemble ensemble, QuorateClient client)
-      throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void firstApplication_doesTheFourJobs(
+      boolean isEmbedded, EmbeddedEnsemble ensemble, QuorateClient client) throws Exception {
+    Path folder = Files.createDirectory(directory.resolve("central"));
     List<String> sources = blocks("java");
     assertThat(sources).hasSize(2);
     Path first = Files.writeString(directory.resolve("Shop.java"), sources.get(0));
@@ -48,7 +51,10 @@ class SpringPageTest {
     String libraries =
         Stream.of(System.getProperty("surefire.test.class.path").split(File.pathSeparator))
             .filter(entry -> entry.endsWith(".jar"))
-            .filter(entry -> !entry.matches(".*(jdbc|actuator|integration|test|reactor)[^/]*"))
+            .filter(
+                entry ->
+                    !entry.matches(".*(jdbc|actuator|integration|test|junit|reactor)[^/]*")
+                        || (isEmbedded && entry.contains("quorate-test-kit")))
             .collect(Collectors.joining(File.pathSeparator));
     String[] compile = {
       "-parameters", "-cp", libraries, "-d", "" + directory, "" + first, "" + second
@@ -64,13 +70,18 @@ class SpringPageTest {
                 directory + File.pathSeparator + libraries,
                 "shop.Shop",
                 "--server.port=0",
-                "--quorate.connect=" + ensemble.connectString())
+                "--quorate.connect=" + (isEmbedded ? "embedded" : ensemble.connectString()),
+                "--quorate.config.embedded-folder=" + folder)
             .redirectErrorStream(true)
             .redirectOutput(log)
             .start();
     try {
       awaitLine(ensemble, shop, log, "charged 7, limit 100");
-      Quorate.on(client).config("/config/shop/limits.max", Codec.TEXT).set("200");
+      if (isEmbedded) {
+        Files.writeString(folder.resolve("shop.yml"), "limits.max: 200");
+      } else {
+        Quorate.on(client).config("/config/shop/limits.max", Codec.TEXT).set("200");
+      }
       awaitLine(ensemble, shop, log, "charged 7, limit 200");
     } finally {
       shop.destroyForcibly().waitFor();

@@ -6,6 +6,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
@@ -25,37 +26,8 @@ public class Vets {
   public record Cache(int ttl, int megabytes) {}
 
   @ConfigurationProperties("vets")
-  public static class Settings {
-    private String edition;
-    private Cache cache;
-    private int connections;
+  public record Settings(String edition, Cache cache, int connections) {}
 
-    public String getEdition() {
-      return edition;
-    }
-
-    public void setEdition(String edition) {
-      this.edition = edition;
-    }
-
-    public Cache getCache() {
-      return cache;
-    }
-
-    public void setCache(Cache cache) {
-      this.cache = cache;
-    }
-
-    public int getConnections() {
-      return connections;
-    }
-
-    public void setConnections(int connections) {
-      this.connections = connections;
-    }
-  }
-
-  private final Settings settings;
   private final Environment environment;
   private final Set<String> used = ConcurrentHashMap.newKeySet();
   private volatile byte[] cache = {};
@@ -63,8 +35,7 @@ public class Vets {
   /** Only a request notices it, so the harm needs load. */
   private volatile boolean exhausted;
 
-  Vets(Settings settings, Environment environment) {
-    this.settings = settings;
+  Vets(Environment environment) {
     this.environment = environment;
   }
 
@@ -75,18 +46,17 @@ public class Vets {
   /** Also runs after each event, to catch values that come and go between two requests. */
   @EventListener(Object.class)
   synchronized void record() {
-    for (String edition :
-        new String[] {settings.getEdition(), environment.getProperty("vets.edition")}) {
-      if (used.add(edition)) {
-        System.out.println("USES " + edition);
-      }
+    String edition = environment.getProperty("vets.edition");
+    if (used.add(edition)) {
+      System.out.println("USES " + edition);
     }
   }
 
   @GetMapping("/vets")
   ResponseEntity<String> vets() {
-    int bytes = settings.getCache().megabytes() << 20;
-    boolean fails = settings.getConnections() < 1;
+    Settings settings = Binder.get(environment).bind("vets", Settings.class).get();
+    int bytes = settings.cache().megabytes() << 20;
+    boolean fails = settings.connections() < 1;
     record();
     try {
       cache = cache.length == bytes ? cache : new byte[bytes];
@@ -94,7 +64,7 @@ public class Vets {
       Runtime.getRuntime().halt(3); // as with -XX:+ExitOnOutOfMemoryError
     }
     exhausted = fails;
-    return ResponseEntity.status(fails ? 503 : 200).body(settings.getEdition());
+    return ResponseEntity.status(fails ? 503 : 200).body(settings.edition());
   }
 
   @Bean

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
+import io.quorate.spring.internal.SupportedVersions;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -31,6 +32,7 @@ public class AnnotationsAutoConfiguration {
 
   @Bean
   static ClientCloser quorateClientCloser() {
+    SupportedVersions.require();
     return new ClientCloser();
   }
 

@@ -19,6 +19,10 @@ import java.lang.annotation.Target;
  * <p>A call of a paused process may still commit, but only before the next holder's method runs.
  * Otherwise it throws an exception and is rolled back.
  *
+ * <p>A call waits for the transaction of an earlier holder until the timeout of its {@link Locked}
+ * ends, but at least one second. Without a lock, it waits 5 s longer than the {@link #idleTimeout}.
+ * Then it throws {@code WaitTimeoutException}.
+ *
  * <p>If the method also has {@code @Transactional}, its transaction manager, isolation level,
  * timeout and rollback rules apply. Otherwise every exception rolls the transaction back. If the
  * caller has a transaction, the method joins it. SQL errors arrive as {@code DataAccessException}.

@@ -3,11 +3,14 @@ package io.quorate.spring;
 import io.github.resilience4j.retry.Retry;
 import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Retries;
 import io.quorate.recipes.internal.work.GrantScope;
 import io.quorate.recipes.jdbc.FencedTransactions;
+import io.quorate.spring.internal.OptionalBeans;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.List;
@@ -17,9 +20,10 @@ import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.core.env.Environment;
@@ -44,10 +48,14 @@ final class FencedCall implements MethodInterceptor {
   /** Transactions can conflict at the fence, for example if both insert its row. */
   private static final int ATTEMPTS = 3;
 
-  /** The bean that keeps JPA's entities for a whole web request. */
-  static final String OPEN_IN_VIEW = "openEntityManagerInViewInterceptor";
+  /** A call without a lock has no timeout. It outlasts an idle transaction by this time. */
+  private static final Duration LEADER_MARGIN = Duration.ofSeconds(5);
 
-  private final BeanFactory beans;
+  /** The class of the bean that keeps JPA's entities for a whole web request. */
+  static final String OPEN_IN_VIEW =
+      "org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor";
+
+  private final ListableBeanFactory beans;
   private final Class<?> beanType;
   private final Duration idleTimeout;
   private final CurrentGrant current;
@@ -61,7 +69,10 @@ final class FencedCall implements MethodInterceptor {
    * @throws IllegalArgumentException if the work of the method could escape the transaction
    */
   FencedCall(
-      AdvisedMethod advised, BeanFactory beans, Environment environment, CurrentGrant current) {
+      AdvisedMethod advised,
+      ListableBeanFactory beans,
+      Environment environment,
+      CurrentGrant current) {
     this.beans = beans;
     this.beanType = advised.beanType();
     String idle = advised.annotation(Fenced.class).synthesize().idleTimeout();
@@ -102,7 +113,8 @@ final class FencedCall implements MethodInterceptor {
               + " managers with @Transactional(\"name\").",
           e);
     }
-    if (beans.containsBean(OPEN_IN_VIEW) && manager.getClass().getSimpleName().contains("Jpa")) {
+    if (OptionalBeans.exists(beans, OPEN_IN_VIEW)
+        && manager.getClass().getSimpleName().contains("Jpa")) {
       throw new IllegalArgumentException(
           "It could overwrite rows with entities that its web request has loaded before it got the"
               + " lock. Set spring.jpa.open-in-view=false.");
@@ -160,7 +172,7 @@ final class FencedCall implements MethodInterceptor {
     prepare();
     PlatformTransactionManager manager = database.get().manager();
     GrantScope scope = current.scopes().get(current.scopes().size() - 1);
-    TransactionStatus transaction = begin(manager, scope.grant());
+    TransactionStatus transaction = begin(manager, scope.grant(), call);
     Object result;
     try {
       result = call.proceed();
@@ -181,7 +193,8 @@ final class FencedCall implements MethodInterceptor {
     return result;
   }
 
-  private TransactionStatus begin(PlatformTransactionManager manager, Grant grant) {
+  private TransactionStatus begin(
+      PlatformTransactionManager manager, Grant grant, MethodInvocation call) {
     DefaultTransactionDefinition definition = new DefaultTransactionDefinition(attribute);
     if (!CallersTransaction.isActive()) {
       // A listener after a commit must not join the transaction that has just ended.
@@ -193,14 +206,22 @@ final class FencedCall implements MethodInterceptor {
         Retries.immediate(
             ATTEMPTS,
             failure ->
-                isOwn.get() && failure.getCause() instanceof SQLTransactionRollbackException);
+                isOwn.get()
+                    // A lock timeout of the database must not multiply the wait.
+                    && !timeLeft(call).plusSeconds(1).isNegative()
+                    && failure.getCause() instanceof SQLTransactionRollbackException);
     return retry.executeSupplier(
         () -> {
           TransactionStatus transaction = manager.getTransaction(definition);
           isOwn.set(transaction.isNewTransaction());
           try {
-            check(grant);
+            check(grant, timeLeft(call));
             return transaction;
+          } catch (SQLTimeoutException e) {
+            rollBack(manager, transaction, e);
+            WaitTimeoutException timeout = new WaitTimeoutException(String.valueOf(e.getMessage()));
+            timeout.addSuppressed(e);
+            throw timeout;
           } catch (SQLException e) {
             rollBack(manager, transaction, e);
             throw translate(e);
@@ -211,11 +232,21 @@ final class FencedCall implements MethodInterceptor {
         });
   }
 
-  private void check(Grant grant) throws SQLException {
+  /** Returns how long a call may wait for the transaction of an earlier holder. */
+  private Duration timeLeft(MethodInvocation call) {
+    Duration left =
+        ((ProxyMethodInvocation) call).getUserAttribute(LockSource.DEADLINE) instanceof Long end
+            ? Duration.ofNanos(end - System.nanoTime())
+            : idleTimeout.plus(LEADER_MARGIN);
+    int seconds = attribute.getTimeout();
+    return seconds > 0 && seconds <= left.toSeconds() ? Duration.ofSeconds(seconds) : left;
+  }
+
+  private void check(Grant grant, Duration timeout) throws SQLException {
     DataSource source = database.get().source();
     Connection connection = DataSourceUtils.getConnection(source);
     try {
-      database.get().fence().check(connection, grant);
+      database.get().fence().check(connection, grant, timeout);
     } finally {
       DataSourceUtils.releaseConnection(connection, source);
     }

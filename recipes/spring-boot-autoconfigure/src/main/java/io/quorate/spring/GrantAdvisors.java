@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import io.quorate.Quorate;
 import io.quorate.recipes.internal.work.GrantScope;
+import io.quorate.spring.internal.OptionalBeans;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,6 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
@@ -174,7 +174,7 @@ final class GrantAdvisors {
 
   /** Creates the beans that the calls need, so that a fault shows at the start. */
   void prepare() {
-    if (beans.containsBean(FencedCall.OPEN_IN_VIEW)
+    if (OptionalBeans.exists(beans, FencedCall.OPEN_IN_VIEW)
         && advisors.keySet().stream().anyMatch(method -> method.has(Locked.class))) {
       LOG.warn(
           "A @Locked method can see entities that its web request has loaded before it got the"

@@ -13,12 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.boot.convert.DurationStyle;
-import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.core.env.Environment;
 
 /** The lock of one {@link Locked} method. */
 final class LockSource implements GrantSource {
+  /** The attribute of a call that has the {@link System#nanoTime} at which its timeout ends. */
+  static final String DEADLINE = LockSource.class.getName() + ".deadline";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final Supplier<Quorate> quorate;
@@ -73,6 +76,8 @@ final class LockSource implements GrantSource {
   @Override
   public Request request(MethodInvocation call) {
     String at = path.of(call);
+    long endNanos = System.nanoTime() + timeout.toNanos();
+    ((ProxyMethodInvocation) call).setUserAttribute(DEADLINE, endNanos);
     return new Request() {
       @Override
       public @Nullable GrantScope acquire(List<GrantScope> enclosing) throws InterruptedException {

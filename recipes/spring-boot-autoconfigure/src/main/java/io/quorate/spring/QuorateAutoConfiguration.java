@@ -11,6 +11,7 @@ import io.quorate.spring.internal.Actuator;
 import io.quorate.spring.internal.ProblemSource;
 import io.quorate.spring.internal.SecretMask;
 import io.quorate.spring.internal.SecretsPostProcessor;
+import io.quorate.spring.internal.SupportedVersions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,9 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(QuorateProperties.class)
 public class QuorateAutoConfiguration {
   /** Called by Spring Boot. */
-  public QuorateAutoConfiguration() {}
+  public QuorateAutoConfiguration() {
+    SupportedVersions.require();
+  }
 
   @Bean
   @ConditionalOnMissingBean

@@ -17,7 +17,8 @@ import org.springframework.util.StringUtils;
  * @param enabled Whether the application uses Quorate. Without it, LeaderOnly methods never run,
  *     and a Locked method prevents the start.
  * @param connect Servers as host:port, in a list or separated by commas. The default port is 2181.
- *     A path after the last server, as in host:2181/app, is a namespace.
+ *     A path after the last server, as in host:2181/staging, selects an environment. The value
+ *     embedded starts a server for development inside the application, and needs the test kit.
  * @param namespace Path that contains all znodes of the application. The client creates it.
  * @param sessionTimeout Time without contact to the servers after which the application loses its
  *     locks, its leadership and its registration.
@@ -35,6 +36,7 @@ import org.springframework.util.StringUtils;
  * @param localCopy Directory for a copy of the last valid configuration and of the instances of
  *     other services. The application starts with this copy if no server answers.
  * @param secretKeys Files with the private keys that decrypt configuration values.
+ * @param config Settings of the configuration import.
  * @param registration Settings for the registration of this instance.
  * @param discovery Settings for finding other services.
  */
@@ -54,6 +56,7 @@ public record QuorateProperties(
     @DefaultValue Leader leader,
     @Nullable String localCopy,
     @DefaultValue List<String> secretKeys,
+    @DefaultValue Config config,
     @DefaultValue Registration registration,
     @DefaultValue Discovery discovery) {
 
@@ -71,6 +74,25 @@ public record QuorateProperties(
    * @param handOver Time that running methods get at shutdown before they are interrupted.
    */
   public record Leader(@Nullable String path, @DefaultValue("10s") Duration handOver) {}
+
+  /**
+   * Settings of the configuration import. A central document cannot set them.
+   *
+   * @param refresh Whether each change triggers the refresh of Spring Cloud, if the application has
+   *     it.
+   * @param allowedImports Locations outside Quorate that a central document may import, each
+   *     exactly as the document names it.
+   * @param checkPostProcessors Classes of the environment post-processors that the check of a
+   *     proposed value runs. Each needs a constructor without parameters, and must have no side
+   *     effects.
+   * @param embeddedFolder Folder whose files are the central configuration if the server is
+   *     embedded.
+   */
+  public record Config(
+      @DefaultValue("true") boolean refresh,
+      @DefaultValue List<String> allowedImports,
+      @DefaultValue List<Class<?>> checkPostProcessors,
+      @Nullable String embeddedFolder) {}
 
   /**
    * Settings of the registration.
@@ -134,8 +156,15 @@ public record QuorateProperties(
    *     there is a token file or a password
    */
   public QuorateClientBuilder clientBuilder(@Nullable String application) {
+    String servers = String.join(",", connect);
+    // The test kit replaces this value with the address of its server.
+    if (servers.matches("embedded(/.*)?")) {
+      throw new IllegalArgumentException(
+          "quorate.connect=embedded needs io.quorate:quorate-test-kit on the class path. Add it"
+              + " for development, or name your servers.");
+    }
     QuorateClientBuilder builder =
-        QuorateClient.builder(String.join(",", connect))
+        QuorateClient.builder(servers)
             .namespace(namespace)
             .sessionTimeout(sessionTimeout)
             .requestTimeout(requestTimeout);

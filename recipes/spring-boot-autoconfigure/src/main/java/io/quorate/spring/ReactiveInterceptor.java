@@ -7,7 +7,6 @@ import io.quorate.recipes.internal.work.GrantScope;
 import io.quorate.recipes.leader.Term;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -17,7 +16,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.ReactiveAdapter;
-import reactor.core.Scannable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -32,18 +30,6 @@ final class ReactiveInterceptor implements MethodInterceptor {
 
   /** The key of the current observation in Reactor's context. */
   private static final String OBSERVATION = "micrometer.observation";
-
-  /** Reactor's names for steps that only wait or observe. An unknown name errs on the safe side. */
-  private static final Set<String> IDLE_STEPS =
-      Set.of(
-          "source(MonoNever)",
-          "source(FluxNever)",
-          "source(MonoDelay)",
-          "source(FluxInterval)",
-          "map",
-          "peek",
-          "peekTerminal",
-          "doFinally");
 
   private final GrantSource source;
   private final CurrentGrant current;
@@ -124,17 +110,10 @@ final class ReactiveInterceptor implements MethodInterceptor {
     try (Subscription interruptible = scope.interruptible(current.scopes())) {
       scope.requireHeld();
       Publisher<Object> work = adapter.toPublisher(current.proceed(call.invocableClone(), scopes));
-      return onlyWaits(work) ? work : untilItsEnd(work, scope);
+      return ReactorSteps.onlyWait(work) ? work : untilItsEnd(work, scope);
     } catch (Throwable e) {
       return Mono.error(e);
     }
-  }
-
-  /** Returns whether a pipeline has no step that can start work outside Reactor. */
-  private static boolean onlyWaits(Publisher<?> work) {
-    List<String> steps = Scannable.from(work).steps().toList();
-    // Reactor leaves out a source that it cannot inspect.
-    return IDLE_STEPS.containsAll(steps) && steps.stream().anyMatch(it -> it.startsWith("source("));
   }
 
   /** Keeps the scope while the work runs, also after the caller has cancelled. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.spring.internal.SecretMask;
 import io.quorate.spring.internal.SecretsPostProcessor;
+import io.quorate.spring.internal.ValueResolver;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -40,7 +41,7 @@ public class SecretsAutoConfiguration {
       if (registry instanceof DefaultListableBeanFactory beans
           && beans.getAutowireCandidateResolver().getClass()
               == ContextAnnotationAutowireCandidateResolver.class) {
-        beans.setAutowireCandidateResolver(new SecretInjection(beans, environment));
+        beans.setAutowireCandidateResolver(new ValueResolver(beans, environment));
       }
     };
   }

@@ -9,6 +9,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.jdbc.TestDatabase;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
@@ -21,6 +22,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -254,6 +257,43 @@ abstract class FencedContract {
                     }))
         .isInstanceOf(GrantLostException.class);
     assertThat(rows()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Jdbc.class, Jpa.class})
+  void callAfterABrokenLock_ends_althoughTheHolderHangs(Class<?> access, QuorateClient other)
+      throws Exception {
+    Billing hanging = start(Jdbc.class).getBean(Billing.class);
+    Billing next = start(access).getBean(Billing.class);
+    next.charge("first", () -> null);
+    CompletableFuture<Boolean> inside = new CompletableFuture<>();
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    FutureTask<Throwable> holder =
+        new FutureTask<>(
+            () ->
+                catchThrowable(
+                    () -> hanging.charge("7", () -> inside.complete(true) && end.join())));
+    new Thread(holder).start();
+    try {
+      inside.join();
+      for (String request : other.children("/locks/7").names()) {
+        other.delete("/locks/7/" + request);
+      }
+
+      Throwable failure = catchThrowable(() -> next.charge("7", () -> null));
+
+      assertThat(failure).hasStackTraceContaining("fence of /locks/7");
+      if (kind() == TestDatabase.POSTGRESQL) {
+        String blocker = "SELECT pid FROM pg_stat_activity WHERE state = 'idle in transaction'";
+        assertThat(failure)
+            .isInstanceOf(WaitTimeoutException.class)
+            .hasMessageContaining("session " + outside.queryForObject(blocker, Long.class));
+      }
+    } finally {
+      end.complete(true);
+    }
+    assertThat(holder.get()).isInstanceOf(GrantLostException.class);
+    next.charge("7", () -> null);
   }
 
   /** Redisson #2183. */

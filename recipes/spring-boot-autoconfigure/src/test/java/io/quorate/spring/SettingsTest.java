@@ -125,6 +125,12 @@ class SettingsTest {
   }
 
   @Test
+  void embeddedServer_withoutTheTestKit_failsTheStart() {
+    assertThatThrownBy(() -> start(Object::new, "quorate.connect=embedded").close())
+        .hasStackTraceContaining("needs io.quorate:quorate-test-kit");
+  }
+
+  @Test
   void unknownProperty_failsTheStart() {
     assertThatThrownBy(() -> start(Object::new, "quorate.conect=127.0.0.1:1"))
         .hasStackTraceContaining("quorate.conect");

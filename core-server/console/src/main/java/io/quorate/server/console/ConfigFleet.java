@@ -110,8 +110,9 @@ record ConfigFleet(ReadableTree tree) {
     return switch (state) {
       case REJECTED -> 0;
       case NEEDS_RESTART -> 1;
-      case PENDING -> 2;
-      case APPLIED -> 3;
+      case UNPROVEN -> 2;
+      case PENDING -> 3;
+      case APPLIED -> 4;
     };
   }
 
@@ -215,7 +216,7 @@ record ConfigFleet(ReadableTree tree) {
         reason,
         it.release(),
         it.processes(),
-        it.restartKeys(),
+        it.unprovenKeys(),
         it.unvalidatedKeys(),
         it.unknownKeys(),
         Stream.concat(it.lines().stream(), Stream.of(reason)).toList());

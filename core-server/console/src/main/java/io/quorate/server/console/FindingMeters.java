@@ -64,7 +64,7 @@ final class FindingMeters {
         () -> rejecting);
     meters.gauge(
         "quorate.server.config.needing.restart",
-        "Processes that need a restart to use their configuration.",
+        "Processes that are still unhealthy after a rollback.",
         () -> needingRestart);
   }
 

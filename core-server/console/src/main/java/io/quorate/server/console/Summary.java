@@ -222,8 +222,7 @@ final class Summary {
             + processes
             + (processes == 1 ? " process" : " processes");
     ReaderStatus first = readers.get(0);
-    String next =
-        first.name() + ": " + (rejects ? first.reason() : String.join(", ", first.restartKeys()));
+    String next = first.name() + ": " + first.reason();
     add(new Finding(RecipeKind.CONFIG, path, rejects, text, next, 0, "processes"));
   }
 

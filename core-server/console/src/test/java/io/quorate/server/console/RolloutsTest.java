@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -91,7 +92,7 @@ class RolloutsTest extends ConsoleFixture {
     startFleet();
     Quorate twice = connect("twice");
     fleet.addAll(List.of(reader(twice), reader(twice)));
-    Verdict restart = Verdict.ACCEPTED.needsRestart(List.of("port"));
+    Verdict restart = Verdict.ACCEPTED.unproven(List.of("port"));
     clients.add(
         0,
         new ConfigReader(
@@ -115,9 +116,10 @@ class RolloutsTest extends ConsoleFixture {
     assertThat(outcome(proposal("ten", Map.of("force", true)))).isEqualTo("FAILED");
 
     assertThat(each(view("releases?"), "/isForced")).containsExactly("true", "false");
-    Await.until("the meters", () -> gauge("rejecting") == 4 && gauge("needing.restart") == 1);
+    Await.until("the meters", () -> gauge("rejecting") == 4);
+    await("processes?", "/counts/UNPROVEN", "1");
     assertThat(each(get("summary").path("findings"), "/text"))
-        .containsExactly("is rejected by 4 processes", "needs a restart of 1 process");
+        .containsExactly("is rejected by 4 processes");
     JsonNode row = view("processes?q=twice").at("/readers/0");
     assertThat(row.path("reason").asText()).contains("not a number");
     assertThat(row.path("release").asInt()).isEqualTo(1);
@@ -125,6 +127,25 @@ class RolloutsTest extends ConsoleFixture {
         .isEqualTo("0x" + Long.toHexString(twice.client().sessionId()));
     twice.close();
     await("processes?", "/counts/REJECTED", "3");
+  }
+
+  @Test
+  void processThatStaysUnhealthyAfterARollback_showsInFindingAndMeter()
+      throws InterruptedException {
+    start(1);
+    Releases releases = connect("deploy").releases(ROOT);
+    releases.draft().put("pool", bytes("10")).publish();
+    AtomicBoolean broken = new AtomicBoolean();
+    Config<String> config = connect("app").config(PATH, Codec.TEXT);
+    config.onChange(now -> broken.compareAndSet(false, now.equals("0")));
+    config.health(() -> !broken.get()).start();
+    await("processes?", "/counts/APPLIED", "1");
+
+    releases.draft().put("pool", bytes("0")).rollout().stages(APPROVED).start().await();
+
+    Await.until("the meter", () -> gauge("needing.restart") == 1);
+    assertThat(each(get("summary").path("findings"), "/text"))
+        .contains("needs a restart of 1 process");
   }
 
   /**

@@ -26,7 +26,9 @@ import java.util.stream.IntStream;
 
 /** One attack on the HTTP API of one server. The operations come from its description. */
 final class HttpAttacks {
-  private static final String TARGET = ROOT + "/t";
+  /** A release turns its history on for good, so the other attacks use another path. */
+  private static final String TARGET = ROOT + "/h";
+
   private static final String LONG = "n".repeat(60_000);
   private static final int BODY_BYTES = 3 << 20;
   private static final int LONG_WAIT = 600_000;
@@ -215,7 +217,8 @@ final class HttpAttacks {
     create(TARGET, null);
     long bytes = value.length() + 4L * name.apply(0).length();
     for (int i = 0; i < arena.budgetBytes / 2 / bytes; i++) {
-      String path = TARGET + "/" + name.apply(i);
+      // A history would refuse long paths.
+      String path = ROOT + "/" + name.apply(i);
       var unused = crowd.ask(call("createZnode", "path", path, "value", value)).text("path");
     }
     eachOperation(size(20, 2), "POST");
@@ -248,7 +251,7 @@ final class HttpAttacks {
     String caller =
         "{\"name\":\"n\",\"zxid\":0,\"busy\":[%s1],\"delayMillis\":0}".formatted(numbers);
     String reader =
-        "{\"name\":\"n\",\"application\":\"a\",\"labels\":{},\"keys\":[%s\"\"],\"deep\":true,\"release\":0,\"rollout\":\"\",\"answers\":[]}"
+        "{\"name\":\"n\",\"application\":\"a\",\"labels\":{},\"keys\":[%s\"\"],\"deep\":true,\"release\":0,\"rollout\":\"\",\"unrecovered\":[],\"answers\":[]}"
             .formatted("\"ab\",".repeat(padding / 5));
     fillStore(
         i ->
@@ -263,7 +266,7 @@ final class HttpAttacks {
     String text = "a".repeat(padding);
     String progress =
         ("{'id':'%%d','message':'%s','paths':[],'stages':[],'stage':0,'phase':'ASKING',"
-                + "'outcome':'RUNNING','reason':'','release':0,'processes':[],'restartKeys':[],"
+                + "'outcome':'RUNNING','reason':'','release':0,'processes':[],'unprovenKeys':[],"
                 + "'unvalidatedKeys':[],'unknownKeys':[],'lines':[]}")
             .formatted(text)
             .replace('\'', '"');

@@ -57,14 +57,10 @@ record EnsembleCustomizer(EmbeddedQuorate wanted) implements ContextCustomizer {
   EmbeddedEnsemble start(ConfigurableEnvironment environment, Environment complete) {
     EmbeddedEnsemble ensemble =
         EmbeddedEnsemble.builder().servers(wanted.servers()).tls(wanted.tls()).start();
-    Map<String, Object> settings = new HashMap<>();
+    String tls = wanted.tls() ? ensemble.certificate("CN=test").toString() : "";
+    Map<String, Object> settings =
+        new HashMap<>(DevelopmentServer.settingsFor(ensemble.connectString(), tls));
     settings.put(NAME, ensemble);
-    settings.put("quorate.connect", ensemble.connectString());
-    settings.put("quorate.tls", wanted.tls() ? ensemble.certificate("CN=test").toString() : "");
-    settings.put("quorate.token-file", "");
-    settings.put("quorate.credentials.password", "");
-    settings.put("quorate.local-copy", "");
-    settings.put("quorate.registration.drain-time", "0s");
     environment.getPropertySources().addFirst(new MapPropertySource(NAME, settings));
 
     String namespace = complete.getProperty("quorate.namespace", ZnodePath.ROOT);

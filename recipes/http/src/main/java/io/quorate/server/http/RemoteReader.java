@@ -141,7 +141,7 @@ final class RemoteReader implements ConfigReader.Application {
   private static Verdict unlessRejected(Parameters in, Verdict verdict) {
     return in.has("problem")
         ? Verdict.rejected(in.text("problem"))
-        : verdict.needsRestart(in.list("restartKeys"));
+        : verdict.unproven(in.list("unprovenKeys"));
   }
 
   @Override

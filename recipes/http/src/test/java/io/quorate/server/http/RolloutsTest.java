@@ -244,8 +244,8 @@ class RolloutsTest extends HttpFixture {
     assertThat(reader.answer("task", replaced, "problem", "late").text("counted"))
         .isEqualTo("false");
     reader.answer("task", check);
-    reader.until("check 3").answer("effect", "restart", "restartKeys", List.of("pool"));
-    assertThat(asked.join().ok().at("/rollout/restartKeys/0").asText()).isEqualTo("pool");
+    reader.until("check 3").answer("effect", "restart", "unprovenKeys", List.of("pool"));
+    assertThat(asked.join().ok().at("/rollout/unprovenKeys/0").asText()).isEqualTo("pool");
     assertThat(asked.join().ok().at("/rollout/unvalidatedKeys/0").asText()).isEqualTo(PATH);
     assertThat(stored()).isEqualTo("5");
   }

@@ -13,8 +13,8 @@ import java.util.Map;
  * @param labels the labels of its process
  * @param release the number of the newest change that it has applied; 0 if there is none
  * @param state the result of the newest stored values
- * @param reason why it rejects them; otherwise empty
- * @param restartKeys the keys that take effect only after a restart
+ * @param reason why it rejects them or needs a restart; otherwise empty
+ * @param unprovenKeys the keys that have changed since its start, and whose use it cannot show
  * @param rollout the id of the rollout whose candidate it uses, or empty
  */
 public record ReaderStatus(
@@ -26,7 +26,7 @@ public record ReaderStatus(
     long release,
     State state,
     String reason,
-    List<String> restartKeys,
+    List<String> unprovenKeys,
     String rollout) {
   /** The states of a reader. */
   public enum State {
@@ -34,7 +34,9 @@ public record ReaderStatus(
     PENDING,
     /** It uses the values. */
     APPLIED,
-    /** It has accepted the values, but some keys need a restart. */
+    /** It has accepted the values, but cannot show that it uses all changed keys. */
+    UNPROVEN,
+    /** A rollout has made it unhealthy, and the rollback has not repaired that. */
     NEEDS_RESTART,
     /** It has rejected the values. */
     REJECTED

@@ -335,7 +335,7 @@ final class RolloutMachine {
   }
 
   private boolean isWorthObserving() {
-    return hasCheck || chosen().stream().anyMatch(it -> it.canTry() || !it.needsRestart());
+    return hasCheck || chosen().stream().anyMatch(it -> it.canTry() || !it.hasUnprovenKeys());
   }
 
   private void finish() {
@@ -440,8 +440,12 @@ final class RolloutMachine {
   }
 
   private String passed() {
-    return "Stage %d: %s ran it for %s without a fault."
-        .formatted(stage, RolloutTexts.namesOf(chosen()), time(stages.observation()));
+    String text =
+        chosen().stream().anyMatch(ReaderProcess::hasUnprovenKeys)
+            ? "Stage %d: %s had it for %s, and showed no fault."
+            : "Stage %d: %s ran it for %s without a fault.";
+    return text.formatted(stage, RolloutTexts.namesOf(chosen()), time(stages.observation()))
+        + RolloutTexts.unproven(chosen());
   }
 
   void note(String line) {
@@ -501,7 +505,7 @@ final class RolloutMachine {
                         stateOf(it),
                         it.rejection().or(it::failure).orElse("")))
             .toList(),
-        keys.needingRestart(),
+        keys.unproven(),
         Stream.concat(keys.unvalidated().stream(), unread.stream()).toList(),
         refusedKeys,
         List.copyOf(lines));
@@ -518,8 +522,8 @@ final class RolloutMachine {
       return State.UNAFFECTED;
     } else if (isChosen(it) && !isStored) {
       return State.CHOSEN;
-    } else if (it.needsRestart()) {
-      return State.NEEDS_RESTART;
+    } else if (it.hasUnprovenKeys()) {
+      return State.UNPROVEN;
     }
     return isStored && it.hasAnswered(storedRound) ? State.APPLIED : State.ACCEPTED;
   }

@@ -15,7 +15,7 @@ import java.util.List;
  * @param reason why it did not succeed; otherwise empty
  * @param release the number of the stored release, also if it was undone; 0 if there is none
  * @param processes one mark for each process that reads a changed value
- * @param restartKeys the keys that take effect only after a restart
+ * @param unprovenKeys the keys whose use a process cannot show. They may need a restart
  * @param unvalidatedKeys the keys that no process has validated
  * @param unknownKeys the new keys and values that caused a refusal. Empty unless {@link
  *     Rollout#allowUnknownKeys} would accept them
@@ -32,7 +32,7 @@ public record RolloutStatus(
     String reason,
     long release,
     List<Mark> processes,
-    List<String> restartKeys,
+    List<String> unprovenKeys,
     List<String> unvalidatedKeys,
     List<String> unknownKeys,
     List<String> lines) {
@@ -89,8 +89,8 @@ public record RolloutStatus(
     UNAFFECTED,
     /** It has accepted the values, and does not use them yet. */
     ACCEPTED,
-    /** It has accepted the values, but some keys need a restart. */
-    NEEDS_RESTART,
+    /** It has accepted the values, but cannot show that it uses all changed keys. */
+    UNPROVEN,
     /** A stage has chosen it. */
     CHOSEN,
     /** It uses the stored release. */

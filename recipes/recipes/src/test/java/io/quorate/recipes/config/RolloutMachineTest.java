@@ -366,8 +366,8 @@ class RolloutMachineTest {
   }
 
   @Test
-  void keyThatNeedsARestart_isNotProven() {
-    Verdict restart = Verdict.UNTESTABLE.needsRestart(List.of("port"));
+  void unprovenKey_isNamed_andNotCalledApplied() {
+    Verdict restart = Verdict.UNTESTABLE.unproven(List.of("port"));
     start(Mode.STAGED, Stages.parse("1"), 1);
     allAnswer(restart);
     allAnswer(restart);
@@ -375,8 +375,8 @@ class RolloutMachineTest {
     allAnswer(restart);
 
     assertThat(status().lines())
-        .contains("Not proven: a restart is needed for port.")
-        .endsWith("Applied by 0 of 1 process. Restart vets-1 for port.");
+        .contains("Accepted by 1 of 1 process. Unproven: vets-1 may need a restart to use port.")
+        .endsWith("Applied by 0 of 1 process. Unproven: vets-1 may need a restart to use port.");
   }
 
   @Test

@@ -38,12 +38,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollouts with real servers and readers. */
 @Tag("slow")
@@ -194,6 +197,25 @@ class RolloutTest extends EnsembleFixture {
 
     assertThat(a.heard).containsExactly(1, 0, 1, 13, 1, 2);
     assertThat(b.heard).containsExactly(1, 2);
+  }
+
+  /** The stage "100%" stores the value, and a second release undoes it. */
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "100%"})
+  void processThatStaysUnhealthyAfterARollback_needsARestart(String stages) {
+    AtomicBoolean broken = new AtomicBoolean();
+    Config<String> config = Quorate.on(client("a")).config(path + "/pool", Codec.TEXT);
+    config.onChange(now -> broken.compareAndSet(false, now.equals("0")));
+    config.health(() -> !broken.get()).start();
+    awaitReport("a", 1);
+
+    end(pool("0").stages(Stages.parse(stages).observe(Duration.ZERO)), Outcome.ROLLED_BACK);
+
+    await("the need", () -> releases.readers().get(0).state() == ReaderStatus.State.NEEDS_RESTART);
+    assertThat(get(releases.readersAsync()).get(0).reason()).contains("since a rollback");
+    assertThat(config.get()).isEqualTo("1");
+    broken.set(false);
+    await("the recovery", () -> releases.readers().get(0).state() == ReaderStatus.State.APPLIED);
   }
 
   /**
@@ -556,6 +578,7 @@ class RolloutTest extends EnsembleFixture {
             9,
             no,
             "",
+            List.of(),
             List.of(new ReaderReport.Answer("guess", 0, 9, no, "", false, true)));
     client("stranger")
         .create(

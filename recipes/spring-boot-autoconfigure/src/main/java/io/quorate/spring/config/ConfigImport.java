@@ -17,7 +17,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,18 +39,21 @@ import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /** The imports of one application, and the snapshot that is in effect. */
-final class ConfigImport implements Lookup.Provider {
+final class ConfigImport {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigImport.class);
 
   /** How long optional imports wait for the servers. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(5);
 
+  final AskedKeys asked = new AskedKeys();
+  private final ImportRules rules = new ImportRules();
   private final Loading loading;
   private volatile Loading.@Nullable Result accepted;
 
@@ -55,6 +61,7 @@ final class ConfigImport implements Lookup.Provider {
   private boolean isEnabled;
   private String application = "";
   private String copyName = "";
+  private List<Class<?>> checkPostProcessors = List.of();
   String namespace = "";
 
   /** The warning that no server has answered. Logging is not ready during the import. */
@@ -78,17 +85,7 @@ final class ConfigImport implements Lookup.Provider {
     @Override
     public void onApplicationEvent(SpringApplicationEvent event) {
       if (event instanceof ApplicationEnvironmentPreparedEvent start) {
-        MutablePropertySources sources = start.getEnvironment().getPropertySources();
-        // Each refresh of Spring Cloud creates a bootstrap context, which would read unchecked
-        // values. The application repeats the imports of that context.
-        boolean isBootstrap = sources.contains("bootstrap");
-        sources.addFirst(
-            Lookup.source(
-                binder ->
-                    isBootstrap
-                        ? new Lookup(Snapshot.EMPTY, "", "")
-                        : Objects.requireNonNull(imported).get(binder)));
-        imported = new ConfigImport(new Loading(start));
+        imported = new ConfigImport(start);
       } else if (event instanceof ApplicationContextInitializedEvent initialized
           && imported != null) {
         imported.register(initialized.getApplicationContext());
@@ -96,17 +93,22 @@ final class ConfigImport implements Lookup.Provider {
     }
   }
 
-  private ConfigImport(Loading loading) {
-    this.loading = loading;
+  private ConfigImport(ApplicationEnvironmentPreparedEvent start) {
+    MutablePropertySources sources = start.getEnvironment().getPropertySources();
+    // Each refresh of Spring Cloud creates a bootstrap context, which would read unchecked values.
+    // The application repeats the imports of that context.
+    Function<Binder, Lookup> lookup =
+        sources.contains("bootstrap") ? binder -> new Lookup(Snapshot.EMPTY, "", "") : this::lookup;
+    sources.addFirst(new ImportSource(new ImportSource.Run(lookup, rules, false), asked));
+    this.loading = new Loading(start, rules);
   }
 
   static boolean isUsed(ConfigurableEnvironment environment) {
-    return environment.getPropertySources().contains(Lookup.NAME);
+    return environment.getPropertySources().contains(ImportSource.NAME);
   }
 
   /** The first import reads the values of all imports, so that they are of one zxid. */
-  @Override
-  public Lookup get(Binder loaded) {
+  private Lookup lookup(Binder loaded) {
     if (accepted == null) {
       accepted = readAtStart(loaded);
     }
@@ -126,9 +128,15 @@ final class ConfigImport implements Lookup.Provider {
     return CopyDirectory.of(client).map(directory -> directory.file(copyName));
   }
 
-  /** Lets Spring Boot load a snapshot, without any effect on the application. */
+  /** Lets Spring Boot load values that this process is going to use. */
   Loading.Result load(Snapshot snapshot) {
     return loading.run(new Lookup(snapshot, application, hint()));
+  }
+
+  /** Lets Spring Boot load values without any effect. */
+  Loading.Result check(Snapshot snapshot) {
+    return loading.check(
+        new Lookup(snapshot, application, hint()), accepted(), checkPostProcessors);
   }
 
   /** A document can name further imports and profiles, which need a larger snapshot. */
@@ -160,6 +168,12 @@ final class ConfigImport implements Lookup.Provider {
         local.failure() == null
             || local.added().stream().anyMatch(OriginTrackedMapPropertySource.class::isInstance);
     Binder binder = hasFiles ? Binder.get(local.environment()) : loaded;
+    // The test kit starts its server now, if these settings ask for one.
+    binder
+        .bind(
+            "embedded-quorate-start",
+            Bindable.<Consumer<Binder>>of(ResolvableType.forClass(Consumer.class)))
+        .ifBound(kit -> kit.accept(binder));
     QuorateProperties properties =
         binder.bindOrCreate(
             "quorate",
@@ -170,6 +184,8 @@ final class ConfigImport implements Lookup.Provider {
     if (!isEnabled) {
       return local;
     }
+    rules.enforce(properties.config().allowedImports());
+    checkPostProcessors = properties.config().checkPostProcessors();
     application = binder.bind("spring.application.name", String.class).orElse("");
     copyName = "import of " + application + " " + local.lookup().asked;
     QuorateClientBuilder builder = properties.clientBuilder(application);
@@ -222,7 +238,7 @@ final class ConfigImport implements Lookup.Provider {
   private void register(ConfigurableApplicationContext context) {
     ConfigurableEnvironment environment = context.getEnvironment();
     if (!isEnabled) {
-      environment.getPropertySources().remove(Lookup.NAME);
+      environment.getPropertySources().remove(ImportSource.NAME);
       return;
     }
     // Usually the same failure has already ended the start.
@@ -230,17 +246,19 @@ final class ConfigImport implements Lookup.Provider {
     if (failure != null) {
       throw failure;
     }
+
+    watchPlaceholders(environment);
     context.getBeanFactory().registerSingleton("quorateImport", this);
     // Spring Cloud's own refresh then gets the accepted values, and never rejected ones.
     String key = "spring.cloud.refresh.additional-property-sources-to-retain";
     List<String> retained =
         new ArrayList<>(
             Binder.get(environment).bind(key, Bindable.listOf(String.class)).orElse(List.of()));
-    retained.add(Lookup.NAME);
+    retained.add(ImportSource.NAME);
     environment
         .getPropertySources()
         .addBefore(
-            Lookup.NAME,
+            ImportSource.NAME,
             new MapPropertySource("quorate-refresh", Map.of(key, String.join(",", retained))));
     if (outage != null) {
       LOG.warn("{}", outage);
@@ -249,13 +267,30 @@ final class ConfigImport implements Lookup.Provider {
     warnOfOverrides(environment, any -> true);
   }
 
+  /**
+   * Finds the central keys without which the beans cannot start. It leaves out a key that another
+   * property refers to, because a release can remove that reference too.
+   */
+  private void watchPlaceholders(ConfigurableEnvironment environment) {
+    Set<ConfigurationPropertyName> keys = new HashSet<>();
+    centralKeys().forEach(key -> keys.add(TrialEnvironment.nameOf(key)));
+    Sources.of(environment).stream()
+        .flatMap(Sources::references)
+        .forEach(key -> keys.remove(TrialEnvironment.nameOf(key)));
+    asked.watch(key -> keys.contains(TrialEnvironment.nameOf(key)));
+  }
+
+  private Stream<String> centralKeys() {
+    return accepted().added().stream()
+        .filter(ZnodeResource::isCentral)
+        .flatMap(it -> Loading.keysOf(it).stream());
+  }
+
   /** Warns of the central properties among these keys that have no effect. */
   void warnOfOverrides(ConfigurableEnvironment environment, Predicate<String> keys) {
     List<PropertySource<?>> added = accepted().added();
     List<String> central =
-        added.stream()
-            .filter(ZnodeResource::isCentral)
-            .flatMap(it -> Loading.keysOf(it).stream())
+        centralKeys()
             .filter(keys)
             .filter(key -> !key.startsWith("spring.config."))
             .distinct()
@@ -264,6 +299,8 @@ final class ConfigImport implements Lookup.Provider {
       ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
       for (ConfigurationPropertySource each : ConfigurationPropertySources.get(environment)) {
         if (each.getUnderlyingSource() instanceof PropertySource<?> source
+            // This lookup must not make the key known.
+            && !source.getName().equals(ImportSource.NAME)
             && each.getConfigurationProperty(name) != null) {
           // The source of a post-processor usually has the same value, decrypted.
           boolean isDerived = added.contains(source) && !source.getName().startsWith("Config ");

@@ -4,7 +4,9 @@ import io.quorate.Quorate;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.spring.QuorateAutoConfiguration;
 import io.quorate.spring.QuorateEvents;
+import io.quorate.spring.QuorateProperties;
 import io.quorate.spring.SecretsAutoConfiguration;
+import io.quorate.spring.internal.OptionalBeans;
 import org.springframework.beans.factory.InjectionPoint;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -14,6 +16,7 @@ import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Scope;
@@ -23,14 +26,16 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
 @Import(SecretsAutoConfiguration.class)
 public class ConfigImportAutoConfiguration {
+  private static final String REFRESH_SCOPE =
+      "org.springframework.cloud.context.scope.refresh.RefreshScope";
+
   /** Called by Spring Boot. */
   public ConfigImportAutoConfiguration() {}
 
-  /** Static, because Spring creates a post-processor before all other beans. */
   @Bean
-  static PropertiesBeans quoratePropertiesBeans(
+  LiveObjects quorateLiveObjects(
       ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment) {
-    return new PropertiesBeans(beans, environment);
+    return new LiveObjects(beans, environment);
   }
 
   @Bean
@@ -38,7 +43,7 @@ public class ConfigImportAutoConfiguration {
   @SuppressWarnings("unchecked") // T is the type that the injection point declares
   <T> Live<T> quorateLive(
       InjectionPoint point,
-      PropertiesBeans propertiesBeans,
+      LiveObjects objects,
       ConfigurableEnvironment environment,
       ObjectProvider<Quorate> quorate) {
     Class<?> type = ((DependencyDescriptor) point).getResolvableType().getGeneric(0).toClass();
@@ -47,7 +52,7 @@ public class ConfigImportAutoConfiguration {
           "Live<%s> would never change. Add the property spring.config.import=quorate:"
               .formatted(type.getSimpleName()));
     }
-    return propertiesBeans.live((Class<T>) type);
+    return objects.live((Class<T>) type);
   }
 
   /** The import has waited for the servers, so the application's client does not wait again. */
@@ -72,9 +77,9 @@ public class ConfigImportAutoConfiguration {
       search = SearchStrategy.CURRENT)
   Reloader quorateConfigReloader(
       ConfigImport imported,
-      ConfigurableEnvironment environment,
-      ConfigurableListableBeanFactory beans,
-      PropertiesBeans propertiesBeans,
+      ConfigurableApplicationContext context,
+      LiveObjects objects,
+      QuorateProperties properties,
       Quorate quorate,
       QuorateEvents events) {
     if (!imported.namespace.equals(quorate.client().namespace())) {
@@ -82,8 +87,15 @@ public class ConfigImportAutoConfiguration {
           "The import has read the namespace %s, but the application's client uses %s. Set it with quorate.namespace."
               .formatted(imported.namespace, quorate.client().namespace()));
     }
+    boolean refreshes =
+        properties.config().refresh() && OptionalBeans.exists(context, REFRESH_SCOPE);
     LiveEnvironment live =
-        new LiveEnvironment(imported, environment, beans, propertiesBeans, events);
+        new LiveEnvironment(
+            imported,
+            context,
+            objects,
+            events,
+            refreshes ? change -> CloudRefresh.run(context, change) : Runnable::run);
     return new Reloader(imported, live, quorate.client(), events);
   }
 }

@@ -17,12 +17,19 @@ import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.config.StandardConfigDataLocationResolver;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.DeferredLogFactory;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.io.Resource;
 import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
-/** Finds the values of an import {@code quorate:} in a snapshot. It never contacts a server. */
+/**
+ * Finds the values of an import {@code quorate:} in a snapshot. It never contacts a server.
+ *
+ * <p>It comes first, so that it also sees all other locations before their resolvers open them.
+ */
+@Order(Ordered.HIGHEST_PRECEDENCE)
 final class ImportResolver implements ConfigDataLocationResolver<Imported> {
   private static final String PREFIX = "quorate:";
 
@@ -35,11 +42,28 @@ final class ImportResolver implements ConfigDataLocationResolver<Imported> {
   @Override
   public boolean isResolvable(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+    if (isCentral(context, location)) {
+      return true;
+    }
+    ImportSource.Run run = ImportSource.Run.of(context.getBinder());
+    if (run == null) {
+      return false;
+    }
+    // A location without a parent comes from an argument or a default, before any central value.
+    if (context.getParent() != null) {
+      run.rules().require(location, context.getParent() instanceof Imported);
+    }
+    // A proposed value could name another server, to which such an import would send its login.
+    return run.isCheck() && !ImportRules.isFile(location);
+  }
+
+  private static boolean isCentral(
+      ConfigDataLocationResolverContext context, ConfigDataLocation location) {
     String value = location.getValue();
     return location.hasPrefix(PREFIX)
         || (context.getParent() instanceof Imported
             && !value.startsWith("/")
-            && !value.split(";", 2)[0].contains(":"));
+            && !value.contains(":"));
   }
 
   @Override
@@ -58,6 +82,10 @@ final class ImportResolver implements ConfigDataLocationResolver<Imported> {
       ConfigDataLocationResolverContext context,
       ConfigDataLocation location,
       @Nullable Profiles profiles) {
+    if (!isCentral(context, location)) {
+      // The check keeps the properties that the application has from this location.
+      return List.of(Imported.properties(location.getValue(), false, Map.of()));
+    }
     List<Imported> all = new ArrayList<>();
     for (ConfigDataLocation part : location.split()) {
       String path = pathOf(context, part);

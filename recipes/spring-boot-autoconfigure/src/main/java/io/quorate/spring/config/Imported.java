@@ -9,6 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
@@ -24,8 +26,14 @@ import org.springframework.core.env.PropertySource;
 
 /** One document, or the single properties of one folder. */
 final class Imported extends ConfigDataResource {
-  private static final Pattern CONNECTION =
-      Pattern.compile("quorate\\.(enabled|connect|namespace|tls|token|credentials|local).*");
+  /**
+   * The settings that choose the servers, or the files that the loading reads. Without its
+   * validation, the name of a profile could be the path of any file.
+   */
+  private static final Pattern LOCAL_ONLY =
+      Pattern.compile(
+          "quorate\\.(enabled|connect|namespace|tls|token|credentials|local|config|secretkeys).*"
+              + "|encrypt\\.keystore.*|spring\\.profiles\\.validate");
 
   final String path;
   final boolean isProfileSpecific;
@@ -76,7 +84,16 @@ final class Imported extends ConfigDataResource {
         ? List.of()
         : List.of(
             new OriginTrackedMapPropertySource(
-                "Config resource 'znode " + folder + "*'", values, true));
+                ZnodeResource.SOURCE + "znode " + folder + "*'", values, true));
+  }
+
+  /** Returns one text for all spellings of a key that Spring Boot takes as the same. */
+  private static String uniform(String key) {
+    ConfigurationPropertyName name = TrialEnvironment.nameOf(key);
+    return IntStream.range(0, name.getNumberOfElements())
+        .mapToObj(i -> name.getElement(i, ConfigurationPropertyName.Form.UNIFORM))
+        .map(element -> element.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", ""))
+        .collect(Collectors.joining("."));
   }
 
   /** The YAML parser quotes the line, indented. It can contain a secret. */
@@ -94,10 +111,7 @@ final class Imported extends ConfigDataResource {
       List<PropertySource<?>> sources = imported.content.apply(context);
       for (PropertySource<?> source : sources) {
         for (String key : Loading.keysOf(source)) {
-          // Spring ignores case, hyphens and underscores in a name.
-          String name =
-              ConfigurationPropertyName.adapt(key, '.').toString().toLowerCase(Locale.ROOT);
-          if (CONNECTION.matcher(name.replace("-", "").replace('[', '.')).matches()) {
+          if (LOCAL_ONLY.matcher(uniform(key)).matches()) {
             throw new IllegalArgumentException(
                 "%s sets %s, which the import itself needs. Set it locally."
                     .formatted(imported.path, key));

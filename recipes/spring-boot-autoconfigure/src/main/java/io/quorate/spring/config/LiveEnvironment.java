@@ -7,302 +7,257 @@ import io.quorate.recipes.config.internal.Verdict;
 import io.quorate.spring.QuorateEvents;
 import io.quorate.spring.internal.SecretMask;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.function.Predicate;
-import java.util.regex.MatchResult;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.util.ClassUtils;
+import org.springframework.core.env.PropertySource;
 
 /**
- * Tests loaded values against the running application, and puts them into effect. One thread
- * changes the application, while others may load and ask.
+ * Checks loaded values against the running application, and puts them into effect. One thread
+ * changes the application, while others may ask.
  */
 final class LiveEnvironment {
   private static final Logger LOG = LoggerFactory.getLogger(LiveEnvironment.class);
 
-  private static final Pattern READ_ONCE =
-      Pattern.compile(
-          "(spring\\.(main|profiles)\\.|spring\\.application\\.name$|logging\\.(?!level\\.)).*");
-  private static final String JASYPT = "encryptablePropertySourceConverter";
-  static final String CLOUD_EVENT =
-      "org.springframework.cloud.context.environment.EnvironmentChangeEvent";
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^${}:]+)");
 
   /** A placeholder whose name is composed or escaped, so that it can refer to any property. */
   private static final Pattern INDIRECT =
       Pattern.compile("\\$\\{[^$\\\\}:]*+[$\\\\]|\\$\\\\|\\\\[xuU]0*+24");
 
-  /** Spring Boot describes a condition with several names as {@code prefix.[a,b]}. */
-  private static final Pattern CONDITION =
-      Pattern.compile("@ConditionalOn\\w*Property \\(([^=)]*?)(?:\\[([^\\],]+,[^\\]]+)])?[=)]");
-
   private final ConfigImport imported;
   private final ConfigurableEnvironment environment;
   private final ConfigurableListableBeanFactory beans;
-  private final PropertiesBeans propertiesBeans;
+  private final LiveObjects objects;
   private final QuorateEvents events;
+  private final Consumer<Runnable> refresh;
   private final SecretMask mask;
   private final LogLevels logLevels = new LogLevels();
 
-  /** The keys that need a restart, with the values that their users still have. */
-  private final Map<String, List<String>> staleValues = new ConcurrentHashMap<>();
+  /** The unproven keys, each with the value that it had at the start. */
+  private final Map<String, List<String>> unproven = new ConcurrentHashMap<>();
 
-  /** The listeners of the last change. */
+  /** The refresh and the listeners of the last change. */
   private CompletableFuture<Void> heard = completedFuture(null);
 
-  /** Undoes the effects of a candidate. It is empty while the stored values are in effect. */
-  private final List<Runnable> undo = new ArrayList<>();
+  /** Undoes a candidate. It is null while the stored values are in effect. */
+  private @Nullable Checkpoint checkpoint;
 
+  /** The state that the stored values had before a candidate. */
+  private record Checkpoint(Map<String, Object> objects, Map<String, List<String>> unproven) {}
+
+  /**
+   * @param refresh runs a change of the environment, and lets Spring Cloud refresh its beans
+   */
   LiveEnvironment(
       ConfigImport imported,
-      ConfigurableEnvironment environment,
-      ConfigurableListableBeanFactory beans,
-      PropertiesBeans propertiesBeans,
-      QuorateEvents events) {
+      ConfigurableApplicationContext context,
+      LiveObjects objects,
+      QuorateEvents events,
+      Consumer<Runnable> refresh) {
     this.imported = imported;
-    this.environment = environment;
-    this.beans = beans;
-    this.propertiesBeans = propertiesBeans;
+    this.environment = context.getEnvironment();
+    this.beans = context.getBeanFactory();
+    this.objects = objects;
     this.events = events;
+    this.refresh = refresh;
     this.mask = beans.getBean(SecretMask.class);
   }
 
-  /** Only one loading runs at a time, because it restores the system properties at its end. */
-  synchronized Loading.Result load(Snapshot snapshot) {
-    return imported.load(snapshot);
-  }
-
   /**
-   * Tests values without applying them.
+   * Checks values without any effect.
    *
+   * @param stored the stored values, loaded for a check like the next ones
    * @throws RuntimeException if they are invalid
    */
   Verdict ask(Loading.Result stored, Loading.Result next) {
-    TrialEnvironment trial = trial(stored, next);
-    test(trial, true);
-    LogLevels.of(trial);
-    Set<String> keys = new TreeSet<>(trial.keys());
-    keys.removeIf(key -> trial.oldValue(key).equals(trial.newValue(key)));
+    TrialEnvironment trial = trial(replacedBy(stored), stored, next);
+    Check check = new Check(trial, beans, imported.asked, objects, true);
+
+    Set<String> derived = derivedKeys(trial, stored);
+    Set<String> keys = trial.effectiveKeys();
+    keys.addAll(derived);
     if (keys.isEmpty()) {
       return next.reordered(stored).isEmpty() ? Verdict.UNAFFECTED : Verdict.ACCEPTED;
     }
-    Set<String> restart = keysOf(trial, use -> !use.stale().isEmpty());
-    Set<String> validated = keysOf(trial, TrialEnvironment.Use::validates);
-    boolean hasEffect =
-        !restart.containsAll(keys) || !keysOf(trial, use -> use.stale().isEmpty()).isEmpty();
-    restart.removeIf(key -> trial.newValue(key).equals(staleValues.get(key)));
+    Set<String> doubtful = unprovenKeys(trial, check);
+    doubtful.removeIf(key -> trial.newValue(key).equals(unproven.get(key)));
+    doubtful.addAll(derived);
+    Set<String> validated = trial.effectiveKeys();
+    validated.retainAll(check.validated);
     keys.removeAll(validated);
-    Set<String> unknown = trial.unknownAmong(keys);
-    keys.removeIf(key -> unknown.contains(key) || key.startsWith("spring.config."));
-    return (hasEffect ? Verdict.ACCEPTED : Verdict.UNTESTABLE)
-        .needsRestart(restart)
+    Set<String> unknown = check.unknownAmong(keys);
+    keys.removeIf(key -> unknown.contains(key) || isOfTheLoading(key));
+    return Verdict.ACCEPTED
+        .unproven(doubtful)
         .validated(validated)
         .unvalidated(keys)
         .unknown(unknown);
   }
 
-  /** Leaves out the keys that another source overrides. */
-  private static Set<String> keysOf(TrialEnvironment trial, Predicate<TrialEnvironment.Use> uses) {
-    return trial.uses.stream()
-        .filter(uses)
-        .flatMap(use -> use.keys().stream())
-        .filter(key -> !trial.oldValue(key).equals(trial.newValue(key)))
-        .collect(Collectors.toCollection(TreeSet::new));
+  /**
+   * Returns the changed keys that are also in a source that the check has not loaded again. A
+   * post-processor may have derived their values from the old ones, so they can have an effect.
+   */
+  private Set<String> derivedKeys(TrialEnvironment trial, Loading.Result stored) {
+    List<PropertySource<?>> kept = new ArrayList<>(imported.accepted().added());
+    kept.removeAll(replacedBy(stored));
+    Set<String> keys = new TreeSet<>(trial.keys());
+    keys.removeAll(trial.effectiveKeys());
+    keys.removeIf(key -> kept.stream().noneMatch(it -> it.containsProperty(key)));
+    return keys;
   }
 
-  private TrialEnvironment trial(Loading.Result before, Loading.Result next) {
+  /** Returns the sources in effect that a partial loading replaces, such as that of a check. */
+  private List<PropertySource<?>> replacedBy(Loading.Result partial) {
+    return imported.accepted().added().stream()
+        .filter(it -> ZnodeResource.isCentral(it) || partial.added().contains(it))
+        .toList();
+  }
+
+  private static Set<String> unprovenKeys(TrialEnvironment trial, Check check) {
+    Set<String> keys = trial.effectiveKeys();
+    keys.removeIf(key -> check.used.contains(key) || isOfTheLoading(key));
+    return keys;
+  }
+
+  /** Such a key only selects other keys. */
+  private static boolean isOfTheLoading(String key) {
+    return key.startsWith("spring.config.");
+  }
+
+  private TrialEnvironment trial(
+      List<PropertySource<?>> replaced, Loading.Result before, Loading.Result next) {
     RuntimeException failure = next.failure();
     if (failure != null) {
       throw failure;
     }
-    ConfigurableEnvironment old = environmentWith(before);
-    old.setConversionService(environment.getConversionService());
     return new TrialEnvironment(
-        old, environmentWith(next), next.difference(before), beans, propertiesBeans::isCurrent);
+        copyWith(replaced, before), copyWith(replaced, next), next.difference(before));
   }
 
-  /** Returns the new properties beans by name. */
-  private Map<String, Object> test(TrialEnvironment trial, boolean isQuestion) {
-    List<String> outcomes =
-        Stream.ofNullable(ConditionEvaluationReport.find(beans))
-            .flatMap(report -> report.getConditionAndOutcomesBySource().values().stream())
-            .flatMap(all -> all.stream())
-            .map(it -> it.getOutcome().toString())
-            .toList();
-    outcomes.stream().filter(it -> it.contains("${")).forEach(trial.templates::add);
-    Set<ConfigurationPropertyName> conditions =
-        outcomes.stream()
-            .flatMap(it -> CONDITION.matcher(it).results())
-            .flatMap(LiveEnvironment::keysOfCondition)
-            .map(TrialEnvironment::nameOf)
-            .collect(Collectors.toSet());
-    conditions.forEach(trial.known::add);
-    for (String key : trial.keys()) {
-      if (READ_ONCE.matcher(key).matches() || conditions.contains(TrialEnvironment.nameOf(key))) {
-        trial.uses.add(new TrialEnvironment.Use(trial.withSources(Set.of(key)), false, key));
-      }
-    }
-    Map<String, Object> created = propertiesBeans.createAffected(trial, isQuestion);
-    ValueInjections.check(beans, trial);
-    return created;
+  /** Returns the change from the values in effect. */
+  private TrialEnvironment trial(Loading.Result next) {
+    return trial(imported.accepted().added(), imported.accepted(), next);
   }
 
-  private static Stream<String> keysOfCondition(MatchResult match) {
-    return match.group(2) == null
-        ? Stream.of(match.group(1))
-        : Stream.of(match.group(2).split(",", -1)).map(name -> match.group(1) + name);
+  /** Returns a copy of the environment with other values. Reading it does not count as a use. */
+  private ConfigurableEnvironment copyWith(List<PropertySource<?>> replaced, Loading.Result next) {
+    ConfigurableEnvironment copy = environmentWith(replaced, next);
+    copy.getPropertySources().remove(ImportSource.NAME);
+    return copy;
   }
 
-  private synchronized ConfigurableEnvironment environmentWith(Loading.Result next) {
+  private synchronized ConfigurableEnvironment environmentWith(
+      List<PropertySource<?>> replaced, Loading.Result next) {
     ConfigurableEnvironment result =
-        Sources.environment(Sources.merge(environment, imported.accepted(), next));
+        Sources.environment(Sources.merge(environment, replaced, next));
     result.setActiveProfiles(environment.getActiveProfiles());
-    // Jasypt is no post-processor of the environment. One of its beans wraps the sources.
-    if (beans.containsBean(JASYPT)) {
-      Loading.call(beans.getBean(JASYPT), "convertPropertySources", result.getPropertySources());
-    }
+    result.setConversionService(environment.getConversionService());
+    Jasypt.wrap(result, beans);
     return result;
   }
 
   /**
-   * Tests values, and puts them into effect.
+   * Checks values, and puts them into effect.
    *
-   * @param onValid runs before the listeners
-   * @throws RuntimeException if they are invalid
+   * @param onValid runs before the application sees them
+   * @throws RuntimeException if they are invalid. Nothing has changed then
    */
   void apply(Loading.Result next, boolean isCandidate, Runnable onValid) {
-    if (isCandidate && undo.isEmpty()) {
-      undo.add(propertiesBeans.checkpoint());
-    }
-    TrialEnvironment trial = trial(imported.accepted(), next);
-    List<LogLevels.Level> levels = LogLevels.of(trial);
-    Map<String, Object> created = test(trial, false);
+    TrialEnvironment trial = trial(next);
+    Check check = new Check(trial, beans, imported.asked, objects, false);
     mask.add(next.environment());
     onValid.run();
+    if (!isCandidate) {
+      checkpoint = null;
+    } else if (checkpoint == null) {
+      checkpoint = new Checkpoint(objects.current(), Map.copyOf(unproven));
+    }
+    unprovenKeys(trial, check).forEach(key -> unproven.putIfAbsent(key, trial.oldValue(key)));
+    unproven
+        .entrySet()
+        .removeIf(
+            it ->
+                check.used.contains(it.getKey())
+                    || it.getValue().equals(trial.newValue(it.getKey())));
     install(
         next,
         trial,
-        levels,
+        check.objects,
         isCandidate
             ? "A rollout tries new values in this process"
-            : "The configuration has changed",
-        () -> {
-          next.systemProperties().forEach(this::setSystemProperty);
-          propertiesBeans.replace(created);
-          if (!isCandidate) {
-            undo.clear();
-          }
-        });
+            : "The configuration has changed");
   }
 
-  private void setSystemProperty(String key, @Nullable Object value) {
-    Map<String, Object> system = environment.getSystemProperties();
-    Object old = system.get(key);
-    undo.add(0, () -> system.compute(key, (same, now) -> old));
-    system.compute(key, (same, now) -> value);
-  }
-
-  /** Ends the use of a candidate, if there is one. It loads nothing, and no test can prevent it. */
+  /**
+   * Ends the use of a candidate, if there is one. It loads nothing, and no check can prevent it.
+   */
   void returnTo(Loading.Result stored) {
-    if (undo.isEmpty()) {
-      return;
+    Checkpoint saved = checkpoint;
+    if (saved != null) {
+      checkpoint = null;
+      unproven.clear();
+      unproven.putAll(saved.unproven());
+      install(
+          stored, trial(stored), saved.objects(), "This process has returned to the stored values");
     }
-    TrialEnvironment trial = trial(imported.accepted(), stored);
-    Map<String, Object> created = new HashMap<>();
-    try {
-      // The checkpoint lacks the lazy beans that Spring has created since.
-      created.putAll(test(trial, false));
-    } catch (RuntimeException | LinkageError e) {
-      LOG.warn("The stored values no longer pass their validation: {}", reason(e, stored));
-    }
-    install(
-        stored,
-        trial,
-        LogLevels.of(trial),
-        "This process has returned to the stored values",
-        () -> {
-          propertiesBeans.replace(created);
-          undo.forEach(Runnable::run);
-          undo.clear();
-        });
   }
 
   private void install(
-      Loading.Result next,
-      TrialEnvironment trial,
-      List<LogLevels.Level> levels,
-      String message,
-      Runnable effects) {
+      Loading.Result next, TrialEnvironment trial, Map<String, Object> created, String message) {
     Set<String> keys = next.difference(imported.accepted());
-    Set<String> restart = keysOf(trial, use -> !use.stale().isEmpty());
-    restart.forEach(key -> staleValues.putIfAbsent(key, trial.oldValue(key)));
-    staleValues.entrySet().removeIf(it -> it.getValue().equals(trial.newValue(it.getKey())));
-    synchronized (this) {
-      // The application can have added a source since the test.
-      Sources.replace(environment, () -> Sources.of(environmentWith(next)));
-      followProfiles(next);
-      imported.accept(next);
-      effects.run();
-    }
+    Runnable change =
+        () -> {
+          replaceSources(next);
+          objects.replace(trial, created);
+          logLevels.apply(trial, beans);
+        };
     if (keys.isEmpty()) {
+      change.run();
       return;
     }
-    logLevels.apply(levels, beans);
-    CompletableFuture<Void> cloud = notifySpringCloud(keys);
+    CompletableFuture<Void> refreshed = completedFuture(null);
+    try {
+      refresh.accept(change);
+    } catch (RuntimeException | LinkageError e) {
+      LOG.error("The configuration has changed, but the refresh of the beans has failed.", e);
+      refreshed = CompletableFuture.failedFuture(e);
+    }
     LOG.info("{}: {}", message, keys);
-    List<String> stale =
-        trial.uses.stream()
-            .filter(use -> use.keys().stream().anyMatch(staleValues::containsKey))
-            .map(TrialEnvironment.Use::stale)
-            .filter(place -> !place.isEmpty())
-            .toList();
-    if (!stale.isEmpty()) {
-      LOG.warn(
-          "These keep their old values until the application restarts: {}",
-          String.join(", ", stale));
+    if (!unproven.isEmpty()) {
+      LOG.info(
+          "These keys are unproven, and may need a restart: {}", new TreeSet<>(unproven.keySet()));
     }
     imported.warnOfOverrides(environment, keys::contains);
-    heard = CompletableFuture.allOf(cloud, events.publish(new ConfigurationChanged(keys)));
+    heard = CompletableFuture.allOf(refreshed, events.publish(new ConfigurationChanged(keys)));
+  }
+
+  private synchronized void replaceSources(Loading.Result next) {
+    // The application can have added a source since the check.
+    SourceList.replace(
+        environment, () -> Sources.of(environmentWith(imported.accepted().added(), next)));
+    followProfiles(next);
+    imported.accept(next);
   }
 
   /** Returns the state of the values in effect, after their listeners have returned. */
   CompletableFuture<Verdict> state() {
-    Verdict applied = Verdict.ACCEPTED.needsRestart(new TreeSet<>(staleValues.keySet()));
+    Verdict applied = Verdict.ACCEPTED.unproven(Set.copyOf(unproven.keySet()));
     return heard.thenApply(done -> applied);
-  }
-
-  /** Spring Cloud would create these beans at their next use, and only that request would fail. */
-  CompletableFuture<Void> createRefreshedBeans(Executor threads) {
-    return beans.getRegisteredScope("refresh") == null
-        ? completedFuture(null)
-        : CompletableFuture.runAsync(this::createRefreshedBeans, threads);
-  }
-
-  private void createRefreshedBeans() {
-    for (String name : beans.getBeanDefinitionNames()) {
-      BeanDefinition definition = beans.getBeanDefinition(name);
-      if ("refresh".equals(definition.getScope()) && !definition.isLazyInit()) {
-        beans.getBean(name);
-      }
-    }
   }
 
   /**
@@ -319,33 +274,12 @@ final class LiveEnvironment {
     }
   }
 
-  /** Renews {@code @RefreshScope} beans and gateway routes. We do not depend on Spring Cloud. */
-  private CompletableFuture<Void> notifySpringCloud(Set<String> keys) {
-    try {
-      ClassLoader loader = beans.getBeanClassLoader();
-      if (ClassUtils.isPresent(CLOUD_EVENT, loader)) {
-        // With the context as the source, Spring Cloud would modify the beans that are in use.
-        Object event =
-            ClassUtils.forName(CLOUD_EVENT, loader)
-                .getConstructor(Object.class, Set.class)
-                .newInstance(environment, keys);
-        Optional.ofNullable(beans.getRegisteredScope("refresh"))
-            .ifPresent(scope -> Loading.call(scope, "refreshAll"));
-        return events.publish(event);
-      }
-      return completedFuture(null);
-    } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.error("The configuration has changed, but the refresh of Spring Cloud has failed.", e);
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
   /**
    * Explains a failure without secrets. It also hides the values that a document fetches from
    * elsewhere, or else a dry run with a placeholder could read any environment variable.
    */
   String reason(Throwable failure, Loading.Result values) {
-    ConfigurableEnvironment all = environmentWith(values);
+    ConfigurableEnvironment all = copyWith(replacedBy(values), values);
     String documents =
         values.used().values().values().stream()
             .map(it -> new String(it.bytes(), UTF_8))

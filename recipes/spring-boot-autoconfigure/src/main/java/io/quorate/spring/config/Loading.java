@@ -1,6 +1,6 @@
 package io.quorate.spring.config;
 
-import java.lang.reflect.Method;
+import io.quorate.spring.internal.SecretsPostProcessor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -8,29 +8,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.BeanUtils;
-import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
-import org.springframework.boot.context.event.ApplicationPreparedEvent;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
-import org.springframework.core.io.DefaultResourceLoader;
-import org.springframework.util.ReflectionUtils;
 
-/**
- * Repeats Spring Boot's loading on a scratch environment: all files, imports and {@code
- * EnvironmentPostProcessor}s. Logging stays untouched.
- */
+/** Repeats Spring Boot's loading on a scratch environment. Logging stays untouched. */
 final class Loading {
   private final ApplicationEnvironmentPreparedEvent start;
+  private final PostProcessors postProcessors;
+  private final ImportRules rules;
 
   /** The sources that exist before the loading, such as the arguments. */
   private final List<PropertySource<?>> given;
@@ -42,14 +36,11 @@ final class Loading {
    * The outcome of one run.
    *
    * @param added the sources that the run has added to the given ones
-   * @param systemProperties that the run has changed, and that are not in effect; null for a
-   *     removal
    */
   record Result(
       Lookup lookup,
       ConfigurableEnvironment environment,
       List<PropertySource<?>> added,
-      Map<String, @Nullable Object> systemProperties,
       @Nullable RuntimeException failure) {
     /** Returns the part of the snapshot that the run has asked for. */
     Snapshot used() {
@@ -102,8 +93,10 @@ final class Loading {
     }
   }
 
-  Loading(ApplicationEnvironmentPreparedEvent start) {
+  Loading(ApplicationEnvironmentPreparedEvent start, ImportRules rules) {
     this.start = start;
+    this.postProcessors = new PostProcessors(start);
+    this.rules = rules;
     ConfigurableEnvironment environment = start.getEnvironment();
     given = Sources.of(environment).stream().<PropertySource<?>>map(Loading::copy).toList();
     activeProfiles = environment.getActiveProfiles();
@@ -123,89 +116,53 @@ final class Loading {
         : source;
   }
 
+  /** Loads all files and imports, and runs all post-processors, as the start does. */
   Result run(Lookup lookup) {
+    return run(lookup, given, false, postProcessors::runAll);
+  }
+
+  /**
+   * Loads values that are only proposed. It opens only files, and runs only the post-processors
+   * that the application has named.
+   *
+   * @param present the result that is in effect
+   */
+  Result check(Lookup lookup, Result present, List<Class<?>> named) {
+    // Spring Boot adds this source before the loading, and it can name profiles and imports.
+    List<PropertySource<?>> base = Sources.of(present.environment());
+    base.removeIf(it -> !given.contains(it) && !it.getName().equals("spring.application.json"));
+    return run(
+        lookup,
+        base,
+        true,
+        scratch -> {
+          start.getSpringApplication().getAdditionalProfiles().forEach(scratch::addActiveProfile);
+          ConfigDataEnvironmentPostProcessor.applyTo(scratch);
+          SecretsPostProcessor.decrypt(scratch, present.environment());
+          named.forEach(type -> postProcessors.run(type, scratch));
+        });
+  }
+
+  private Result run(
+      Lookup lookup,
+      List<PropertySource<?>> base,
+      boolean isCheck,
+      Consumer<ConfigurableEnvironment> steps) {
     ConfigurableEnvironment scratch =
-        Sources.environment(given.stream().<PropertySource<?>>map(Loading::copy).toList());
-    scratch.getPropertySources().replace(Lookup.NAME, Lookup.source(binder -> lookup));
+        Sources.environment(base.stream().<PropertySource<?>>map(Loading::copy).toList());
+    ImportSource.Run run = new ImportSource.Run(binder -> lookup, rules, isCheck);
+    scratch.getPropertySources().replace(ImportSource.NAME, new ImportSource(run, key -> {}));
     scratch.setActiveProfiles(activeProfiles);
     scratch.setDefaultProfiles(defaultProfiles);
     scratch.setConversionService(start.getEnvironment().getConversionService());
-    Map<String, Object> system = new HashMap<>(scratch.getSystemProperties());
     RuntimeException failure = null;
     try {
-      postProcess(scratch);
+      steps.accept(scratch);
     } catch (RuntimeException e) {
       failure = e;
     }
     List<PropertySource<?>> added = Sources.of(scratch);
-    added.removeAll(given);
-    return new Result(
-        lookup, scratch, added, restore(scratch.getSystemProperties(), system), failure);
-  }
-
-  /** Undoes the changes of the system properties, and returns them. */
-  private static Map<String, @Nullable Object> restore(
-      Map<String, Object> system, Map<String, Object> before) {
-    Map<String, @Nullable Object> changed = new HashMap<>();
-    before.keySet().forEach(key -> changed.put(key, null));
-    changed.putAll(system);
-    changed.entrySet().removeIf(it -> Objects.equals(it.getValue(), before.get(it.getKey())));
-    changed.keySet().forEach(key -> system.compute(key, (same, now) -> before.get(key)));
-    return changed;
-  }
-
-  /** Uses reflection for the classes whose packages differ in Spring Boot 3 and 4. */
-  private void postProcess(ConfigurableEnvironment scratch) {
-    SpringApplication real = start.getSpringApplication();
-    // A post-processor can add listeners to the application that it gets.
-    SpringApplication application =
-        new SpringApplication(new DefaultResourceLoader(real.getClassLoader()));
-    Optional.ofNullable(real.getResourceLoader()).ifPresent(application::setResourceLoader);
-    Optional.ofNullable(real.getWebApplicationType()).ifPresent(application::setWebApplicationType);
-    application.setMainApplicationClass(real.getMainApplicationClass());
-    application.setEnvironmentPrefix(real.getEnvironmentPrefix());
-    application.setAdditionalProfiles(real.getAdditionalProfiles().toArray(String[]::new));
-    for (Object source : real.getAllSources()) {
-      if (source instanceof Class<?> type) {
-        application.addPrimarySources(List.of(type));
-      }
-    }
-    Object event =
-        BeanUtils.instantiateClass(
-            ApplicationEnvironmentPreparedEvent.class.getConstructors()[0],
-            call(real, "createBootstrapContext"),
-            application,
-            start.getArgs(),
-            scratch);
-    Object listener =
-        application.getListeners().stream()
-            .filter(
-                it ->
-                    it.getClass()
-                        .getSimpleName()
-                        .equals("EnvironmentPostProcessorApplicationListener"))
-            .findFirst()
-            .orElseThrow();
-    call(listener, "onApplicationEvent", event);
-    // These translate renamed properties, such as spring.cloud.gateway.routes.
-    for (Object migrator : application.getListeners()) {
-      if (migrator.getClass().getName().endsWith("PropertiesMigrationListener")) {
-        GenericApplicationContext context = new GenericApplicationContext();
-        context.setEnvironment(scratch);
-        call(
-            migrator,
-            "onApplicationEvent",
-            new ApplicationPreparedEvent(application, start.getArgs(), context));
-      }
-    }
-  }
-
-  /** Calls a method that we cannot link against. */
-  static @Nullable Object call(Object target, String name, Object... arguments) {
-    Method method =
-        Objects.requireNonNull(
-            ReflectionUtils.findMethod(target.getClass(), name, (Class<?>[]) null), name);
-    ReflectionUtils.makeAccessible(method);
-    return ReflectionUtils.invokeMethod(method, target, arguments);
+    added.removeAll(base);
+    return new Result(lookup, scratch, added, failure);
   }
 }

@@ -1,24 +1,27 @@
 package io.quorate.spring.config;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggerGroup;
 import org.springframework.boot.logging.LoggerGroups;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.core.env.Environment;
 
 /** Changes of the properties {@code logging.level.*}. */
 final class LogLevels {
-  private static final String PREFIX = "logging.level.";
+  static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("logging.level");
+
+  private static final ConfigurationPropertyName GROUPS =
+      ConfigurationPropertyName.of("logging.group");
 
   /** The level that each logger had before a new property set it, for example from logback.xml. */
   private final Map<String, @Nullable LogLevel> original = new HashMap<>();
@@ -30,32 +33,40 @@ final class LogLevels {
   record Level(String name, @Nullable LogLevel level, boolean isNew) {}
 
   /**
-   * Reads the levels among the changed keys.
+   * Returns the levels that a change sets or deletes.
    *
    * @throws org.springframework.boot.context.properties.bind.BindException if one is invalid
    */
   static List<Level> of(TrialEnvironment trial) {
-    List<Level> levels = new ArrayList<>();
-    for (String key : trial.keys()) {
-      if (key.startsWith(PREFIX)) {
-        BindResult<LogLevel> level =
-            Binder.get(trial.environment())
-                .bind(TrialEnvironment.nameOf(key), Bindable.of(LogLevel.class));
-        levels.add(
-            new Level(
-                key.substring(PREFIX.length()),
-                level.isBound() ? level.get() : null,
-                trial.oldValue(key).isEmpty()));
-        trial.uses.add(new TrialEnvironment.Use(trial.withSources(Set.of(key)), true, ""));
-      }
+    if (trial.keysBelow(PREFIX).isEmpty()) {
+      return List.of();
     }
-    return levels;
+    Map<String, LogLevel> before = levelsIn(trial.before);
+    Map<String, LogLevel> after = levelsIn(trial.after);
+    return Stream.concat(before.keySet().stream(), after.keySet().stream())
+        .distinct()
+        .filter(name -> before.get(name) != after.get(name))
+        .map(name -> new Level(name, after.get(name), !before.containsKey(name)))
+        .toList();
   }
 
-  void apply(List<Level> levels, BeanFactory beans) {
-    for (Level each : levels) {
-      LoggerGroups groups = beans.getBeanProvider(LoggerGroups.class).getIfAvailable();
-      LoggerGroup group = groups == null ? null : groups.get(each.name());
+  private static Map<String, LogLevel> levelsIn(Environment environment) {
+    return Binder.get(environment)
+        .bind(PREFIX, Bindable.mapOf(String.class, LogLevel.class))
+        .orElse(Map.of());
+  }
+
+  void apply(TrialEnvironment change, BeanFactory beans) {
+    LoggerGroups groups =
+        beans.getBeanProvider(LoggerGroups.class).getIfAvailable(LoggerGroups::new);
+    if (!change.keysBelow(GROUPS).isEmpty()) {
+      Binder.get(change.after)
+          .bind(GROUPS, Bindable.mapOf(String.class, String[].class))
+          .orElse(Map.of())
+          .forEach((name, members) -> groups.putAll(Map.of(name, List.of(members))));
+    }
+    for (Level each : of(change)) {
+      LoggerGroup group = groups.get(each.name());
       if (group != null) {
         group.configureLogLevel(each.level(), (member, same) -> set(member, each));
       } else {

@@ -5,16 +5,11 @@ import io.quorate.recipes.internal.ConfigZnodes;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.PropertySource;
 import org.springframework.util.Assert;
 
 /** Gives one run of Spring Boot's loading its values, and notes the paths that it asks for. */
 final class Lookup {
-  /** The name of the property that takes a lookup to the resolver, and of its property source. */
-  static final String NAME = "quorate-import";
 
   final Snapshot snapshot;
 
@@ -27,31 +22,16 @@ final class Lookup {
   final Set<String> asked = new TreeSet<>();
   boolean isRequired;
 
-  /** Gets the properties that Spring Boot has loaded so far. */
-  interface Provider {
-    Lookup get(Binder loaded);
-  }
-
   Lookup(Snapshot snapshot, String application, String hint) {
     this.snapshot = snapshot;
     this.application = application;
     this.hint = hint;
   }
 
-  /** The bootstrap context cannot do this, because its package differs in Spring Boot 3 and 4. */
-  static PropertySource<?> source(Provider provider) {
-    return new PropertySource<Object>(NAME) {
-      @Override
-      public @Nullable Object getProperty(String key) {
-        return key.equals(NAME) ? provider : null;
-      }
-    };
-  }
-
   static Lookup of(Binder binder) {
-    BindResult<Provider> provider = binder.bind(NAME, Provider.class);
-    if (provider.isBound()) {
-      return provider.get().get(binder);
+    ImportSource.Run run = ImportSource.Run.of(binder);
+    if (run != null) {
+      return run.lookup().apply(binder);
     }
     Assert.state(
         !binder.bind("quorate.enabled", Boolean.class).orElse(true),

@@ -3,6 +3,7 @@ package io.quorate.spring.config;
 import io.quorate.recipes.internal.Passwords;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +28,7 @@ final class Reasons {
     String text = failure.getMessage() == null ? failure.toString() : failure.getMessage();
     for (Throwable each = failure; each != null; each = each.getCause()) {
       if (each instanceof BindValidationException invalid) {
-        return invalid.getValidationErrors().getAllErrors().stream()
-            .map(Reasons::of)
-            .sorted()
-            .collect(Collectors.joining("; "));
+        return of(invalid.getValidationErrors().getAllErrors());
       }
       if (each instanceof BindException binding) {
         String key = binding.getName().toString();
@@ -45,13 +43,18 @@ final class Reasons {
     return String.valueOf(text).replaceAll("\\s+", " ");
   }
 
+  static String of(List<ObjectError> errors) {
+    return errors.stream().map(Reasons::of).sorted().collect(Collectors.joining("; "));
+  }
+
   private static String of(ObjectError error) {
-    if (error instanceof FieldError field) {
-      String key =
-          field.getObjectName() + "." + DataObjectPropertyName.toDashedForm(field.getField());
-      return quote(key, field.getRejectedValue()) + " " + field.getDefaultMessage();
-    }
-    return error.getObjectName() + ": " + error.getDefaultMessage();
+    return error instanceof FieldError field
+        ? quote(keyOf(field), field.getRejectedValue()) + " " + field.getDefaultMessage()
+        : error.getObjectName() + ": " + error.getDefaultMessage();
+  }
+
+  static String keyOf(FieldError error) {
+    return error.getObjectName() + "." + DataObjectPropertyName.toDashedForm(error.getField());
   }
 
   /** Explains a value that cannot be converted. */

@@ -14,7 +14,6 @@ import io.quorate.spring.QuorateEvents;
 import io.quorate.spring.internal.ProblemSource;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -59,9 +58,6 @@ final class Reloader
 
   private volatile @Nullable String copyProblem;
 
-  /** The candidate in use. Confined to the applier. */
-  private @Nullable Values tried;
-
   Reloader(
       ConfigImport imported, LiveEnvironment live, QuorateClient client, QuorateEvents events) {
     this.imported = imported;
@@ -94,6 +90,7 @@ final class Reloader
   @Override
   public void start() {
     reader = new ImportReader(client, this);
+    imported.asked.watch(null);
     // The beans have accepted the imported values by now.
     if (imported.outage == null) {
       saveCopy();
@@ -138,7 +135,7 @@ final class Reloader
   }
 
   private CompletableFuture<Verdict> check(Snapshot snapshot, Set<String> proposed) {
-    Loading.Result next = live.load(snapshot);
+    Loading.Result next = imported.check(snapshot);
     if (!next.lookup().isComplete()) {
       return follow(next, Set.of());
     }
@@ -146,7 +143,7 @@ final class Reloader
       return completedFuture(Verdict.UNAFFECTED);
     }
     try {
-      Verdict verdict = live.ask(stored, next);
+      Verdict verdict = live.ask(imported.check(stored.lookup().snapshot), next);
       boolean repairs = problem != null && verdict.equals(Verdict.UNAFFECTED);
       return completedFuture(repairs ? Verdict.ACCEPTED : verdict);
     } catch (RuntimeException | Error e) {
@@ -167,42 +164,23 @@ final class Reloader
   }
 
   private CompletableFuture<Verdict> applyCandidate(Values values) {
-    Loading.Result next = live.load(snapshots.of(values));
+    Loading.Result next = imported.load(snapshots.of(values));
     if (!next.lookup().isComplete()) {
       return follow(next, Set.of());
     }
     try {
-      tried = values;
+
       live.apply(next, true, () -> {});
     } catch (RuntimeException | Error e) {
       return completedFuture(refuse(live.reason(e, next)));
     }
-    return state().exceptionally(e -> refuse(live.reason(Futures.unwrap(e), next)));
-  }
-
-  private CompletableFuture<Verdict> state() {
-    return live.state().thenCombine(live.createRefreshedBeans(checkers), (state, done) -> state);
-  }
-
-  private static boolean isStored(Values candidate, Values now) {
-    return candidate.proposed().stream()
-        .allMatch(path -> Arrays.equals(dataAt(candidate, path), dataAt(now, path)));
-  }
-
-  private static byte @Nullable [] dataAt(Values values, String path) {
-    var znode = values.znodes().get(path);
-    return znode == null ? null : znode.data();
+    return live.state().exceptionally(e -> refuse(live.reason(Futures.unwrap(e), next)));
   }
 
   private CompletableFuture<Verdict> applyStored(Values values) {
-    if (tried != null && !isStored(tried, values)) {
-      // Other values need not overwrite the static fields and system properties that it has set.
-      live.returnTo(stored);
-    }
-    tried = null;
     Snapshot snapshot = snapshots.of(values);
     boolean isSame = snapshot.within(stored.lookup().asked).equals(stored.used());
-    Loading.Result next = isSame ? stored : live.load(snapshot);
+    Loading.Result next = isSame ? stored : imported.load(snapshot);
     try {
       if (!next.lookup().isComplete()) {
         return follow(next, Set.of());
@@ -221,11 +199,11 @@ final class Reloader
       var unused = follow(next, values.stored().keySet());
     }
     saveCopy();
-    return state()
+    return live.state()
         .exceptionally(
             e ->
                 Verdict.rejected(
-                    "A listener or a refreshed bean has failed: "
+                    "The values are in effect, but a listener or the refresh has failed: "
                         + live.reason(Futures.unwrap(e), next)));
   }
 

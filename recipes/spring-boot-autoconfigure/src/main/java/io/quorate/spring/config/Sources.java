@@ -1,14 +1,10 @@
 package io.quorate.spring.config;
 
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -16,7 +12,26 @@ import org.springframework.core.env.PropertySource;
 
 /** Operations on lists of property sources. Two sources are equal if their names are. */
 final class Sources {
+  /** A placeholder without a default. */
+  private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^${}:]+)}");
+
   private Sources() {}
+
+  /** Returns null also for a value that cannot be decrypted, which another source may override. */
+  static @Nullable Object valueOf(PropertySource<?> source, String key) {
+    try {
+      return source.getProperty(key);
+    } catch (RuntimeException e) {
+      return null;
+    }
+  }
+
+  /** Returns the keys to which the values of a source refer without a default. */
+  static Stream<String> references(PropertySource<?> source) {
+    return Loading.keysOf(source).stream()
+        .flatMap(key -> REFERENCE.matcher(String.valueOf(valueOf(source, key))).results())
+        .map(match -> match.group(1));
+  }
 
   /** Returns a new list, without the view that Spring Boot attaches for relaxed names. */
   static List<PropertySource<?>> of(ConfigurableEnvironment environment) {
@@ -46,15 +61,15 @@ final class Sources {
   }
 
   /**
-   * Returns the application's sources with the next result in place of the last one. Sources that
-   * came after the loading, such as those of {@code @PropertySource}, keep their places.
+   * Returns the application's sources with the next result in place of the last sources. Sources
+   * that came after the loading, such as those of {@code @PropertySource}, keep their places.
    */
   static List<PropertySource<?>> merge(
-      ConfigurableEnvironment live, Loading.Result last, Loading.Result next) {
-    List<PropertySource<?>> kept = last.added().stream().filter(next.added()::contains).toList();
+      ConfigurableEnvironment live, List<PropertySource<?>> last, Loading.Result next) {
+    List<PropertySource<?>> kept = last.stream().filter(next.added()::contains).toList();
     boolean sameOrder = kept.equals(next.added().stream().filter(kept::contains).toList());
     List<PropertySource<?>> merged = of(live);
-    merged.removeIf(it -> last.added().contains(it) && !(sameOrder && kept.contains(it)));
+    merged.removeIf(it -> last.contains(it) && !(sameOrder && kept.contains(it)));
     int previous = -1;
     List<PropertySource<?>> order = of(next.environment());
     // Spring Boot moves this source to the end after the loading.
@@ -71,32 +86,5 @@ final class Sources {
       }
     }
     return merged;
-  }
-
-  /**
-   * Replaces all sources in one step, so that no reader sees half a release. Spring's methods
-   * change one source at a time, so this uses its copy-on-write list directly.
-   */
-  @SuppressWarnings("unchecked") // the declared type of the field
-  static void replace(ConfigurableEnvironment live, Supplier<List<PropertySource<?>>> sources) {
-    Object holder = live.getPropertySources();
-    holder = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(holder), holder);
-    List<PropertySource<?>> list =
-        (List<PropertySource<?>>)
-            Objects.requireNonNull(
-                new DirectFieldAccessor(holder).getPropertyValue("propertySourceList"));
-    synchronized (list) {
-      List<PropertySource<?>> next = new ArrayList<>(sources.get());
-      for (int i = 0; i < list.size(); i++) {
-        if (ConfigurationPropertySources.isAttachedConfigurationPropertySource(list.get(i))) {
-          next.add(Math.min(i, next.size()), list.get(i));
-        }
-      }
-      PropertySource<?> filler = new PropertySource.StubPropertySource("filler");
-      list.addAll(Collections.nCopies(Math.max(0, next.size() - list.size()), filler));
-      Iterator<PropertySource<?>> each = next.iterator();
-      list.replaceAll(old -> each.hasNext() ? each.next() : filler);
-      list.removeIf(filler::equals);
-    }
   }
 }

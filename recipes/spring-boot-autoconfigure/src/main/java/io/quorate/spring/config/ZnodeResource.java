@@ -7,6 +7,9 @@ import org.springframework.core.io.ByteArrayResource;
 
 /** A value that Spring Boot reads like a file. */
 final class ZnodeResource extends ByteArrayResource {
+  /** How Spring Boot begins the name of the property source of a document. */
+  static final String SOURCE = "Config resource '";
+
   final String path;
   private final Snapshot.@Nullable Value value;
 
@@ -17,7 +20,7 @@ final class ZnodeResource extends ByteArrayResource {
   }
 
   static boolean isCentral(PropertySource<?> source) {
-    return source.getName().startsWith("Config resource 'znode /");
+    return source.getName().startsWith(SOURCE + "znode /");
   }
 
   @Override

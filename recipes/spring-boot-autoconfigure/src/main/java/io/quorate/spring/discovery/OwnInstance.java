@@ -5,6 +5,7 @@ import io.quorate.grpc.QuorateNameResolverProvider;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.internal.OwnAddress;
 import io.quorate.spring.QuorateProperties;
+import io.quorate.spring.internal.OptionalBeans;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +26,9 @@ import org.springframework.util.ClassUtils;
 /** Finds the name, the address and the attributes under which this application registers. */
 record OwnInstance(
     ApplicationContext application, QuorateClient client, QuorateProperties.Registration settings) {
+  private static final String WEB_ACTUATOR =
+      "org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier";
+
   private record Port(int number, String scheme) {}
 
   String service() {
@@ -136,8 +140,7 @@ record OwnInstance(
 
   /** Returns the attributes from which Spring Boot Admin builds the URL of the actuator. */
   private Map<String, String> management(int localPort, int publicPort) {
-    if (!application.containsBean("webEndpointDiscoverer")
-        || number("management.server.port") < 0) {
+    if (!OptionalBeans.exists(application, WEB_ACTUATOR) || number("management.server.port") < 0) {
       return Map.of();
     }
     Map<String, String> attributes = new HashMap<>();

@@ -6,6 +6,7 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.spring.QuorateProperties;
 import io.quorate.spring.internal.Actuator;
+import io.quorate.spring.internal.OptionalBeans;
 import io.quorate.spring.internal.ProblemSource;
 import java.time.Duration;
 import java.util.Map;
@@ -45,6 +46,9 @@ final class SelfRegistration
         ProblemSource,
         AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SelfRegistration.class);
+
+  private static final String ZOOKEEPER_REGISTRATION =
+      "org.springframework.cloud.zookeeper.serviceregistry.ZookeeperAutoServiceRegistration";
 
   /** How long the start waits for the servers. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -95,7 +99,7 @@ final class SelfRegistration
             && environment.getProperty(
                 "spring.cloud.service-registry.auto-registration.enabled", Boolean.class, true)
             // Spring Cloud Zookeeper writes to the same servers.
-            && !application.containsBean("zookeeperAutoServiceRegistration"));
+            && !OptionalBeans.exists(application, ZOOKEEPER_REGISTRATION));
   }
 
   @Override

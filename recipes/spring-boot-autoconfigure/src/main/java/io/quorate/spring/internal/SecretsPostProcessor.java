@@ -25,6 +25,7 @@ import org.springframework.boot.origin.OriginLookup;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.ClassUtils;
@@ -101,7 +102,24 @@ public final class SecretsPostProcessor {
    */
   public static void decrypt(
       ConfigurableEnvironment environment, Predicate<PropertySource<?>> selected, boolean isEarly) {
-    Supplier<Secrets> keys = SingletonSupplier.of(() -> keys(Binder.get(environment)));
+    decrypt(environment, environment, selected, isEarly);
+  }
+
+  /**
+   * Decrypts proposed values, which therefore cannot name the files of the keys.
+   *
+   * @param present has the settings for the keys
+   */
+  public static void decrypt(ConfigurableEnvironment proposed, Environment present) {
+    decrypt(proposed, present, any -> true, true);
+  }
+
+  private static void decrypt(
+      ConfigurableEnvironment environment,
+      Environment settings,
+      Predicate<PropertySource<?>> selected,
+      boolean isEarly) {
+    Supplier<Secrets> keys = SingletonSupplier.of(() -> keys(Binder.get(settings)));
     List<PropertySource<?>> earlier = new ArrayList<>();
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (source instanceof EnumerablePropertySource<?> listed) {

@@ -3,7 +3,6 @@ package io.quorate.spring.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.Quorate;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
@@ -45,7 +44,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.util.Assert;
 import org.springframework.validation.annotation.Validated;
 
@@ -87,32 +86,44 @@ class ConfigImportTest {
     }
 
     public void setSize(int size) {
-      this.size = size;
-    }
-
-    @PostConstruct
-    void check() {
       Assert.isTrue(size < 100, "the pool is too large");
+      this.size = size;
     }
   }
 
   /** A class of a library. */
   public static class Retry extends Pool {}
 
+  /** Has an init method. */
+  @ConfigurationProperties("queue")
+  public static class Queue {
+    private int size = 3;
+    private int half;
+
+    public void setSize(int size) {
+      this.size = size;
+    }
+
+    @PostConstruct
+    void derive() {
+      Assert.isTrue(size < 100, "the queue is too large");
+      half = size / 2;
+    }
+  }
+
   @Configuration(proxyBeanMethods = false)
-  @EnableConfigurationProperties({Limits.class, Pool.class})
+  @EnableConfigurationProperties({Limits.class, Pool.class, Queue.class})
   static class Shop {
     @Autowired Live<Limits> limits;
+    @Autowired Live<Queue> queue;
+    @Autowired Live<Retry> retries;
 
     @Value("${greeting.count:1}")
     int greetings;
 
-    @Scheduled(cron = "${job.cron:-}")
-    void job() {}
-
     @Bean
     @ConfigurationProperties("retry")
-    Retry retry() {
+    static Retry retry() {
       Retry retry = new Retry();
       retry.setSize(7);
       return retry;
@@ -219,24 +230,28 @@ class ConfigImportTest {
   @Test
   void changesArrive_andDeletedKeysReturnToTheirDefaults() throws Exception {
     start(IMPORT);
-    Pool injected = pool();
-    Retry retry = shop.getBean(Retry.class);
+    Shop beans = shop.getBean(Shop.class);
+    Queue first = beans.queue.get();
 
     set(
         "shop/a.yml",
-        "{limits: {max: 5, hosts: [a, b], labels.x: y}, pool.size: 4, retry.size: 8}");
+        "{limits: {max: 5, hosts: [a, b], labels.x: y}, pool.size: 4, queue.size: 6, retry.size:"
+            + " 8}");
 
     assertThat(next(ConfigurationChanged.class).keys()).contains("limits.max", "pool.size");
     assertThat(limits()).isEqualTo(new Limits(5, 10, List.of("a", "b"), Map.of("x", "y")));
-    assertThat(new ObjectMapper().writeValueAsString(List.of(injected, retry)))
-        .isEqualTo("[{\"size\":4},{\"size\":8}]");
+    assertThat(List.of(beans.queue.get().half, beans.retries.get().getSize()))
+        .containsExactly(3, 8);
+    assertThat(List.of(pool().getSize(), shop.getBean(Queue.class).size, first.size))
+        .as("no bean changes")
+        .containsOnly(3);
 
     set("shop/a.yml", "limits.hosts: [a]");
 
     next(ConfigurationChanged.class);
     assertThat(limits()).isEqualTo(new Limits(10, 10, List.of("a"), Map.of()));
-    assertThat(List.of(injected.getSize(), retry.getSize(), injected.size))
-        .containsExactly(3, 7, 3);
+    assertThat(List.of(beans.queue.get().half, beans.retries.get().getSize()))
+        .containsExactly(1, 7);
   }
 
   @Test
@@ -260,18 +275,20 @@ class ConfigImportTest {
     assertThat(shop.getEnvironment().getProperty("my.maxSize")).isNotNull();
   }
 
-  /** Inherits fields that we may not read. */
-  @ConfigurationProperties("routes")
-  public static class Routes extends HashMap<String, String> {}
+  @ConfigurationProperties("late")
+  record LateValues(int size) {}
+
+  @Lazy
+  @EnableConfigurationProperties(LateValues.class)
+  record LateReader(Live<LateValues> values) {}
 
   @Test
-  void mapAsABean_changes() throws Exception {
-    start(IMPORT, Routes.class);
-
-    set("shop/routes.a", "b");
-
+  void liveThatIsInjectedAfterAChange_hasTheNewValues() throws Exception {
+    start(IMPORT, LateReader.class);
+    set("shop/late.size", "5");
     next(ConfigurationChanged.class);
-    assertThat(shop.getBean(Routes.class).get("a")).isEqualTo("b");
+
+    assertThat(shop.getBean(LateReader.class).values().get().size()).isEqualTo(5);
   }
 
   static class OwnNamespace implements QuorateClientCustomizer {
@@ -306,10 +323,15 @@ class ConfigImportTest {
           shop/quorate.conect     | x              | quorate.conect
           shop/application.yaml   | a: [           | application.yaml is invalid
           shop/limits/min         | 1              | Two znodes
-          shop/job.cron           | garbage        | job.cron
+          shop/queue.size         | 100            | the queue is too large
           shop.yml                | spring.profiles: dev | spring.profiles
           shop/spring.config.import | missing.yml  | /config/shop/missing.yml
           shop/quorate.namespace  | /other         | Set it locally
+          shop/[quorate].connect  | other          | Set it locally
+          shop/quorate.secret-keys | a.key         | Set it locally
+          shop/logging.level[a.B] | LOUD           | logging.level
+          shop/quorate.config.allowed-imports | file:a.yml | Set it locally
+          shop/spring.config.import | file:a.yml   | allowed-imports does not list
           shop/Quorate.Name-Space | /other         | Set it locally
           """)
   void invalidChange_changesNothing_untilItIsCorrected(String key, String text, String reason)
@@ -380,11 +402,20 @@ class ConfigImportTest {
     assertThat(logger.isDebugEnabled()).isFalse();
   }
 
-  record Holder(Limits limits) {}
+  @Test
+  void logLevels_ofANewGroupAndOfAQuotedName_areSet() throws Exception {
+    start(IMPORT);
+
+    set("shop.yml", "logging: {group.g: [in.group], level: {g: debug, '[quoted.A]': debug}}");
+
+    next(ConfigurationChanged.class);
+    assertThat(List.of("in.group", "quoted.A"))
+        .allMatch(name -> LoggerFactory.getLogger(name).isDebugEnabled());
+  }
 
   @Test
-  void valueThatCannotChange_isNamedInTheLog() throws Exception {
-    start(IMPORT, Holder.class, "pool.size=5", "logging.level.io.quorate.spring=INFO");
+  void unprovenAndOverriddenKeys_areNamedInTheLog() throws Exception {
+    start(IMPORT, "pool.size=5", "logging.level.io.quorate.spring=INFO");
     ch.qos.logback.core.read.ListAppender<ch.qos.logback.classic.spi.ILoggingEvent> log =
         new ch.qos.logback.core.read.ListAppender<>();
     log.start();
@@ -396,7 +427,7 @@ class ConfigImportTest {
     log.stop();
     assertThat(log.list.toString())
         .contains("The configuration has changed: [greeting.count, limits.max, pool.size]")
-        .contains("inject Live<Limits>", "@Value(\"${greeting.count:1}\")")
+        .contains("unproven, and may need a restart: [greeting.count]")
         .contains("pool.size has no effect, because commandLineArgs overrides it");
   }
 
@@ -552,6 +583,32 @@ class ConfigImportTest {
     set("shop.yml", "spring.main.banner-mode: log");
     next(ConfigurationChanged.class);
     assertThat(shop.getEnvironment().getProperty("spring.main.banner-mode")).isEqualTo("log");
+  }
+
+  @Test
+  void centralDocument_importsOnlyListedLocations_alsoAtTheStart(@TempDir Path directory)
+      throws Exception {
+    String file = "file:" + Files.writeString(directory.resolve("a.yml"), "limits.max: 4");
+    set("shop.yml", "spring.config.import: optional:" + file);
+
+    assertThat(applications.refusal(ensemble, REQUIRED, NAME)).contains(file, "allowed-imports");
+
+    start(REQUIRED, "quorate.config.allowed-imports=" + file);
+    assertThat(limits().max()).isEqualTo(4);
+  }
+
+  @Test
+  void centralValue_choosesNoImportOfALocalFile_alsoAtTheStart(@TempDir Path directory)
+      throws Exception {
+    Files.writeString(
+        directory.resolve("application-default.yml"),
+        "spring.config.import: optional:${extra:none.yml}");
+    set("shop/extra", "http://127.0.0.1:1/a.yml");
+
+    assertThat(
+            applications.refusal(
+                ensemble, REQUIRED, NAME, "spring.config.additional-location=" + directory + "/"))
+        .contains("a local file imports optional:http://127.0.0.1:1/a.yml");
   }
 
   @Test

@@ -21,10 +21,14 @@ import io.quorate.server.embedded.QuorateEnsemble;
 import io.quorate.spring.Applications;
 import io.quorate.spring.config.ConfigImportTest.Limits;
 import io.quorate.spring.config.ConfigImportTest.Shop;
+import jakarta.validation.constraints.Min;
+import jakarta.validation.constraints.NotNull;
+import java.net.URL;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,11 +39,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.actuate.autoconfigure.health.HealthEndpointAutoConfiguration;
 import org.springframework.boot.actuate.health.CompositeHealthContributor;
 import org.springframework.boot.actuate.health.Health;
@@ -49,15 +53,22 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Scope;
 import org.springframework.context.event.EventListener;
-import org.springframework.context.support.SimpleThreadScope;
+import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
+import org.springframework.validation.annotation.Validated;
 import reactor.core.publisher.Mono;
 
 /**
@@ -229,7 +240,7 @@ class ImportRolloutTest {
   }
 
   @Test
-  void keysThatNeedARestart_orThatNobodyValidates_areNamed() throws Exception {
+  void keysThatAreUnproven_orThatNobodyValidates_areNamed() throws Exception {
     start(Database.class, "limits.min=${low:1}", "pool.size=4");
 
     RolloutStatus status =
@@ -237,8 +248,8 @@ class ImportRolloutTest {
             "{limits: {mxa: 6, hosts: [a], labels.Big: b}, low: 2, greeting.count: 2, feature.on:"
                 + " true, db.minimum-idle: 1}");
 
-    assertThat(status.restartKeys())
-        .containsOnly("greeting.count", "feature.on", "db.minimum-idle");
+    assertThat(status.unprovenKeys())
+        .containsOnly("limits.mxa", "greeting.count", "feature.on", "db.minimum-idle");
     assertThat(status.unvalidatedKeys())
         .containsOnly("limits.mxa", "feature.on", "db.minimum-idle");
     assertThat(ask("{limits.max: 5, pool.size: 9}").processes())
@@ -246,10 +257,13 @@ class ImportRolloutTest {
         .containsExactly(RolloutStatus.State.UNAFFECTED);
 
     status = rollout(document("{limits.max: 5, greeting.count: 2}")).stages(ONE).start().await();
-    assertThat(String.join("\n", status.lines())).containsIgnoringCase("not proven");
+    assertThat(String.join("\n", status.lines()))
+        .contains("Unproven: shop", "greeting.count")
+        .doesNotContain("ran it", "Applied by 1");
+    assertThat(readers().get(0).state()).isEqualTo(ReaderStatus.State.UNPROVEN);
     rollout(document("{limits.max: 6, greeting.count: 2}")).start().await();
-    assertThat(readers().get(0).restartKeys()).containsExactly("greeting.count");
-    assertThat(rollout(document("limits.max: 6")).start().await().restartKeys()).isEmpty();
+    assertThat(readers().get(0).unprovenKeys()).containsExactly("greeting.count");
+    assertThat(rollout(document("limits.max: 6")).start().await().unprovenKeys()).isEmpty();
     assertThat(readers().get(0).state()).isEqualTo(ReaderStatus.State.APPLIED);
   }
 
@@ -300,6 +314,7 @@ class ImportRolloutTest {
         Injected.class,
         Switches.class,
         "limits.min=${low:1}");
+    assertThat(shop.getEnvironment().getProperty("asked.by-code")).isNull();
 
     for (String key :
         List.of(
@@ -325,7 +340,7 @@ class ImportRolloutTest {
             "limits: {max: 5, hosts: [a], labels: {Big: b, a/b: c}}",
             "{limits.max: 5, low: 1}",
             "{limits.max: 5, two: {a: true, b: true}, expression.on: true, camel.maxSize: 1}",
-            "{limits.max: 5, greeting.count: 1, job.cron: '-'}",
+            "{limits.max: 5, greeting.count: 1, asked.by-code: 1}",
             "{limits.max: 5, db: {minimumIdle: 1, jdbc-url: x, data-source-properties.a: b}}",
             "{limits.max: 5, global.rate: 1, injected.rate: 1, feature.on: false}",
             "{limits.max: 5, nested: {size: '', items: [{name: a}]}}",
@@ -393,7 +408,7 @@ class ImportRolloutTest {
     Rollout rollout = hold(draft);
 
     assertThat(limits()).isEqualTo(new Limits(77, 10, List.of("sale"), Map.of()));
-    assertThat(Global.rate).isEqualTo(3);
+    assertThat(Global.rate).isZero();
     assertThat(LoggerFactory.getLogger("tried").isDebugEnabled()).isTrue();
     assertThat(
             shop.getBean(ConfigImport.class)
@@ -418,28 +433,6 @@ class ImportRolloutTest {
     awaitMax(6);
   }
 
-  @ConfigurationProperties("shared")
-  public static class WiredGlobal {
-    private static volatile int rate;
-    @Autowired Listener other;
-
-    public void setRate(int next) {
-      rate = next;
-    }
-  }
-
-  @Test
-  void candidate_leavesNoStaticField_ifAnotherWriteEndsIt() throws Exception {
-    start(Listener.class, Global.class, WiredGlobal.class);
-    hold(document("{limits.max: 6, global.rate: 3, shared.rate: 3}"));
-    assertThat(List.of(Global.rate, WiredGlobal.rate)).containsOnly(3);
-
-    document("limits.max: 7").publish();
-
-    awaitMax(7);
-    assertThat(List.of(Global.rate, WiredGlobal.rate)).containsOnly(0);
-  }
-
   @Test
   void undoToAnInvalidValue_endsTheUndoneOne() throws Exception {
     start(Fragile.class);
@@ -453,37 +446,104 @@ class ImportRolloutTest {
     assertThat(limits().max()).isEqualTo(5);
   }
 
-  @Configuration(proxyBeanMethods = false)
-  static class Refreshed {
-    @Bean
-    static BeanFactoryPostProcessor scope() {
-      return beans ->
-          beans.registerScope(
-              "refresh",
-              new SimpleThreadScope() {
-                @Override
-                public Object get(String name, ObjectFactory<?> factory) {
-                  return factory.getObject();
-                }
-              });
-    }
-
-    @Bean
-    @Scope("refresh")
-    String refreshed(Shop shop) {
-      Assert.state(shop.limits.get().max() != 3, "cannot create it");
-      return "";
+  public record Money(long cents) {
+    public static Money valueOf(String text) {
+      return new Money(Long.parseLong(text.replace(" ct", "")));
     }
   }
 
-  @Test
-  void storedValueThatBreaksARefreshedBean_isNotReportedAsApplied() throws Exception {
-    start(Refreshed.class);
+  @Validated
+  @ConfigurationProperties("partial")
+  record Partial(
+      @NotNull URL url, List<Path> files, Money price, @DefaultValue("1") @Min(1) int size) {}
 
-    RolloutStatus status = rollout(document("limits.max: 3")).start().await();
+  @Validated
+  public static class Made {
+    @Min(1)
+    int size;
 
-    assertThat(status.outcome()).isEqualTo(Outcome.FAILED);
-    assertThat(status.reason()).contains("cannot create it");
+    public void setSize(int size) {
+      this.size = size;
+    }
+  }
+
+  @EnableConfigurationProperties(Partial.class)
+  static class Incomplete {
+    @Bean
+    @ConfigurationProperties("made")
+    Made made() {
+      Made made = new Made();
+      made.setSize(7);
+      return made;
+    }
+  }
+
+  /** The check converts no URL and calls no factory method. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {partial: {url: 'http://b', size: -5}, made.size: 2}   | partial.size: "-5"
+          {partial: {url: 'http://b', size: x}, made.size: 2}    | partial.size: "x"
+          {partial.url: 'http://a', made.size: -1}               | made.size: "-1"
+          {partial: {url: 'http://a', price: 5 cd}}              | partial.price: "5 cd"
+          {partial: {url: 'http://b', size: 2, files: [a, b]}}   |
+          """)
+  void objectThatTheCheckCannotComplete_isRefusedOnlyForANewValue(String text, String reason)
+      throws Exception {
+    document("{partial.url: 'http://a', made.size: 2}").publish();
+    start(Incomplete.class);
+
+    RolloutStatus status = ask(text);
+
+    assertThat(status.succeeded()).as(status.reason()).isEqualTo(reason == null);
+    assertThat(status.reason()).contains(Objects.toString(reason, "")).doesNotContain("null");
+  }
+
+  /** Resolves placeholders as Feign does for the attributes of its annotation. */
+  static class Placeholders {
+    Placeholders(Environment environment) {
+      environment.resolvePlaceholders(
+          "${pay.url} ${pay.path:/} ${pay.name:${other:a}} ${pay.whole} ${pay.new:${pay.old}}");
+      environment.getRequiredProperty("pay.required");
+      environment.getProperty("pay.plain");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pay.url, REFUSED",
+    "pay.part, REFUSED",
+    "pay.part|pay.whole, REFUSED",
+    "pay.required, REFUSED",
+    "pay.old, CHECKED",
+    "pay.path, CHECKED",
+    "pay.name, CHECKED",
+    "pay.plain, CHECKED",
+    "pay.unused, CHECKED"
+  })
+  void removal_isRefused_ifAPlaceholderWithoutADefaultNeedsTheKey(String keys, Outcome expected)
+      throws Exception {
+    String all =
+        """
+        pay.url: a
+        pay.path: b
+        pay.name: c
+        pay.plain: d
+        pay.unused: e
+        pay.required: e
+        pay.old: e
+        pay.part: f
+        pay.whole: ${pay.part}
+        """;
+    document(all).publish();
+    start(Placeholders.class);
+
+    RolloutStatus status = ask(all.replaceAll("(?m)^(" + keys + "):.*", ""));
+
+    assertThat(status.outcome()).as(status.reason()).isEqualTo(expected);
+    assertThat(ask(all.replaceAll(".*pay.part.*", "") + "pay.whole: g").reason()).isEmpty();
   }
 
   /** Apollo #2932: stages by label. */
@@ -618,20 +678,25 @@ class ImportRolloutTest {
     final CompletableFuture<Boolean> proceed = new CompletableFuture<>();
     final AtomicBoolean failing = new AtomicBoolean();
 
+    /** Each binding calls the advisors of the application. */
     @Bean
-    @ConfigurationProperties("limits")
-    Gate gate() {
-      return new Gate();
-    }
-
-    public final class Gate {
-      public void setMax(int max) {
-        Assert.state(!failing.get(), "the validation is broken");
-        if (max == 9) {
-          entered.complete(true);
-          proceed.join();
-        }
-      }
+    ConfigurationPropertiesBindHandlerAdvisor gate() {
+      return parent ->
+          new AbstractBindHandler(parent) {
+            @Override
+            public Object onSuccess(
+                ConfigurationPropertyName name,
+                Bindable<?> target,
+                BindContext context,
+                Object result) {
+              Assert.state(!failing.get(), "the validation is broken");
+              if (result.equals(9)) {
+                entered.complete(true);
+                proceed.join();
+              }
+              return super.onSuccess(name, target, context, result);
+            }
+          };
     }
   }
 

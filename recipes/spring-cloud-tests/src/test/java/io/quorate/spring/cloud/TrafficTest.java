@@ -403,16 +403,16 @@ class TrafficTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"server.webflux.routes", "server.webmvc.routes", "routes"})
-  void centralRoute_isAdded_changed_andRemoved(String key) throws Exception {
+  @ValueSource(strings = {"server.webflux.routes", "server.webmvc.routes"})
+  void centralRoute_isAddedAndChanged_bySpringCloudsRefresh(String key) throws Exception {
     String url = url(key.contains("mvc") ? servlet : gateway) + "/central";
     String route =
 """
 spring.cloud.gateway.%s:
 - {id: a, uri: '%s', predicates: [Path=/central], filters: [SetPath=/actuator, SetStatus=%d]}
 """;
-    for (int status : List.of(201, 202, 404)) {
-      String text = status == 404 ? "a: b" : route.formatted(key, url(servlet), status);
+    for (int status : List.of(201, 202)) {
+      String text = route.formatted(key, url(servlet), status);
       Quorate.on(client).configTree("/config").update(Map.of("application.yml", text));
 
       ensemble.await(

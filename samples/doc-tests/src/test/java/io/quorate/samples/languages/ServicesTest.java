@@ -16,6 +16,7 @@ import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.process.Installation;
 import io.quorate.server.process.ServerProcesses;
 import io.quorate.server.process.Signal;
+import io.quorate.spring.config.Live;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -52,20 +54,13 @@ class ServicesTest {
   @EnableConfigurationProperties(Bank.Settings.class)
   public static class Bank {
     @ConfigurationProperties("bank")
-    public static class Settings {
-      private volatile int rate;
+    public record Settings(int rate) {}
 
-      public int getRate() {
-        return rate;
-      }
-
-      public void setRate(int rate) {
-        this.rate = rate;
-      }
-    }
+    @Autowired Live<Settings> settings;
 
     public static void main(String[] args) throws IOException {
-      Settings settings = SpringApplication.run(Bank.class, args).getBean(Settings.class);
+      Live<Settings> settings =
+          SpringApplication.run(Bank.class, args).getBean(Bank.class).settings;
       int port = Integer.parseInt(System.getenv("PORT"));
       HttpServer server =
           HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
@@ -74,7 +69,7 @@ class ServicesTest {
           exchange -> {
             try (exchange) {
               exchange.sendResponseHeaders(200, 0);
-              exchange.getResponseBody().write(("rate " + settings.getRate()).getBytes(UTF_8));
+              exchange.getResponseBody().write(("rate " + settings.get().rate()).getBytes(UTF_8));
             }
           });
       server.start();

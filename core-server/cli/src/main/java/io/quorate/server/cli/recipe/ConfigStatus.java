@@ -33,7 +33,7 @@ record ConfigStatus(List<ReaderView> readers, List<RolloutView> rollouts) implem
   }
 
   private static List<String> row(ReaderView it) {
-    String details = it.reason().isEmpty() ? String.join(", ", it.restartKeys()) : it.reason();
+    String details = it.reason().isEmpty() ? String.join(", ", it.unprovenKeys()) : it.reason();
     return Stream.of(
             it.name(),
             it.application(),

@@ -196,7 +196,7 @@ final class ReleaseOptions {
                 it ->
                     switch (it.state()) {
                       case CHOSEN, APPLIED -> true;
-                      case NEEDS_RESTART -> status.release() > 0;
+                      case UNPROVEN -> status.release() > 0;
                       default -> false;
                     })
             .limit(NAMES_MAX)

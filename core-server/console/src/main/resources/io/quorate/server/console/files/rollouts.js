@@ -37,7 +37,8 @@ const STATES = {
   REJECTED: { sign: '✕', tone: 'bad', text: 'Rejected' },
   UNHEALTHY: { sign: '!', tone: 'bad', text: 'Unhealthy' },
   LOST: { sign: '†', tone: 'bad', text: 'Lost' },
-  NEEDS_RESTART: { sign: '↻', tone: 'weak', text: 'Needs a restart' },
+  NEEDS_RESTART: { sign: '↻', tone: 'bad', text: 'Needs a restart' },
+  UNPROVEN: { sign: '~', tone: 'weak', text: 'Unproven' },
   UNCHECKED: { sign: '?', tone: 'weak', text: 'No answer' },
   PENDING: { sign: '…', tone: '', text: 'Applying' },
   CHOSEN: { sign: '◆', tone: 'changed', text: 'Chosen to try it' },
@@ -45,7 +46,7 @@ const STATES = {
   ACCEPTED: { sign: '○', tone: '', text: 'Accepted, not in use' },
   UNAFFECTED: { sign: '–', tone: '', text: 'Not affected' },
 };
-const COUNTED = ['APPLIED', 'PENDING', 'NEEDS_RESTART', 'REJECTED'];
+const COUNTED = ['APPLIED', 'PENDING', 'UNPROVEN', 'NEEDS_RESTART', 'REJECTED'];
 const ORDER = Object.keys(STATES);
 
 const TONES = { WAITING: 'weak', RELEASED: 'good', REFUSED: 'bad', ROLLED_BACK: 'bad', FAILED: 'bad', UNKNOWN: 'weak' };
@@ -73,7 +74,7 @@ const PROCESS_COLUMNS = [
 
 export function ProcessTable({ root, parameters }) {
   const result = useApi('processes', { root, q: parameters.q });
-  const detail = ({ reason, restartKeys, rollout }) => html`${reason || restartKeys.join(', ')}${' '}
+  const detail = ({ reason, unprovenKeys, rollout }) => html`${reason || unprovenKeys.join(', ')}${' '}
     ${rollout && html`<a href=${to('rollout', { root, id: rollout })}>Tries a new value</a>`}`;
   return html`<${Loaded} result=${result}>${({ counts, readers, gaps }) => html`<${Gaps} gaps=${gaps} />
     <${Tiles} tiles=${COUNTED.map((state) => ({ label: STATES[state].text, value: number(counts[state] ?? 0) }))} />
@@ -106,7 +107,7 @@ export const ProcessCounts = ({ root }) => html`<${Section} title="Processes"
   tools=${html`<a class="quiet" href=${to('processes', { root })}>Who runs what</a>`}>
   <${Loaded} result=${useApi('processes', { root })}>${({ counts, readers: [worst] }) => html`
     ${ORDER.map((state) => counts[state] && html`<p><${State} state=${state} /> ${number(counts[state])}</p>`)}
-    <p class="note clamped">${worst ? worst.reason || worst.restartKeys.join(', ') : 'No process reports.'}</p>`}<//>
+    <p class="note clamped">${worst ? worst.reason || worst.unprovenKeys.join(', ') : 'No process reports.'}</p>`}<//>
 <//>`;
 
 // ---- lists of rollouts

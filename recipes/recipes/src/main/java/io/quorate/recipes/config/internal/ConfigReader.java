@@ -108,7 +108,6 @@ public final class ConfigReader implements AutoCloseable {
   private int depth = Integer.MAX_VALUE;
   private boolean passive;
   private volatile @Nullable View view;
-  private volatile boolean closed;
 
   // ---- confined to the executor
   private final Map<String, Trial> trials = new TreeMap<>();
@@ -255,7 +254,7 @@ public final class ConfigReader implements AutoCloseable {
    */
   @Override
   public void close() {
-    closed = true;
+    context.closed = true;
     executor.execute(
         () -> {
           Optional.ofNullable(view).ifPresent(last -> last.follower.close());
@@ -282,7 +281,7 @@ public final class ConfigReader implements AutoCloseable {
   /** Does whatever the present facts call for. Each event ends here. */
   private void step() {
     Values values = stored;
-    if (closed || values == null) {
+    if (context.closed || values == null) {
       return;
     }
     Trial wanted = null;
@@ -356,7 +355,7 @@ public final class ConfigReader implements AutoCloseable {
     }
 
     void start() {
-      if (!closed && view == this) {
+      if (!context.closed && view == this) {
         if (states == null && !passive) {
           states = client.onStateChange(now -> executor.execute(ConfigReader.this::step));
         }
@@ -416,6 +415,7 @@ public final class ConfigReader implements AutoCloseable {
             CandidateRelease now = found.get(key);
             if (now == null) {
               trial.end();
+              trial.watchRecovery();
             } else {
               trial.see(now, loaded == this);
             }

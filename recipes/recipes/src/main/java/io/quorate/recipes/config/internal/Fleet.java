@@ -221,7 +221,7 @@ public final class Fleet {
                         Objects.requireNonNull(mark.state()),
                         text.apply(mark.reason())))
             .toList(),
-        texts.apply(RolloutTexts.names(it.restartKeys())),
+        texts.apply(RolloutTexts.names(it.unprovenKeys())),
         texts.apply(RolloutTexts.names(it.unvalidatedKeys())),
         texts.apply(RolloutTexts.names(it.unknownKeys())),
         texts.apply(it.lines()));

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out whether a process becomes less healthy during a rollout. Confined to its reader. */
@@ -65,19 +66,55 @@ final class HealthProbe {
       return;
     }
     running = true;
+    check(
+        failures -> {
+          running = false;
+          if (!ended) {
+            judge(failures, round, onWorse);
+          }
+        });
+  }
+
+  /** Runs all health checks, and passes on a text for each failing component. */
+  private void check(Consumer<Map<String, String>> action) {
     calls = context.healthChecks().stream().map(Futures::call).toList();
     context.when(
         // A check that was broken before must not hide the other one.
         Futures.all(calls.stream().map(it -> it.exceptionally(HealthProbe::broken)).toList()),
         failure -> List.of(broken(failure)),
         results -> {
-          running = false;
           Map<String, String> failures = new TreeMap<>();
           results.forEach(failures::putAll);
-          if (!ended) {
-            judge(failures, round, onWorse);
-          }
+          action.accept(failures);
         });
+  }
+
+  /** Reports the components that passed before the candidate and fail now, until they recover. */
+  void watchRecovery() {
+    Set<String> before = failedBefore;
+    if (before != null && !context.healthChecks().isEmpty()) {
+      watch(name -> !before.contains(name));
+    }
+  }
+
+  private void watch(Predicate<String> isSuspect) {
+    Consumer<Map<String, String>> report =
+        failures -> {
+          failures.keySet().removeIf(isSuspect.negate());
+          context.unrecovered.removeIf(isSuspect);
+          context.unrecovered.addAll(failures.keySet());
+          if (!failures.isEmpty()) {
+            watch(failures::containsKey);
+          }
+        };
+    var unused =
+        context.after(
+            INTERVAL,
+            () -> {
+              if (!context.closed) {
+                check(report);
+              }
+            });
   }
 
   private static Map<String, String> broken(Throwable failure) {

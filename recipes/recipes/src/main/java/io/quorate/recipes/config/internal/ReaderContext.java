@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -27,8 +28,13 @@ final class ReaderContext {
   /** The paths at which the reader reports. */
   Set<String> subjects = Set.of();
 
+  /** The components of the health that a rollout has broken, and that still fail. */
+  final Set<String> unrecovered = new TreeSet<>();
+
+  volatile boolean closed;
   volatile @Nullable Supplier<CompletableFuture<Map<String, String>>> health;
   boolean isRemote;
+
   boolean checksOnlyLiveness;
 
   private final Executor executor;

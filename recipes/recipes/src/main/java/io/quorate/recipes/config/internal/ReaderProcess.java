@@ -68,8 +68,8 @@ public record ReaderProcess(
     return verdicts().anyMatch(it -> it.kind() == Verdict.Kind.ACCEPTED);
   }
 
-  public boolean needsRestart() {
-    return verdicts().anyMatch(it -> !it.restartKeys().isEmpty());
+  public boolean hasUnprovenKeys() {
+    return verdicts().anyMatch(it -> !it.unprovenKeys().isEmpty());
   }
 
   public Optional<String> rejection() {
@@ -92,6 +92,6 @@ public record ReaderProcess(
 
   /** Returns 0 for the processes in which a stage proves most. */
   public int weakness() {
-    return (answers.stream().anyMatch(Answer::monitored) ? 0 : 2) + (needsRestart() ? 1 : 0);
+    return (answers.stream().anyMatch(Answer::monitored) ? 0 : 2) + (hasUnprovenKeys() ? 1 : 0);
   }
 }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param deep whether it also follows all paths below them
  * @param state the result of the newest stored values; null while they are being applied
  * @param rollout the id of the candidate in use, or empty
+ * @param unrecovered the components of its health that have failed since a rollback
  */
 public record ReaderReport(
     String name,
@@ -30,6 +31,7 @@ public record ReaderReport(
     long release,
     @Nullable Verdict state,
     String rollout,
+    List<String> unrecovered,
     List<Answer> answers) {
   private static final Codec<ReaderReport> JSON = RolloutZnodes.json(ReaderReport.class);
   public static final Reports<ReaderReport> ALL =
@@ -68,6 +70,7 @@ public record ReaderReport(
     labels.forEach((key, value) -> clean.put(RolloutTexts.name(key), RolloutTexts.name(value)));
     labels = Collections.unmodifiableMap(clean);
     keys = List.copyOf(keys);
+    unrecovered = RolloutTexts.names(unrecovered);
     answers = List.copyOf(answers);
   }
 
@@ -85,6 +88,7 @@ public record ReaderReport(
                 release,
                 state,
                 rollout,
+                unrecovered,
                 answers.subList(0, answers.size() * 3 / 4))
             .encode();
   }
@@ -101,12 +105,16 @@ public record ReaderReport(
   ReaderStatus toStatus(String path, long session, String signedName) {
     Verdict verdict = Objects.requireNonNullElse(state, Verdict.ACCEPTED);
     ReaderStatus.State shown = ReaderStatus.State.APPLIED;
+    String reason = verdict.reason();
     if (state == null) {
       shown = ReaderStatus.State.PENDING;
     } else if (verdict.rejects()) {
       shown = ReaderStatus.State.REJECTED;
-    } else if (!verdict.restartKeys().isEmpty()) {
+    } else if (!unrecovered.isEmpty()) {
       shown = ReaderStatus.State.NEEDS_RESTART;
+      reason = "unhealthy since a rollback (" + RolloutTexts.list(unrecovered) + ")";
+    } else if (!verdict.unprovenKeys().isEmpty()) {
+      shown = ReaderStatus.State.UNPROVEN;
     }
     return new ReaderStatus(
         path,
@@ -116,8 +124,8 @@ public record ReaderReport(
         labels,
         release,
         shown,
-        verdict.reason(),
-        verdict.restartKeys(),
+        reason,
+        verdict.unprovenKeys(),
         rollout);
   }
 }

@@ -32,8 +32,8 @@ public record ReportedKeys(List<Verdict> verdicts) {
     return key.substring(Math.max(0, key.lastIndexOf(" in /")));
   }
 
-  public List<String> needingRestart() {
-    return all(Verdict::restartKeys);
+  public List<String> unproven() {
+    return all(Verdict::unprovenKeys);
   }
 
   /** Returns the keys that no process has validated, including the unknown ones. */

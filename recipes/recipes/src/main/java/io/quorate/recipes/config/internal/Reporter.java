@@ -184,6 +184,7 @@ final class Reporter {
             .map(it -> it.candidate().id())
             .findFirst()
             .orElse(""),
+        List.copyOf(context.unrecovered),
         trials.stream()
             .sorted(Comparator.comparingLong(it -> it.candidate().createdZxid()))
             .flatMap(it -> it.answer(trials).stream())

@@ -104,13 +104,13 @@ public final class RolloutTexts {
     List<String> lines = new ArrayList<>();
     if (!affected.isEmpty()) {
       int decided = affected.size() - undecided(affected, round).size();
-      lines.add("Accepted by " + share(decided, affected.size()) + unchecked(affected, round));
+      lines.add(
+          "Accepted by "
+              + share(decided, affected.size())
+              + unchecked(affected, round)
+              + unproven(affected));
     }
     ReportedKeys keys = ReportedKeys.of(affected);
-    List<String> restart = keys.needingRestart();
-    if (!restart.isEmpty()) {
-      lines.add("Not proven: a restart is needed for " + String.join(", ", names(restart)) + ".");
-    }
     List<String> unvalidated = keys.unvalidated();
     if (!unvalidated.isEmpty()) {
       lines.add("Not proven: nobody validates " + String.join(", ", names(unvalidated)) + ".");
@@ -136,18 +136,23 @@ public final class RolloutTexts {
       return UNUSED;
     }
     List<ReaderProcess> silent = affected.stream().filter(it -> !it.hasAnswered(round)).toList();
-    List<ReaderProcess> stale =
-        affected.stream().filter(it -> it.hasAnswered(round) && it.needsRestart()).toList();
+    List<ReaderProcess> doubtful =
+        affected.stream().filter(it -> it.hasAnswered(round) && it.hasUnprovenKeys()).toList();
     return "Applied by "
-        + share(affected.size() - silent.size() - stale.size(), affected.size())
-        + (stale.isEmpty()
-            ? ""
-            : " Restart "
-                + namesOf(stale)
-                + " for "
-                + list(ReportedKeys.of(stale).needingRestart())
-                + ".")
+        + share(affected.size() - silent.size() - doubtful.size(), affected.size())
+        + unproven(doubtful)
         + (silent.isEmpty() ? "" : " No answer from " + namesOf(silent) + ".");
+  }
+
+  /** Names the keys whose use these processes cannot show. It is empty if there are none. */
+  public static String unproven(List<ReaderProcess> processes) {
+    List<ReaderProcess> doubtful =
+        processes.stream().filter(ReaderProcess::hasUnprovenKeys).toList();
+    return doubtful.isEmpty()
+        ? ""
+        : " Unproven: %s may need a restart to use %s."
+            .formatted(
+                namesOf(doubtful), String.join(", ", names(ReportedKeys.of(doubtful).unproven())));
   }
 
   public static String dryRun(long affected) {

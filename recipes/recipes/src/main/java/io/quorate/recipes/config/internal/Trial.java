@@ -206,4 +206,12 @@ final class Trial {
     health.end();
     Optional.ofNullable(checking).ifPresent(call -> call.cancel(false));
   }
+
+  /** After the end, finds out whether the rollback has restored the health of this process. */
+  void watchRecovery() {
+    boolean hasFailed = !failure.isEmpty() || (result != null && result.rejects());
+    if (order().stored() ? hasFailed : takenIn != 0) {
+      health.watchRecovery();
+    }
+  }
 }

@@ -11,7 +11,7 @@ import java.util.Objects;
  *
  * @param kind the decision
  * @param reason why the values are rejected; otherwise empty
- * @param restartKeys the changed keys that take effect only after a restart
+ * @param unprovenKeys the changed keys whose use this reader cannot show. They may need a restart
  * @param unvalidatedKeys the changed keys that this reader may use, but did not validate
  * @param validatedKeys the changed keys that it did validate. Other readers then need not
  * @param unknownKeys the new keys for which it has no use. A {@link Rollout} refuses such a key
@@ -20,7 +20,7 @@ import java.util.Objects;
 public record Verdict(
     Kind kind,
     String reason,
-    List<String> restartKeys,
+    List<String> unprovenKeys,
     List<String> unvalidatedKeys,
     List<String> validatedKeys,
     List<String> unknownKeys) {
@@ -50,7 +50,7 @@ public record Verdict(
    *
    * @param kind the decision
    * @param reason why the values are rejected
-   * @param restartKeys the keys that need a restart
+   * @param unprovenKeys the keys without evidence of their use
    * @param unvalidatedKeys the keys that were not validated
    * @param validatedKeys the keys that were validated
    * @param unknownKeys the new keys without a use
@@ -58,7 +58,7 @@ public record Verdict(
   public Verdict {
     Objects.requireNonNull(kind, "kind");
     reason = RolloutTexts.reason(reason);
-    restartKeys = RolloutTexts.names(restartKeys);
+    unprovenKeys = RolloutTexts.names(unprovenKeys);
     unvalidatedKeys = RolloutTexts.names(unvalidatedKeys);
     validatedKeys = RolloutTexts.names(validatedKeys);
     unknownKeys = RolloutTexts.names(unknownKeys);
@@ -78,11 +78,11 @@ public record Verdict(
   }
 
   /**
-   * {@return a copy that lists these keys as needing a restart}
+   * {@return a copy that lists these keys as unproven}
    *
    * @param keys the names that users know
    */
-  public Verdict needsRestart(Collection<String> keys) {
+  public Verdict unproven(Collection<String> keys) {
     return new Verdict(
         kind, reason, List.copyOf(keys), unvalidatedKeys, validatedKeys, unknownKeys);
   }
@@ -93,7 +93,7 @@ public record Verdict(
    * @param keys the names that users know
    */
   public Verdict unvalidated(Collection<String> keys) {
-    return new Verdict(kind, reason, restartKeys, List.copyOf(keys), validatedKeys, unknownKeys);
+    return new Verdict(kind, reason, unprovenKeys, List.copyOf(keys), validatedKeys, unknownKeys);
   }
 
   /**
@@ -102,7 +102,7 @@ public record Verdict(
    * @param keys the names that users know
    */
   public Verdict validated(Collection<String> keys) {
-    return new Verdict(kind, reason, restartKeys, unvalidatedKeys, List.copyOf(keys), unknownKeys);
+    return new Verdict(kind, reason, unprovenKeys, unvalidatedKeys, List.copyOf(keys), unknownKeys);
   }
 
   /**
@@ -112,7 +112,7 @@ public record Verdict(
    */
   public Verdict unknown(Collection<String> keys) {
     return new Verdict(
-        kind, reason, restartKeys, unvalidatedKeys, validatedKeys, List.copyOf(keys));
+        kind, reason, unprovenKeys, unvalidatedKeys, validatedKeys, List.copyOf(keys));
   }
 
   public boolean rejects() {

@@ -16,7 +16,7 @@ public record ReaderView(
     long release,
     String state,
     String reason,
-    List<String> restartKeys,
+    List<String> unprovenKeys,
     String rollout) {
   public static ReaderView of(ReaderStatus it) {
     return new ReaderView(
@@ -28,7 +28,7 @@ public record ReaderView(
         it.release(),
         RolloutView.word(it.state()),
         it.reason(),
-        it.restartKeys(),
+        it.unprovenKeys(),
         it.rollout());
   }
 

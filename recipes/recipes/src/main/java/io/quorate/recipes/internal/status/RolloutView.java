@@ -16,7 +16,7 @@ public record RolloutView(
     String outcome,
     String reason,
     List<Mark> processes,
-    List<String> restartKeys,
+    List<String> unprovenKeys,
     List<String> unvalidatedKeys,
     List<String> unknownKeys,
     List<String> lines) {
@@ -43,7 +43,7 @@ public record RolloutView(
                         word(it.state()),
                         it.reason()))
             .toList(),
-        status.restartKeys(),
+        status.unprovenKeys(),
         status.unvalidatedKeys(),
         status.unknownKeys(),
         status.lines());
