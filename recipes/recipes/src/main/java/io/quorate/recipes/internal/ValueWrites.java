@@ -55,14 +55,11 @@ public final class ValueWrites {
     return send(client, ops).thenApply(done -> new Znode(data, done.stat(lastWrite), done.zxid()));
   }
 
-  /** Refuses a znode that the servers would delete without a release. */
+  /** Refuses an ephemeral znode, which has no history. */
   public static void requireLasting(String path, @Nullable Znode found) {
-    if (found != null
-        && (found.stat().ephemeralOwner() != 0 || found.stat().expiresAtMillis() != 0)) {
+    if (found != null && found.stat().ephemeralOwner() != 0) {
       throw new BadArgumentsException(
-          path + " is ephemeral or expires, so it cannot hold configuration. Delete it first.",
-          path,
-          0);
+          path + " is ephemeral, so it cannot hold configuration. Delete it first.", path, 0);
     }
   }
 
