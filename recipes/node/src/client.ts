@@ -41,7 +41,7 @@ type WithWork<Options, T> = [work: Work<T>] | [options: Options, work: Work<T>];
 
 const JOB = { signal: check.signal };
 const FOLLOW = { ...JOB, onChange: check.callback };
-const TREE = { ...FOLLOW, health: check.callback };
+const TREE = { ...FOLLOW, health: check.callback, requests: check.callback };
 
 /** A client for a whole process. It connects when it is first used. */
 export class Quorate implements AsyncDisposable {
@@ -154,6 +154,11 @@ export class Quorate implements AsyncDisposable {
       return value;
     };
     return new ConfigReader<T>(this.#context, this.#secrets, this.#identity, [path], parseOne, options).start();
+  }
+
+  /** For a readiness probe. It is false after a start with the values of a rollout, unless `health` has passed. */
+  get isReady(): boolean {
+    return this.#context.unready.size === 0;
   }
 
   /** Is like `config` for up to 16 values or folders. `parse` gets the texts of a whole release by their paths. */

@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import { Latest, now } from './async.js';
 import type { Context } from './context.js';
@@ -22,16 +23,27 @@ export interface ConfigOptions<T> extends JobOptions {
   onChange?: (value: T) => unknown;
   /** Runs during a stage. If it gets worse, the release is rolled back. */
   health?: HealthCheck;
+  /** Returns how many requests the process has served, and how many of them have failed. */
+  requests?: () => { served: number; failed: number };
 }
+
+/** The servers count modulo 2^31. */
+const INT_MAX = 0x7fff_ffff;
 
 type Values = Record<string, { value?: string }>;
 type Task = { id: number; kind: 'check' | 'apply' | 'health'; values: Values; stored?: Values };
-type Reader = Answer<{ reader: string; newest?: Values }>;
+type Reader = Answer<{ reader: string; newest?: Values; isStart?: boolean }>;
 type Parsed<T> = { source?: Values; value: T };
 
 /** Whether a candidate may be used now. The listener may still be busy with it after its rollback. */
 const allows = (reader: Reader, candidate?: Values) =>
   now() < reader.safeUntil && isDeepStrictEqual(candidate, reader.newest);
+
+/** Returns a reason for other clients. The message of a parser can quote a password. */
+const kindOf = (error: unknown) =>
+  error instanceof UnreadableError
+    ? error.message
+    : `${error instanceof Error ? error.name : 'An exception'}; see the log of the process`;
 
 /** @internal */
 export class ConfigReader<T> extends Repeating implements Config<T> {
@@ -42,6 +54,11 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
   #inUse?: Parsed<T>;
   /** Is set while a candidate is in use. */
   #trial?: Reader;
+  #fault?: string;
+  #wasRead = false;
+  #ensemble = '';
+  /** The values of an earlier ensemble, which the present one lacks. */
+  #kept: Values = {};
 
   constructor(
     context: Context,
@@ -57,19 +74,35 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
 
   get value(): T {
     const hasEnded = this.#trial && !allows(this.#trial, this.#inUse?.source);
-    return ((hasEnded ? this.#lastValid : this.#inUse) as Parsed<T>).value;
+    this.#wasRead ||= !hasEnded;
+    return (((hasEnded && this.#lastValid) || this.#inUse) as Parsed<T>).value;
   }
 
   protected async attempt(): Promise<void> {
     const { http, name, namespace, ttlMs } = this.context;
     const paths = this.paths.map((path) => namespace + path);
     const checksHealth = Boolean(this.options.health);
-    const fields = { ...this.identity, paths, name, ttlMillis: ttlMs, validates: true, checksHealth };
-    type Opened = { reader: string } | { values: Values; warning: string };
-    const opened = await http.call<Opened>('POST config/readers/open', fields, this.limits);
-    if ('reader' in opened) return this.#serve(opened);
+    const starting = !this.#inUse;
+    const own = { ...this.identity, name, host: hostname(), starting, validates: true, checksHealth };
+    type Opened = ({ reader: string } | { values: Values; warning: string }) & { ensemble: string };
+    const opened = await http.call<Opened>('POST config/readers/open', { ...own, paths, ttlMillis: ttlMs }, this.limits);
+    if (opened.ensemble !== this.#ensemble) this.#kept = { ...this.#lastValid?.source };
+    this.#ensemble = opened.ensemble;
+    if ('reader' in opened) return this.#serve({ ...opened, isStart: starting });
     this.warn(new Error(opened.warning));
-    void this.#updates.run(() => this.#apply(opened.values));
+    const { values } = this.#withKept({ id: 0, kind: 'apply', values: opened.values });
+    void this.#updates.run(() => this.#apply(values));
+  }
+
+  /** Adds the values that are missing only because the ensemble is another one, for example an empty one. */
+  #withKept(task: Task): Task {
+    if (task.kind === 'apply') {
+      for (const path of Object.keys(task.stored ?? task.values)) delete this.#kept[path];
+      const kept = Object.keys(this.#kept).join(', ');
+      if (kept) this.context.warn(`${this.title} keeps ${kept}, which another ensemble lacks.`);
+    }
+    const stored = task.stored && { ...this.#kept, ...task.stored };
+    return { ...task, values: { ...this.#kept, ...task.values }, ...(stored && { stored }) };
   }
 
   async #serve(reader: Reader): Promise<void> {
@@ -84,8 +117,10 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
           stored = task.stored;
           reader.newest = task.values;
           void this.#updates.run(async () => {
+            // A start with a candidate needs a value to return to.
+            if (task.stored && !this.#inUse) this.#lastValid = await this.#read(task.stored).catch(() => this.#lastValid);
             await this.#apply(task.values, task.stored && reader);
-            this.#answer(reader, task, this.problem);
+            this.#answer(reader, task, this.#fault);
           });
         } else {
           void this.#judge(task).then((problem) => this.#answer(reader, task, problem));
@@ -109,15 +144,29 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
   async #poll(reader: Reader, afterTask: number): Promise<Task | undefined> {
     const waitMs = Math.max(0, Math.floor((reader.safeUntil - now()) / 3));
     const limits = { waitMs, timeoutMs: 2 * waitMs, signal: this.signal };
-    const polled = await this.#send<{ task?: Task }>(reader, 'poll', { afterTask, waitMillis: waitMs }, limits);
+    type Polled = { task?: Task; ready: boolean };
+    const polled = await this.#send<Polled>(reader, 'poll', { afterTask, waitMillis: waitMs }, limits);
     if (now() >= reader.safeUntil) throw new UnavailableError('The reader has lost contact with its server.');
     reader.safeUntil = polled.safeUntil;
-    return polled.task;
+    if (reader.isStart) this.context.unready[polled.ready ? 'delete' : 'add'](this);
+    return polled.task && this.#withKept(polled.task);
   }
 
   /** Ignores a failure, because the next poll fails too. */
   #answer(reader: Reader, task: Task, problem: string | undefined): void {
-    void this.context.track(this.#send(reader, 'answer', { task: task.id, problem }, this.limits));
+    const used = this.#wasRead || Boolean(this.options.onChange);
+    const fields = { task: task.id, problem, used, ...this.#countRequests() };
+    void this.context.track(this.#send(reader, 'answer', fields, this.limits));
+  }
+
+  #countRequests(): object {
+    try {
+      const counts = this.options.requests?.();
+      return counts ? { served: counts.served & INT_MAX, failed: counts.failed & INT_MAX } : {};
+    } catch (error) {
+      this.context.warn(`${this.title} cannot count the requests: ${this.secrets.describe(error)}`);
+      return {};
+    }
   }
 
   async #judge(task: Task): Promise<string | undefined> {
@@ -126,7 +175,9 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
       const health = await healthOf(this.options.health);
       return health === 'UP' ? undefined : `the process is ${health}`;
     } catch (error) {
-      return this.secrets.describe(error);
+      const what = task.kind === 'check' ? 'refuses a proposed value' : 'is unhealthy';
+      this.context.warn(`${this.title} ${what}: ${this.secrets.describe(error)}`);
+      return kindOf(error);
     }
   }
 
@@ -148,12 +199,14 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
       if (trial && !allows(trial, values)) return;
       await this.#switch(parsed, trial);
       this.problem = undefined;
+      this.#fault = undefined;
       if (!trial) this.#lastValid = parsed;
     } catch (error) {
       const problem = this.secrets.describe(error);
       if (!this.#lastValid) return this.fail(new InvalidValueError(`${this.title} is invalid: ${problem}`));
       if (problem !== this.problem) this.context.warn(`${this.title} has rejected a value: ${problem}`);
       this.problem = problem;
+      this.#fault = kindOf(error);
       await this.#switch(this.#lastValid).catch((failure) => {
         this.context.warn(`${this.title} could not restore its last valid value: ${this.secrets.describe(failure)}`);
       });
@@ -165,6 +218,7 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
 
   async #switch(parsed: Parsed<T>, trial?: Reader): Promise<void> {
     const isNew = parsed !== this.#inUse;
+    this.#wasRead &&= !isNew;
     this.#inUse = parsed;
     this.#trial = trial;
     if (isNew) await this.options.onChange?.(parsed.value);

@@ -16,6 +16,8 @@ export interface Lease {
 export class Context {
   /** For each lock, the calls of this process in their order. The first one holds it or waits at the servers. */
   readonly queues = new Map<string, Set<() => void>>();
+  /** The configurations that have started with a candidate, and are not known to be healthy. */
+  readonly unready = new Set<object>();
   readonly #closing = childOf();
   readonly #running = new Set<Promise<unknown>>();
 

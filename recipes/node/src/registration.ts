@@ -115,6 +115,7 @@ export class Registration extends Repeating {
     });
     try {
       const health = await within(CHECK_TIMEOUT_MS, this.signal, this.#check);
+      if (this.context.unready.size) throw new Error('The process has started with the values of a rollout.');
       if (!health) throw new Error(`It takes over ${CHECK_TIMEOUT_MS} ms.`);
       this.#failure = '';
       return health;

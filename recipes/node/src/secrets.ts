@@ -38,8 +38,7 @@ export class Secrets {
       return `${kind}. Its message is hidden, because the configuration contains a secret.`;
     }
     const text = messageOf(error).toWellFormed();
-    // A shortened text could end with a part of a password, which the server could not mask.
-    return text.trim() && text.length <= 1000 ? text : kind;
+    return text.trim() ? text : kind;
   }
 
   async reveal(path: string, text: string): Promise<string> {

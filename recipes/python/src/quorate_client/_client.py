@@ -6,7 +6,7 @@ from types import EllipsisType
 from typing import Self, TypeVar
 
 from . import _arguments as check
-from ._config import Config
+from ._config import Config, RequestCounts
 from ._discovery import Discovery, Instance
 from ._election import Election, Leader
 from ._errors import UnreadableError
@@ -98,6 +98,11 @@ class Quorate:
         """Follows the name of the leader of an election."""
         return Leader(self._runtime, check.path("path", path), on_change)
 
+    @property
+    def is_ready(self) -> bool:
+        """For a readiness probe. It is False after a start with the values of a rollout, unless `health` has passed."""
+        return not self._runtime.unready
+
     def config(
         self,
         path: str,
@@ -106,6 +111,7 @@ class Quorate:
         default: T | EllipsisType = ...,
         on_change: Callable[[T], object] | None = None,
         health: HealthCheck | None = None,
+        requests: RequestCounts | None = None,
     ) -> Config[T]:
         """Follows one value. Without a valid value or a default, the start raises `InvalidValueError`.
 
@@ -115,6 +121,7 @@ class Quorate:
             default: Applies while no value is stored, and until the first valid one.
             on_change: Gets the first value and each later one. An exception rejects the value.
             health: Runs during a stage. If it gets worse, the release is rolled back.
+            requests: Returns how many requests the process has served, and how many of them have failed.
         """
         check.function("parse", parse)
         defaults = () if isinstance(default, EllipsisType) else (default,)
@@ -127,7 +134,8 @@ class Quorate:
             raise UnreadableError(f"{path} has no value.")
 
         paths = [check.path("path", path)]
-        return Config(self._runtime, self._secrets, self._process, paths, parse_one, defaults, on_change, health)
+        callbacks = on_change, health, requests
+        return Config(self._runtime, self._secrets, self._process, paths, parse_one, defaults, *callbacks)
 
     def config_tree(
         self,
@@ -136,12 +144,13 @@ class Quorate:
         *,
         on_change: Callable[[T], object] | None = None,
         health: HealthCheck | None = None,
+        requests: RequestCounts | None = None,
     ) -> Config[T]:
         """Is like `config` for up to 16 values or folders. `parse` gets the texts of a whole release by their paths."""
         check.function("parse", parse)
         roots = [check.path("path", each) for each in ([paths] if isinstance(paths, str) else paths)]
         check.integer("a number of paths", len(roots), 1, 16)
-        return Config(self._runtime, self._secrets, self._process, roots, parse, (), on_change, health)
+        return Config(self._runtime, self._secrets, self._process, roots, parse, (), on_change, health, requests)
 
     def register(
         self,

@@ -1,5 +1,6 @@
 import asyncio
 import contextlib
+import socket
 from collections.abc import Callable, Coroutine
 from dataclasses import dataclass
 from time import monotonic
@@ -15,11 +16,18 @@ from ._secrets import Secrets
 
 T = TypeVar("T")
 
+RequestCounts = Callable[[], tuple[int, int]]
+
 
 @dataclass(frozen=True)
 class _Parsed(Generic[T]):
     source: Json | None
     value: T
+
+
+def _kind_of(error: Exception) -> str:
+    """Returns a reason for other clients. The message of a parser can quote a password."""
+    return str(error) if isinstance(error, UnreadableError) else f"{type(error).__name__}; see the log of the process"
 
 
 class _Reader:
@@ -31,6 +39,7 @@ class _Reader:
         self._last_task = 0
         self.safe_until = opened.safe_until
         self.newest: Json | None = None
+        self.on_poll: Callable[[bool], None] = lambda ready: None
 
     def allows(self, candidate: Json | None) -> bool:
         """Whether a candidate may be used now. The listener may still be busy with it after its rollback."""
@@ -48,12 +57,13 @@ class _Reader:
             if monotonic() >= self.safe_until:
                 raise UnavailableError("The reader has lost contact with its server.")
             self.safe_until = polled.safe_until
+            self.on_poll(polled.body["ready"])
             if task := polled.body.get("task"):
                 self._last_task = task["id"]
                 return dict(task)
 
-    async def answer(self, task: Json, problem: str | None) -> None:
-        fields: Json = {"problem": problem} if problem else {}
+    async def answer(self, task: Json, problem: str | None, **fields: object) -> None:
+        fields |= {"problem": problem} if problem else {}
         with contextlib.suppress(QuorateError):  # The next poll fails too.
             await self.send("answer", self._runtime.ttl, task=task["id"], **fields)
 
@@ -74,11 +84,18 @@ class Config(Job, Generic[T]):
         default: tuple[T, ...],
         on_change: Callable[[T], object] | None,
         health: HealthCheck | None,
+        requests: RequestCounts | None,
     ) -> None:
         super().__init__(runtime, f"The configuration {', '.join(paths)}")
         check.function("on_change", on_change, optional=True)
         check.function("health", health, optional=True)
+        check.function("requests", requests, optional=True)
         self.problem = None
+        self._fault: str | None = None
+        self._requests = requests
+        self._was_read = False
+        # The values of an earlier ensemble, which the present one lacks.
+        self._ensemble, self._kept = "", dict[str, Any]()
         self._secrets = secrets
         self._process = process
         self._paths = paths
@@ -94,9 +111,10 @@ class Config(Job, Generic[T]):
         """The present value. It comes from memory, so read it for each use."""
         parsed, reader = self._in_use
         if parsed and reader and not reader.allows(parsed.source):
-            parsed = self._last_valid
+            parsed = self._last_valid or parsed
         if parsed is None:
             raise self._not_started()
+        self._was_read = self._was_read or parsed is self._in_use[0]
         return parsed.value
 
     def _after_fork(self) -> None:
@@ -109,6 +127,8 @@ class Config(Job, Generic[T]):
         self._answers: set[asyncio.Task[None]] = set()
         self._applying = asyncio.Lock()
         applier = asyncio.create_task(self._apply_all(activity))
+        if self in self._runtime.unready:
+            self._beside(self._await_health())
         try:
             await super()._run(activity)
         finally:
@@ -128,16 +148,23 @@ class Config(Job, Generic[T]):
             "ttlMillis": int(runtime.ttl * 1000),
             "validates": True,
             "checksHealth": self._health is not None,
+            "host": socket.gethostname(),
+            "starting": self._in_use[0] is None,
         }
         opened = await runtime.http.call("POST config/readers/open", fields, runtime.timeout)
+        if opened.body["ensemble"] != self._ensemble:
+            self._ensemble = opened.body["ensemble"]
+            self._kept = dict((self._last_valid and self._last_valid.source) or {})
         if "reader" not in opened.body:
             self._warn(opened.body["warning"])
-            return replace(self._updates, (opened.body, None))
+            return replace(self._updates, (self._with_kept({**opened.body, "kind": "apply"}), None))
         reader = _Reader(runtime, opened)
+        if fields["starting"]:
+            reader.on_poll = lambda ready: (runtime.unready.discard if ready else runtime.unready.add)(self)
         stored = None
         try:
             while True:
-                task = await reader.next_task()
+                task = self._with_kept(await reader.next_task())
                 if task["kind"] == "apply":
                     stored, reader.newest = task.get("stored"), task["values"]
                     replace(self._updates, (task, reader))
@@ -153,21 +180,54 @@ class Config(Job, Generic[T]):
                 each.cancel()
             runtime.clean_up(reader.send("close", 1))
 
+    def _with_kept(self, task: Json) -> Json:
+        """Adds the values that are missing only because the ensemble is another one, for example an empty one."""
+        if task["kind"] == "apply" and self._kept:
+            self._kept = {path: it for path, it in self._kept.items() if path not in task.get("stored", task["values"])}
+            if self._kept:
+                log.warning("%s keeps %s, which another ensemble lacks.", self._title, ", ".join(self._kept))
+        return task | {name: self._kept | task[name] for name in ("values", "stored") if name in task}
+
+    async def _await_health(self) -> None:
+        """A child that was forked during a start with a candidate has no rollout that could declare it ready."""
+        while await self._check_health():
+            await asyncio.sleep(1)
+        self._runtime.unready.discard(self)
+
     def _beside(self, work: Coroutine[Any, Any, None]) -> None:
         task = asyncio.create_task(work)
         self._answers.add(task)
         task.add_done_callback(self._answers.discard)
 
     async def _judge(self, task: Json, reader: _Reader) -> None:
-        problem = None
+        if task["kind"] != "check":
+            return await reader.answer(task, await self._check_health(), **self._activity_so_far())
+        fault = None
         try:
-            if task["kind"] == "check":
-                await self._read(task["values"])
-            elif self._health and (health := health_of(await self._call(self._health))) != "UP":
-                problem = f"the process is {health}"
+            await self._read(task["values"])
         except Exception as error:
-            problem = self._secrets.describe(error)
-        await reader.answer(task, problem)
+            log.warning("%s refuses a proposed value: %s", self._title, self._secrets.describe(error))
+            fault = _kind_of(error)
+        await reader.answer(task, fault)
+
+    async def _check_health(self) -> str | None:
+        try:
+            health = health_of(await self._call(self._health)) if self._health else "UP"
+        except Exception as error:
+            log.warning("%s has a health check that fails: %s", self._title, self._secrets.describe(error))
+            return _kind_of(error)
+        return None if health == "UP" else f"the process is {health}"
+
+    def _activity_so_far(self) -> Json:
+        fields: Json = {"used": self._was_read or self._on_change is not None}
+        try:
+            if self._requests:
+                fields["served"], fields["failed"] = (int(count) % 2**31 for count in self._requests())
+            elif self._runtime.has_forked:
+                fields["served"] = 0  # The workers of a server such as gunicorn serve in its place.
+        except Exception as error:
+            log.warning("%s cannot count the requests: %r", self._title, error)
+        return fields
 
     async def _read(self, values: Json) -> _Parsed[T]:
         def parse() -> T:
@@ -188,11 +248,14 @@ class Config(Job, Generic[T]):
         while True:
             task, reader = await self._updates.get()
             async with self._applying:
+                if "stored" in task and not self._in_use[0]:
+                    with contextlib.suppress(Exception):  # A start with a candidate needs a value to return to.
+                        self._last_valid = await self._read(task["stored"])
                 update = self._apply(task["values"], reader if "stored" in task else None)
                 await self._await_application(update, "parse or on_change")
             if reader:
-                self._beside(reader.answer(task, self.problem))
-            if self._last_valid is None and not activity.ready.done():
+                self._beside(reader.answer(task, self._fault, **self._activity_so_far()))
+            if self._in_use[0] is None and not activity.ready.done():
                 activity.ready.set_exception(InvalidValueError(f"{self._title} is invalid: {self.problem}"))
             elif reader:
                 self._works(activity)
@@ -205,17 +268,19 @@ class Config(Job, Generic[T]):
             if trial and not trial.allows(values):
                 return
             await self._switch(parsed, trial)
-            self.problem = None
+            self.problem = self._fault = None
             if trial is None:
                 self._last_valid = parsed
         except Exception as error:
             problem, self.problem = self.problem, self._secrets.describe(error)
+            self._fault = _kind_of(error)
             if problem != self.problem:
                 log.warning("%s has rejected a value: %s", self._title, self.problem)
             await self._restore()
 
     async def _switch(self, parsed: _Parsed[T] | None, trial: _Reader | None) -> None:
         before, self._in_use = self._in_use[0], (parsed, trial)
+        self._was_read = self._was_read and parsed is before
         if parsed and parsed is not before and self._on_change:
             await self._call(self._on_change, parsed.value)
 

@@ -91,6 +91,8 @@ class Registration(Job):
 
     async def _check_health(self) -> str:
         """A check that hangs counts as DOWN, and the next one waits for its end."""
+        if self._runtime.unready:
+            return self._down("The process has started with the values of a rollout, and is not ready.")
         if self._check is None or self._check.done():
             self._check = asyncio.create_task(self._run_check())
         await asyncio.wait([self._check], timeout=_CHECK_TIMEOUT)

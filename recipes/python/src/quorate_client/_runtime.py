@@ -115,6 +115,8 @@ class Runtime:
         self.ttl = ttl
         self.timeout = timeout
         self.after_fork: set[Callable[[], None]] = set()
+        # The configurations that have started with a candidate, and are not known to be healthy.
+        self.unready: set[object] = set()
         self._name = name
         self._connect: Callable[[], Http] = lambda: Http(servers, credentials)
         self._inherited: list[object] = []
@@ -123,6 +125,7 @@ class Runtime:
 
     def _reset(self) -> None:
         self.http = self._connect()
+        self.has_forked = False
         self.queues: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
         self.selector = _PausableSelector()
         self._mutex = threading.RLock()
@@ -258,6 +261,7 @@ def _pause_all() -> None:
 
 def _resume_in_parent() -> None:
     for each in _forking.paused:
+        each.has_forked = True
         each.selector.busy.release()
 
 

@@ -21,14 +21,13 @@ class Secrets:
         self._has_decrypted = False
 
     def describe(self, error: Exception) -> str:
-        """Returns a reason for logs and other clients. Parsers quote their input, which can be a secret."""
+        """Returns a reason for the log. Parsers quote their input, which can be a secret."""
         kind, text = type(error).__name__, str(error).encode(errors="replace").decode()
         if self._has_decrypted and not isinstance(error, UnreadableError):
             return f"{kind}. Its message is hidden, because the configuration contains a secret."
         if isinstance(error, KeyError):
             text = f"{kind}: {text}"  # Its message is only the key.
-        # A shortened text could end with a part of a password, which the server could not mask.
-        return text if text.strip() and len(text) <= 1000 else kind
+        return text if text.strip() else kind
 
     def reveal(self, path: str, text: str) -> str:
         if not _ENCRYPTED.search(text):

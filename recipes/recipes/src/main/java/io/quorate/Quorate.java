@@ -7,6 +7,7 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.GrantInfo;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.LockRequest;
+import io.quorate.recipes.RequestCounts;
 import io.quorate.recipes.atomic.DistributedLong;
 import io.quorate.recipes.atomic.DistributedValue;
 import io.quorate.recipes.atomic.IdAllocator;
@@ -141,7 +142,8 @@ public final class Quorate implements AutoCloseable {
    * its client.
    *
    * @param application the same in all processes of one application
-   * @param labels at most 20. A stage such as {@code zone=a} chooses processes by them
+   * @param labels at most 20. A stage such as {@code zone=a} chooses processes by them. The label
+   *     {@code host} replaces the name of this machine for the restarts of a rollout
    * @return this
    */
   public Quorate identify(String application, Map<String, String> labels) {
@@ -154,13 +156,35 @@ public final class Quorate implements AutoCloseable {
    * Sets the health check of this process for all its configuration. A stage of a rollout fails if
    * a component begins to fail. See also {@link Config#health}.
    *
-   * @param failures returns a text without secrets for each failing component. It must not block
+   * @param failures returns a text for each failing component, and must not block. All readers of
+   *     the configuration can see the texts, so they must quote no secret
    * @return this
    */
   public Quorate health(Supplier<CompletableFuture<Map<String, String>>> failures) {
     setup.allow("this Quorate", "health");
     ThisProcess.of(internal).setHealth(failures);
     return this;
+  }
+
+  /**
+   * Lets the stages of a rollout compare the failed requests of this process with those of others.
+   *
+   * @param counts returns the numbers since the start of the process. It must not block
+   * @return this
+   */
+  public Quorate countRequests(Supplier<RequestCounts> counts) {
+    setup.allow("this Quorate", "countRequests");
+    ThisProcess.of(internal).setRequests(counts::get);
+    return this;
+  }
+
+  /**
+   * {@return whether this process may take requests} Use it in your readiness probe. It is false
+   * only if the process has started with the values of a rollout, until its health checks pass or
+   * after they have failed. A {@link Registration} follows it by itself.
+   */
+  public boolean isReady() {
+    return ThisProcess.of(internal).isReady();
   }
 
   /** {@return the client, which reads and writes single znodes} */
@@ -197,6 +221,7 @@ public final class Quorate implements AutoCloseable {
    */
   @Override
   public void close() {
+    ThisProcess.of(internal).stop();
     RunningWork.of(internal).closeClient();
     CopyDirectory.of(internal).ifPresent(CopyDirectory::flush);
   }

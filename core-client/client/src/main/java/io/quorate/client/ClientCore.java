@@ -124,6 +124,8 @@ final class ClientCore {
   /** See {@link SessionMachine#contactNanos}. */
   volatile long contactNanos = Long.MIN_VALUE / 2;
 
+  volatile long clusterId;
+
   volatile Duration sessionTimeout;
 
   ClientCore(Settings settings, ClientPlatform platform) {
@@ -291,6 +293,7 @@ final class ClientCore {
         target.executor.execute(
             target, event == null ? 0 : event.contentBytes(), () -> target.tell(notice));
       } else if (output instanceof SessionOutput.SessionBegan began) {
+        clusterId = began.clusterId();
         sessionId = began.sessionId();
         sessionTimeout = Duration.ofMillis(began.timeoutMillis());
       } else if (output instanceof SessionOutput.SessionEnded ended) {

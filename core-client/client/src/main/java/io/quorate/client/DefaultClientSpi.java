@@ -181,6 +181,11 @@ final class DefaultClientSpi implements ClientSpi {
   }
 
   @Override
+  public long clusterId() {
+    return core.clusterId;
+  }
+
+  @Override
   public long lastContactNanos() {
     return core.originNanos + core.contactNanos;
   }

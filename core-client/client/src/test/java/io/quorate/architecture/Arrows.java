@@ -86,7 +86,7 @@ final class Arrows {
    * it.
    */
   static String owner(String packageName) {
-    return packageName.replaceFirst("(?<!\\.recipes)\\.internal$", "");
+    return packageName.replaceFirst("(?<!\\.recipes)\\.internal(\\..*)?$", "");
   }
 
   static boolean isOurs(String packageName) {

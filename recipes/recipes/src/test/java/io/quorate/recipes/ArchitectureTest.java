@@ -1,7 +1,9 @@
 package io.quorate.recipes;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.quorate.architecture.ArchitectureContract;
 import org.junit.jupiter.api.Test;
@@ -12,12 +14,25 @@ class ArchitectureTest extends ArchitectureContract {
   void decisionsOfARollout_arePure() {
     noClasses()
         .that()
-        .haveNameMatching(".*\\.(RolloutMachine|ReaderProcess|RolloutTexts|Stages|Verdict)(\\$.*)?")
+        .haveNameMatching(
+            ".*\\.(RolloutMachine|ReaderMachine|Members?|Evidence|Restarts|Comparison|Sentences|Texts|Stages|Verdict)(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .haveNameMatching(
             "(io\\.quorate\\.(client|recipes\\.internal)|org\\.slf4j|java\\.(n?io|net|util\\.concurrent))\\..*"
                 + "|.*\\.(System|Thread|Clock|Instant|Random|RolloutDriver|Proposal)")
         .check(new ClassFileImporter().importPath("target/classes/io/quorate/recipes/config"));
+  }
+
+  @Test
+  void writerAndReader_shareOnlyTheProtocol() {
+    JavaClasses classes =
+        new ClassFileImporter().importPath("target/classes/io/quorate/recipes/config/internal");
+    slices().matching("..config.internal.(*)").should().beFreeOfCycles().check(classes);
+    slices()
+        .matching("..config.internal.([reader|writer])")
+        .should()
+        .notDependOnEachOther()
+        .check(classes);
   }
 }

@@ -333,6 +333,10 @@ class OptionsTest extends EnsembleFixture {
                 it -> it.identify("shop", Map.of()),
                 it -> ThisProcess.of(it.client()).application().equals("shop"))
             .option(
+                "countRequests",
+                it -> it.countRequests(() -> new RequestCounts(1, 0)),
+                it -> ThisProcess.of(it.client()).requests() != null)
+            .option(
                 "health",
                 it -> it.health(() -> completedFuture(Map.of())),
                 it -> ThisProcess.of(it.client()).health() != null),
@@ -366,7 +370,7 @@ class OptionsTest extends EnsembleFixture {
             .called("health", (it, check) -> it.health(healthy(check)))
             .flag("passive", ConfigTree::passive, "reader.passive", true)
             .flag("withoutDecryption", ConfigTree::withoutDecryption, "decrypts", false),
-        rollout()
+        rolloutWithAReader()
             .stored(
                 "stages",
                 Rollout::stages,
@@ -396,6 +400,14 @@ class OptionsTest extends EnsembleFixture {
     };
   }
 
+  /** A stage needs a process. */
+  private Case<Rollout> rolloutWithAReader() {
+    Quorate reader = Quorate.on(client("reader"));
+    reader.config(path + "/config/key", Codec.TEXT).initially("").onChange(now -> {}).start();
+    await("the report", () -> !quorate.releases(path + "/config/key").readers().isEmpty());
+    return rollout();
+  }
+
   private Case<Rollout> rollout() {
     return new Case<Rollout>(
             Rollout.class,
@@ -408,7 +420,16 @@ class OptionsTest extends EnsembleFixture {
             it -> it.start().await())
         .called("onProgress", Rollout::onProgress)
         .time("deadline", Rollout::deadline, "")
-        .flag("allowUnknownKeys", Rollout::allowUnknownKeys, "allowsUnknownKeys", true);
+        .time("restartTimeout", Rollout::restartTimeout, "")
+        .stored(
+            "withoutEvidence", (it, any) -> it.withoutEvidence("a"), Set.of("a"), "withoutEvidence")
+        .stored("overrule", (it, any) -> it.overrule("b"), Set.of("b"), "overruled")
+        .stored(
+            "restart",
+            (it, any) -> it.restart(process -> completedFuture(true), "c"),
+            Set.of("c"),
+            "restartable")
+        .flag("restartOnlyInstance", Rollout::restartOnlyInstance, "restartsOnlyInstance", true);
   }
 
   private List<Case<?>> services() {

@@ -1,16 +1,16 @@
 package io.quorate.spring;
 
+import io.quorate.recipes.config.internal.protocol.Fault;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.spring.internal.Actuator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
@@ -22,14 +22,22 @@ final class ProcessHealth {
   private static final Set<String> PASSING = Set.of("UP", "UNKNOWN");
   private static final String LATE = "no answer within " + Actuator.TIMEOUT.toSeconds() + " s";
 
+  private static final String READINESS = "readinessState";
+
+  /** The actuator begins the detail "error" with the class of the exception. */
+  private static final Pattern EXCEPTION = Pattern.compile("(?:[\\w$]++\\.)++([\\w$]++)(?::|$)");
+
   private final Actuator actuator;
-  private final UnaryOperator<String> mask;
+
   private final SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("quorate-health-");
   private final Map<String, CompletableFuture<Map<String, String>>> running = new HashMap<>();
 
-  ProcessHealth(Actuator actuator, UnaryOperator<String> mask) {
+  /** Before that, the readiness says only that the start is still running. */
+  private volatile boolean wasReady;
+
+  ProcessHealth(Actuator actuator) {
     this.actuator = actuator;
-    this.mask = mask;
+
     threads.setDaemon(true);
   }
 
@@ -40,6 +48,11 @@ final class ProcessHealth {
             results -> {
               Map<String, String> all = new TreeMap<>();
               results.forEach(all::putAll);
+              if (!all.containsKey(READINESS)) {
+                wasReady = true;
+              } else if (!wasReady) {
+                all.remove(READINESS);
+              }
               return all;
             });
   }
@@ -48,7 +61,8 @@ final class ProcessHealth {
     running.values().removeIf(CompletableFuture::isDone);
     return running
         .computeIfAbsent(component, it -> CompletableFuture.supplyAsync(() -> check(it), threads))
-        .exceptionally(e -> Map.of(component, reason(NestedExceptionUtils.getMostSpecificCause(e))))
+        .exceptionally(
+            e -> Map.of(component, Fault.threw(NestedExceptionUtils.getMostSpecificCause(e))))
         .completeOnTimeout(
             Map.of(component, LATE), Actuator.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -57,20 +71,11 @@ final class ProcessHealth {
     Map<String, String> failures = new HashMap<>();
     for (Actuator.Indicator each : actuator.check(component)) {
       if (!PASSING.contains(each.status())) {
-        // The other details often have addresses and user names.
-        Object detail =
-            Stream.of("error", "reason", "message")
-                .map(each.details()::get)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(each.status());
-        failures.put(each.path(), reason(detail));
+        // The details can have addresses and passwords.
+        Matcher error = EXCEPTION.matcher(String.valueOf(each.details().get("error")));
+        failures.put(each.path(), error.lookingAt() ? error.group(1) : each.status());
       }
     }
     return failures;
-  }
-
-  private String reason(Object detail) {
-    return mask.apply(detail.toString().replaceFirst("^[\\w.$]+(Exception|Error): ", ""));
   }
 }

@@ -9,14 +9,11 @@ import io.quorate.recipes.config.Secrets;
 import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.spring.internal.Actuator;
 import io.quorate.spring.internal.ProblemSource;
-import io.quorate.spring.internal.SecretMask;
+import io.quorate.spring.internal.ProcessLabels;
 import io.quorate.spring.internal.SecretsPostProcessor;
 import io.quorate.spring.internal.SupportedVersions;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -26,13 +23,16 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
 /**
@@ -81,7 +81,8 @@ public class QuorateAutoConfiguration {
           Quorate quorate = Quorate.on(given.client());
           if (ThisProcess.of(quorate.client()).application().isEmpty()) {
             quorate.identify(
-                environment.getProperty("spring.application.name", ""), labels(environment));
+                environment.getProperty("spring.application.name", ""),
+                ProcessLabels.of(environment));
           }
           Secrets keys = SecretsPostProcessor.keys(Binder.get(environment));
           if (!keys.isEmpty()) {
@@ -97,32 +98,37 @@ public class QuorateAutoConfiguration {
     };
   }
 
-  private static Map<String, String> labels(Environment environment) {
-    Map<String, String> labels = new TreeMap<>();
-    String zone = environment.getProperty("quorate.registration.zone", "");
-    if (!zone.isEmpty()) {
-      labels.put("zone", zone);
-    }
-    Binder.get(environment)
-        .bind("quorate.labels", Bindable.mapOf(String.class, String.class))
-        .ifBound(labels::putAll);
-    return labels;
-  }
-
   /** Waits for all beans, because a health indicator can depend on the recipes. */
   @Bean
   SmartInitializingSingleton quorateProcessHealth(
-      ObjectProvider<Quorate> recipes, BeanFactory beans, ConfigurableEnvironment environment) {
-    SecretMask mask = beans.getBeanProvider(SecretMask.class).getIfAvailable(SecretMask::new);
+      ObjectProvider<Quorate> recipes, BeanFactory beans) {
     return () ->
         Actuator.of(beans)
-            .map(it -> new ProcessHealth(it, text -> mask.forReport(text, environment, List.of())))
+            .map(ProcessHealth::new)
             .ifPresent(
                 health ->
                     recipes.stream()
                         .map(each -> ThisProcess.of(each.client()))
                         .filter(each -> each.health() == null)
                         .forEach(each -> each.setHealth(health::failures)));
+  }
+
+  /** Comes before the drain, during which a chosen process would look unhealthy. */
+  @Bean
+  @Lazy(false)
+  Farewell quorateFarewell(Quorate quorate, ApplicationContext context) {
+    return new Farewell(ThisProcess.of(quorate.client()), context);
+  }
+
+  @Order(Ordered.HIGHEST_PRECEDENCE)
+  record Farewell(ThisProcess process, ApplicationContext context)
+      implements ApplicationListener<ContextClosedEvent> {
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+      if (event.getApplicationContext().equals(context)) {
+        process.stop();
+      }
+    }
   }
 
   @Bean

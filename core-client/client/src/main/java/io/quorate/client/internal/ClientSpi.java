@@ -166,6 +166,9 @@ public interface ClientSpi {
   /** {@return the servers that the client was built with, each as {@code host:port}} */
   List<String> servers();
 
+  /** {@return the id of the ensemble of the newest session; 0 before the first one} */
+  long clusterId();
+
   /**
    * Returns when the client sent the newest ping or write that a server has confirmed. The client
    * has received the events of all changes before this time.

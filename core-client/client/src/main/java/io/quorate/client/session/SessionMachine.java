@@ -388,7 +388,7 @@ public final class SessionMachine {
     unreadable = 0;
     safe.begin(timeoutNanos, link.handshakeSentNanos());
     connectionUp(opened.zxid(), now);
-    out.add(new SessionOutput.SessionBegan(sessionId, timeoutNanos / MILLI));
+    out.add(new SessionOutput.SessionBegan(sessionId, timeoutNanos / MILLI, clusterId));
     changeState(SessionState.CONNECTED, link.server());
     requests.sessionOpened(opened, now);
   }

@@ -55,7 +55,8 @@ public sealed interface SessionOutput {
   }
 
   /** A new session is open. Later outputs are about this session. */
-  record SessionBegan(long sessionId, long timeoutMillis) implements SessionOutput {}
+  record SessionBegan(long sessionId, long timeoutMillis, long clusterId)
+      implements SessionOutput {}
 
   /**
    * A server did not accept a credential on a new connection. The client continues without this

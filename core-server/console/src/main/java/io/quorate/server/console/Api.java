@@ -69,7 +69,7 @@ final class Api {
           .one(query.root(), query.number("number", 0));
     }
     if (method.equals("rollout")) {
-      return ConsoleJson.withSessionTexts(rollout(query, user, budget));
+      return rollout(query, user, budget);
     }
     try (ReadableTree tree = node.tree(user, budget)) {
       return read(method, query, tree);

@@ -1,13 +1,12 @@
 package io.quorate.server.console;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.client.Znode;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.ValueChange;
-import io.quorate.recipes.config.internal.Fleet;
+import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.audit.Journal;
@@ -38,29 +37,15 @@ record ConfigFleet(ReadableTree tree) {
    * @param counts has each process once, with the worst state of its readers
    * @param readers the worst first
    */
-  record Processes(Map<ReaderStatus.State, Long> counts, JsonNode readers, List<String> gaps) {}
-
-  /** A rollout without its marks. */
-  record Brief(
-      String id,
-      String message,
-      List<String> paths,
-      int stage,
-      RolloutStatus.Phase phase,
-      RolloutStatus.Outcome outcome,
-      String reason) {
-    static Brief of(RolloutStatus it) {
-      return new Brief(
-          it.id(), it.message(), it.paths(), it.stage(), it.phase(), it.outcome(), it.reason());
-    }
-  }
+  record Processes(
+      Map<ReaderStatus.State, Long> counts, List<ReaderStatus> readers, List<String> gaps) {}
 
   /**
    * @param policies by their paths. The root also has a policy that it inherits
    */
-  record Rollouts(List<Brief> running, SortedMap<String, String> policies) {}
+  record Rollouts(List<RolloutStatus> running, SortedMap<String, String> policies) {}
 
-  record Ended(Brief rollout, long timeMillis, String writer) {}
+  record Ended(RolloutStatus rollout, long timeMillis, String writer) {}
 
   private record Recorded(RolloutStatus status, JournalEntry entry) {}
 
@@ -83,11 +68,11 @@ record ConfigFleet(ReadableTree tree) {
 
   Processes processes(Query query) {
     List<ReaderStatus> readers = new Fleet(tree).readers(query.root());
-    Map<Long, ReaderStatus.State> worst = new HashMap<>();
+    Map<String, ReaderStatus.State> worst = new HashMap<>();
     readers.forEach(
         it ->
             worst.merge(
-                it.session(),
+                it.sessionId(),
                 it.state(),
                 BinaryOperator.minBy(Comparator.comparingInt(ConfigFleet::rank))));
     List<ReaderStatus> shown =
@@ -100,7 +85,7 @@ record ConfigFleet(ReadableTree tree) {
     shown.forEach(it -> tree.budget().spend(it.toString().length()));
     return new Processes(
         worst.values().stream().collect(Collectors.groupingBy(it -> it, Collectors.counting())),
-        ConsoleJson.withSessionTexts(shown),
+        shown,
         shown.size() == READERS_MAX
             ? List.of("The list ends after %d rows. Use the filter.".formatted(READERS_MAX))
             : List.of());
@@ -109,7 +94,7 @@ record ConfigFleet(ReadableTree tree) {
   private static int rank(ReaderStatus.State state) {
     return switch (state) {
       case REJECTED -> 0;
-      case NEEDS_RESTART -> 1;
+      case NEEDS_RESTART, OTHER_ENSEMBLE -> 1;
       case UNPROVEN -> 2;
       case PENDING -> 3;
       case APPLIED -> 4;
@@ -122,7 +107,8 @@ record ConfigFleet(ReadableTree tree) {
     fleet.policies(root).forEach((path, stages) -> policies.put(path, stages.toString()));
     fleet.policy(root).ifPresent(stages -> policies.put(root, stages.toString()));
     return new Rollouts(
-        fleet.rollouts(root).stream().limit(ROLLOUTS_MAX).map(Brief::of).toList(), policies);
+        fleet.rollouts(root).stream().limit(ROLLOUTS_MAX).map(Fleet::withoutProcesses).toList(),
+        policies);
   }
 
   List<Ended> ended(Journal journal, String root) {
@@ -131,7 +117,7 @@ record ConfigFleet(ReadableTree tree) {
         .map(
             it ->
                 new Ended(
-                    Brief.of(it.status()),
+                    Fleet.withoutProcesses(it.status()),
                     it.entry().timeMillis(),
                     it.entry().actor().clientName()))
         .toList();
@@ -218,7 +204,8 @@ record ConfigFleet(ReadableTree tree) {
         it.processes(),
         it.unprovenKeys(),
         it.unvalidatedKeys(),
-        it.unknownKeys(),
+        it.missingEvidence(),
+        it.withoutEvidence(),
         Stream.concat(it.lines().stream(), Stream.of(reason)).toList());
   }
 }

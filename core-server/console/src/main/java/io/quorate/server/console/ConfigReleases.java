@@ -13,7 +13,7 @@ import io.quorate.recipes.config.Rollout;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.ValueChange;
-import io.quorate.recipes.config.internal.Fleet;
+import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.server.http.HttpApi;
 import io.quorate.server.tree.FoundZnode;
@@ -67,7 +67,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
       long newest,
       @JsonSetter(nulls = Nulls.AS_EMPTY) String message,
       @Nullable Staging staging,
-      boolean allowUnknownKeys,
+      @JsonSetter(nulls = Nulls.AS_EMPTY, contentNulls = Nulls.FAIL) List<String> withoutEvidence,
       boolean force,
       boolean dryRun) {}
 
@@ -78,7 +78,8 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
 
     Stages toStages() {
       try {
-        return new Stages(Stages.parse(steps).steps(), Duration.ofSeconds(seconds), approval);
+        return new Stages(
+            Stages.parse(steps).steps(), Duration.ofSeconds(seconds), approval, List.of());
       } catch (IllegalArgumentException e) {
         throw HttpProblem.Code.INVALID_REQUEST.because("%s", String.valueOf(e.getMessage()));
       }
@@ -171,9 +172,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
     }
     Rollout rollout = draft.rollout();
     stages.ifPresent(rollout::stages);
-    if (proposal.allowUnknownKeys()) {
-      rollout.allowUnknownKeys();
-    }
+    rollout.withoutEvidence(proposal.withoutEvidence().toArray(String[]::new));
     if (proposal.force()) {
       rollout.force();
     }

@@ -1,10 +1,7 @@
 package io.quorate.server.console;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.data.internal.Zxid;
 import io.quorate.server.web.HttpProblem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,17 +20,6 @@ final class ConsoleJson {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /** Converts a record of the recipes, whose session ids are numbers. */
-  static JsonNode withSessionTexts(Object value) {
-    JsonNode json = MAPPER.valueToTree(value);
-    for (JsonNode parent : json.findParents("session")) {
-      if (parent.path("session").isNumber()) { // a label can have this name too
-        ((ObjectNode) parent).put("session", Zxid.format(parent.path("session").asLong()));
-      }
-    }
-    return json;
   }
 
   /** Reads the body of a request, or throws an {@link HttpProblem}. */

@@ -2,7 +2,7 @@ package io.quorate.server.console;
 
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.ReaderStatus;
-import io.quorate.recipes.config.internal.Fleet;
+import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.UserRole;
@@ -99,11 +99,11 @@ final class FindingMeters {
   }
 
   private void countProcesses(ReadableTree tree) {
-    Map<ReaderStatus.State, Set<Long>> sessions = new EnumMap<>(ReaderStatus.State.class);
+    Map<ReaderStatus.State, Set<String>> sessions = new EnumMap<>(ReaderStatus.State.class);
     try {
       for (String root : new ConfigFleet(tree).subtreesIn(Topics.READERS)) {
         for (ReaderStatus it : new Fleet(tree).readers(root)) {
-          sessions.computeIfAbsent(it.state(), any -> new HashSet<>()).add(it.session());
+          sessions.computeIfAbsent(it.state(), any -> new HashSet<>()).add(it.sessionId());
         }
       }
     } finally {

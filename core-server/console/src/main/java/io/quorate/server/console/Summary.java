@@ -3,7 +3,7 @@ package io.quorate.server.console;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
-import io.quorate.recipes.config.internal.Fleet;
+import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.internal.lock.LockQueue;
@@ -216,7 +216,7 @@ final class Summary {
       return;
     }
     boolean rejects = state == ReaderStatus.State.REJECTED;
-    long processes = readers.stream().map(ReaderStatus::session).distinct().count();
+    long processes = readers.stream().map(ReaderStatus::sessionId).distinct().count();
     String text =
         (rejects ? "is rejected by " : "needs a restart of ")
             + processes

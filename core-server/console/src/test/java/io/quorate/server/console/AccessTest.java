@@ -92,7 +92,7 @@ class AccessTest extends ConsoleFixture {
     ada.client().setAcl("/", AclText.parse("user:ada:cdrwa"), -1);
     var unused = ada.config("/pool", Codec.TEXT).start();
     useTokenOf("otto");
-    Await.until("a reader", () -> get("processes?root=/pool").path("counts").has("APPLIED"));
+    Await.until("a reader", () -> get("processes?root=/pool").path("counts").has("applied"));
     assertThat(previewed("SET", "/pool", "2").get().status()).isEqualTo(403);
     String id =
         ada.releases("/pool")

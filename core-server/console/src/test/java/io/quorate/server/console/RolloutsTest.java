@@ -10,14 +10,19 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Stages;
-import io.quorate.recipes.config.internal.ConfigReader;
-import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.Use;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.recipes.config.internal.reader.Application;
+import io.quorate.recipes.config.internal.reader.ConfigReader;
+import io.quorate.recipes.config.internal.reader.Values;
 import io.quorate.server.transport.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +44,7 @@ class RolloutsTest extends ConsoleFixture {
     for (int i = 0; i < 3; i++) {
       fleet.add(reader(connect("app-" + i)));
     }
-    await("processes?", "/counts/APPLIED", "3");
+    await("processes?", "/counts/applied", "3");
     return releases;
   }
 
@@ -92,41 +97,41 @@ class RolloutsTest extends ConsoleFixture {
     startFleet();
     Quorate twice = connect("twice");
     fleet.addAll(List.of(reader(twice), reader(twice)));
-    Verdict restart = Verdict.ACCEPTED.unproven(List.of("port"));
+    Verdict restart = Verdict.VALID.with(Use.START, Set.of(new Key(PATH, "port")));
     clients.add(
         0,
         new ConfigReader(
                 connect("old").client(),
-                new ConfigReader.Application() {
+                new Application() {
                   @Override
-                  public CompletableFuture<Verdict> check(ConfigReader.Values values) {
+                  public CompletableFuture<Verdict> check(Values values) {
                     return completedFuture(restart);
                   }
 
                   @Override
-                  public CompletableFuture<Verdict> apply(ConfigReader.Values values) {
+                  public CompletableFuture<Verdict> apply(Values values) {
                     return completedFuture(restart);
                   }
                 })
             .follow(ROOT));
     Await.until("all reports", () -> view("processes?").path("readers").size() == 6);
 
-    assertThat(outcome(proposal("11", Map.of("dryRun", true)))).isEqualTo("CHECKED");
-    assertThat(outcome(proposal("ten", Map.of()))).isEqualTo("REFUSED");
-    assertThat(outcome(proposal("ten", Map.of("force", true)))).isEqualTo("FAILED");
+    assertThat(outcome(proposal("11", Map.of("dryRun", true)))).isEqualTo("checked");
+    assertThat(outcome(proposal("ten", Map.of()))).isEqualTo("refused");
+    assertThat(outcome(proposal("ten", Map.of("force", true)))).isEqualTo("failed");
 
     assertThat(each(view("releases?"), "/isForced")).containsExactly("true", "false");
     Await.until("the meters", () -> gauge("rejecting") == 4);
-    await("processes?", "/counts/UNPROVEN", "1");
+    await("processes?", "/counts/unproven", "1");
     assertThat(each(get("summary").path("findings"), "/text"))
         .containsExactly("is rejected by 4 processes");
     JsonNode row = view("processes?q=twice").at("/readers/0");
-    assertThat(row.path("reason").asText()).contains("not a number");
+    assertThat(row.path("reason").asText()).contains("is invalid");
     assertThat(row.path("release").asInt()).isEqualTo(1);
-    assertThat(row.path("session").textValue())
+    assertThat(row.path("sessionId").textValue())
         .isEqualTo("0x" + Long.toHexString(twice.client().sessionId()));
     twice.close();
-    await("processes?", "/counts/REJECTED", "3");
+    await("processes?", "/counts/rejected", "3");
   }
 
   @Test
@@ -139,7 +144,7 @@ class RolloutsTest extends ConsoleFixture {
     Config<String> config = connect("app").config(PATH, Codec.TEXT);
     config.onChange(now -> broken.compareAndSet(false, now.equals("0")));
     config.health(() -> !broken.get()).start();
-    await("processes?", "/counts/APPLIED", "1");
+    await("processes?", "/counts/applied", "1");
 
     releases.draft().put("pool", bytes("0")).rollout().stages(APPROVED).start().await();
 
@@ -168,16 +173,16 @@ class RolloutsTest extends ConsoleFixture {
             .asText();
     for (int stage = 1; stage <= 2; stage++) {
       await("rollouts?", "/running/0/stage", "" + stage);
-      await("rollouts?", "/running/0/phase", "WAITING");
+      await("rollouts?", "/running/0/phase", "waiting");
       assertThat(decide("approve", id, stage - 1)).isEqualTo(409);
       assertThat(fleet).filteredOn(it -> it.get().equals("20")).hasSize(stage);
       assertThat(each(get("summary").path("findings"), "/view")).containsExactly("rollouts");
       assertThat(decide("approve", id, stage)).isEqualTo(200);
     }
-    await("ended?", "/0/rollout/outcome", "RELEASED");
-    assertThat(each(view("rollout?id=" + id).path("processes"), "/state")).containsOnly("APPLIED");
+    await("ended?", "/0/rollout/outcome", "released");
+    assertThat(each(view("rollout?id=" + id).path("processes"), "/state")).containsOnly("applied");
     assertThat(decide("approve", id, 2)).isEqualTo(404);
-    assertThat(outcome(Map.of("root", ROOT, "undo", 2))).isEqualTo("RELEASED");
+    assertThat(outcome(Map.of("root", ROOT, "undo", 2))).isEqualTo("released");
   }
 
   /**
@@ -188,7 +193,7 @@ class RolloutsTest extends ConsoleFixture {
   void rolloutOfAnotherWriter_canBeAborted_andItsEndStaysVisible() throws InterruptedException {
     startFleet();
     Quorate writer = connect(QuorateClient.builder(addressOf(1) + "/team"));
-    for (String end : List.of("ROLLED_BACK", "UNKNOWN")) {
+    for (String end : List.of("rolled-back", "UNKNOWN")) {
       String id =
           writer
               .releases("/config")
@@ -200,7 +205,7 @@ class RolloutsTest extends ConsoleFixture {
               .id();
       await("rollouts?", "/running/0/phase", "OBSERVING");
       assertThat(each(view("rollout?id=" + id).path("processes"), "/state"))
-          .containsExactlyInAnyOrder("CHOSEN", "ACCEPTED", "ACCEPTED");
+          .containsExactlyInAnyOrder("chosen", "accepted", "accepted");
       assertThat(each(view("proposed?id=" + id).at("/0/difference"), "")).contains("-10", "+20");
       if (end.equals("UNKNOWN")) {
         writer.client().close();

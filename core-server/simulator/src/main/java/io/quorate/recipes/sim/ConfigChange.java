@@ -1,16 +1,23 @@
 package io.quorate.recipes.sim;
 
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.config.Rollout;
+import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
+import io.quorate.recipes.config.RolloutStatus.Phase;
 import io.quorate.recipes.config.Stages;
 import io.quorate.server.sim.SimEnvironment;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to change the configuration, and what the run has seen of it. No other change has the
@@ -31,8 +38,10 @@ final class ConfigChange {
     INVALID,
     HARMFUL,
     /** Like an overload that only the whole fleet can cause. */
-    HARMFUL_ONCE_STORED,
-    FATAL
+    HARMFUL_IN_LAST_STAGE,
+    FATAL,
+    /** It ends each process that checks it. */
+    FATAL_CHECK
   }
 
   /** A process that has used the value before it was stored. */
@@ -44,7 +53,18 @@ final class ConfigChange {
 
     boolean wasHealthy;
     boolean owesAnswer;
+
+    /** Whether a stage has observed it. In the last one, a process can also come late. */
+    boolean isObserved;
+
+    /** Whether the restart command has ended it. */
+    boolean isRestarted;
+
+    final Set<String> keys = new TreeSet<>();
   }
+
+  /** A reader that had reported before the change began. */
+  record Witness(long session, String application, List<String> keys) {}
 
   final String value;
   final Way way;
@@ -52,13 +72,19 @@ final class ConfigChange {
   final List<String> keys;
   final Stages stages;
 
-  /** The sessions that could try the value, and had reported before the change began. */
-  final List<Long> witnesses = new ArrayList<>();
+  final List<Witness> witnesses = new ArrayList<>();
 
   private final SimEnvironment environment;
   private final ClientContext driver;
   private final long begunNanos;
   private final Map<RolloutJob, Canary> canaries = new LinkedHashMap<>();
+  private final Set<RolloutJob> checkers = new LinkedHashSet<>();
+
+  /** The process of each application that has started with the value. */
+  private final Map<String, RolloutJob> starters = new TreeMap<>();
+
+  private final Set<String> hostsRestartedAfterFailure = new TreeSet<>();
+  private final Set<Phase> phases = EnumSet.noneOf(Phase.class);
   private Supplier<Boolean> isInLastStage = () -> false;
   private Outcome outcome = Outcome.RUNNING;
   private long driverSession;
@@ -67,8 +93,7 @@ final class ConfigChange {
   private boolean hasFailedCheck;
   private boolean isOverwritten;
 
-  /** The stored values just before this one; null until it is stored. */
-  private @Nullable Map<String, String> replaced;
+  private boolean wasStored;
 
   ConfigChange(
       SimEnvironment environment,
@@ -89,11 +114,16 @@ final class ConfigChange {
   }
 
   boolean wasStored() {
-    return replaced != null;
+    return wasStored;
   }
 
   boolean harms() {
-    return effect == Effect.HARMFUL || (effect == Effect.HARMFUL_ONCE_STORED && wasStored());
+    return effect == Effect.HARMFUL
+        || (effect == Effect.HARMFUL_IN_LAST_STAGE
+            && isInLastStage.get()
+            && outcome == Outcome.RUNNING
+            && !wasStored
+            && !hasLostDriver());
   }
 
   boolean hasLostDriver() {
@@ -116,39 +146,74 @@ final class ConfigChange {
     isInLastStage = () -> rollout.status().stage() == stages.steps().size();
   }
 
-  void progressed() {
+  void progressed(Phase phase) {
+    phases.add(phase);
     driverSession = driverSession == 0 ? driver.client().sessionId() : driverSession;
   }
 
   /** The driver runs the writer's check, so the observation of this stage is over. */
-  void observed(int stage, boolean passes) {
-    observedStage = stage;
+  void observed(RolloutStatus status, boolean passes) {
+    require(
+        status.stage() == observedStage || isApproved(), "StagePasses", "went on without approval");
+    observedStage = status.stage();
     hasFailedCheck |= !passes;
+    List<String> chosen =
+        status.processes().stream()
+            .filter(it -> it.state() == RolloutStatus.State.CHOSEN)
+            .map(RolloutStatus.Mark::sessionId)
+            .toList();
     for (Canary canary : canaries.values()) {
-      canary.owesAnswer = true;
-      require(
-          driver.process().nanos() - canary.sinceNanos >= stages.observation().toNanos(),
-          "StagePasses",
-          "was not observed for long enough");
+      if (!canary.isRestarted
+          && (!isInLastStage.get() || chosen.contains(Zxid.format(canary.session)))) {
+        canary.isObserved = true;
+        canary.owesAnswer = true;
+        require(
+            driver.process().nanos() - canary.sinceNanos >= stages.observation().toNanos(),
+            "StagePasses",
+            "was not observed for long enough");
+      }
     }
+  }
+
+  /** The writer's command restarts a host. */
+  void restarting(String host, Phase phase) {
+    if (phase == Phase.WITHDRAWING) {
+      hostsRestartedAfterFailure.add(host);
+    }
+    canaries.forEach((process, canary) -> canary.isRestarted |= process.host().equals(host));
   }
 
   void approving(int stage) {
     approvedStage = stage;
   }
 
-  void ended(Outcome result, boolean isStoredNow) {
+  void ended(Outcome result) {
     outcome = result;
     boolean isTrue =
         switch (result) {
           case RELEASED, FAILED -> wasStored();
           case CHECKED, REFUSED -> !wasStored() && canaries.isEmpty();
-          case ROLLED_BACK -> !isStoredNow;
+          case ROLLED_BACK -> !wasStored();
           case UNKNOWN -> true;
           case RUNNING, UNCHANGED -> false;
         };
     require(isTrue, "OutcomeIsTrue", "ended as " + result);
     RecipeMonitor monitor = driver.monitor();
+    if (result == Outcome.ROLLED_BACK && !hasLostDriver() && driver.reliesOn(driverSession)) {
+      starters
+          .values()
+          .forEach(
+              it ->
+                  require(
+                      hostsRestartedAfterFailure.contains(it.host()),
+                      "FailedStartIsRestarted",
+                      "stays in " + it));
+      monitor.markIf(!starters.isEmpty(), Mark.START_WITHDRAWN);
+    }
+    monitor.markIf(result == Outcome.RELEASED && !starters.isEmpty(), Mark.RELEASED_AFTER_RESTART);
+    monitor.markIf(
+        result == Outcome.REFUSED && effect == Effect.FATAL_CHECK && !checkers.isEmpty(),
+        Mark.FATAL_CHECK_REFUSED);
     monitor.markIf(
         result == Outcome.REFUSED && effect == Effect.INVALID && way == Way.ASKED,
         Mark.INVALID_VALUE_REFUSED);
@@ -171,29 +236,59 @@ final class ConfigChange {
 
   // ---- events of the readers
 
-  void triedBy(RolloutJob process) {
+  void checkedBy(RolloutJob process) {
+    checkers.add(process);
+    require(
+        effect != Effect.FATAL_CHECK
+            || !phases.contains(Phase.ASKING_FIRST)
+            || checkers.stream()
+                    .filter(it -> it.application().equals(process.application()))
+                    .count()
+                == 1,
+        "OneIsAskedFirst",
+        "has ended " + checkers);
+  }
+
+  /** The first values of a reader include this one, although it is not stored. */
+  void startedWith(RolloutJob process) {
+    require(
+        phases.contains(Phase.RESTARTING),
+        "OthersGetStoredValue",
+        "has reached the start of " + process);
+    require(
+        starters.computeIfAbsent(process.application(), any -> process).equals(process),
+        "AtMostOneStart",
+        "has also reached " + process);
+  }
+
+  boolean hasStarted(RolloutJob process) {
+    return starters.containsValue(process);
+  }
+
+  void triedBy(RolloutJob process, List<String> read) {
     require(way == Way.STAGED, "OnlyChosenTry", "is not stored, but used by " + process);
-    if (canaries.containsKey(process)) {
-      return;
+    if (!canaries.containsKey(process)) {
+      // Later the machine adds processes for the evidence that it lacks.
+      long peers =
+          canaries.keySet().stream()
+              .filter(it -> it.application().equals(process.application()))
+              .count();
+      require(
+          observedStage > 0
+              || hasStarted(process)
+              || peers < Integer.parseInt(stages.steps().get(0)),
+          "OnlyChosenTry",
+          "reached " + process + " in the first stage");
+      if (observedStage < stages.steps().size()) {
+        requirePassedStage();
+      }
+      Canary canary = new Canary();
+      canary.session = process.context.client().sessionId();
+      canary.sinceNanos = driver.process().nanos();
+      canary.wasHealthy = hasStarted(process) || process.unhealthyNanos() < begunNanos;
+      canaries.put(process, canary);
     }
-    // A percentage or a label does not tell how many processes the driver knows.
-    String step = stages.steps().get(Math.min(observedStage, stages.steps().size() - 2));
-    require(
-        !step.chars().allMatch(Character::isDigit) || canaries.size() < Integer.parseInt(step),
-        canaries.keySet().stream().anyMatch(this::hasLostContact)
-            ? "CanaryIsNotReplaced"
-            : "OnlyChosenTry",
-        "reached " + process + " in the stage " + step);
-    require(
-        !step.contains("=") || step.equals("zone=" + process.zone()),
-        "OnlyChosenTry",
-        "left " + step);
-    requirePassedStage();
-    Canary canary = new Canary();
-    canary.session = process.context.client().sessionId();
-    canary.sinceNanos = driver.process().nanos();
-    canary.wasHealthy = process.unhealthyNanos() < begunNanos;
-    canaries.put(process, canary);
+    Objects.requireNonNull(canaries.get(process)).keys.addAll(read);
   }
 
   void probed(RolloutJob process, boolean isHealthy) {
@@ -205,26 +300,35 @@ final class ConfigChange {
 
   // ---- events of the log
 
-  void stored(Map<String, String> before) {
-    replaced = before;
+  void stored() {
+    wasStored = true;
     require(way != Way.DRY_RUN, "StoredInLastStage", "was stored");
     require(
         outcome == Outcome.RUNNING || outcome == Outcome.UNKNOWN,
         "OutcomeIsTrue",
         "was stored after " + outcome);
+    List<Witness> running =
+        witnesses.stream().filter(it -> environment.isOpen(it.session())).toList();
+    require(
+        way != Way.ASKED || running.isEmpty() || !checkers.isEmpty(),
+        "SilenceRefuses",
+        "was stored without an answer");
     if (way == Way.STAGED) {
       require(
-          isInLastStage.get()
-              && (canaries.isEmpty()
-                  ? witnesses.stream().noneMatch(environment::isOpen)
-                  : observedStage > 0),
+          isInLastStage.get() && observedStage > 0,
           "StoredInLastStage",
           "was stored after stage " + observedStage + " of " + stages);
       requirePassedStage();
       require(
-          canaries.values().stream().allMatch(it -> environment.isOpen(it.session)),
+          observedStage == stages.steps().size() || isApproved(),
+          "StagePasses",
+          "was stored without approval");
+      require(
+          canaries.values().stream()
+              .allMatch(it -> !it.isObserved || it.isRestarted || environment.isOpen(it.session)),
           "StagePasses",
           "was stored after a session had ended");
+      keys.forEach(key -> requireEvidence(key, running));
       require(
           !isOverwritten, "NoWriteIsLost", "replaced a value that was written during its stages");
     }
@@ -234,24 +338,33 @@ final class ConfigChange {
     isOverwritten |= keys.contains(key) && !canaries.isEmpty();
   }
 
-  void undone(String key, String restored) {
-    require(
-        way == Way.STAGED && replaced != null && restored.equals(replaced.get(key)),
-        "NoWriteIsLost",
-        "was replaced by the older " + restored);
-    driver.monitor().mark(Mark.RELEASE_UNDONE);
+  private void requireEvidence(String key, List<Witness> running) {
+    List<String> proven =
+        canaries.entrySet().stream()
+            .filter(it -> it.getValue().isObserved && it.getValue().keys.contains(key))
+            .map(it -> it.getKey().application())
+            .toList();
+    require(!proven.isEmpty(), "EachKeyHasEvidence", "was stored, although nobody has used " + key);
+    running.stream()
+        .filter(it -> it.keys().contains(key))
+        .forEach(
+            it ->
+                require(
+                    proven.contains(it.application()),
+                    "EachKeyHasEvidence",
+                    "was stored, although " + it.application() + " has not used " + key));
+  }
+
+  private boolean isApproved() {
+    return !stages.needsApproval() || approvedStage >= observedStage;
   }
 
   private void requirePassedStage() {
     require(
-        canaries.values().stream().noneMatch(it -> it.owesAnswer),
+        canaries.values().stream().noneMatch(it -> it.owesAnswer && !it.isRestarted),
         "StagePasses",
         "went on without a fresh, healthy answer");
     require(!hasFailedCheck, "StagePasses", "went on after a failed check");
-    require(
-        !stages.needsApproval() || approvedStage >= observedStage,
-        "StagePasses",
-        "went on without approval");
   }
 
   private void require(boolean holds, String rule, String fault) {

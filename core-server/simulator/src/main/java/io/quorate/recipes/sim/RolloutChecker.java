@@ -35,7 +35,17 @@ import java.util.stream.Stream;
  */
 final class RolloutChecker implements AutoCloseable {
   static final String ROOT = "/config";
-  static final List<String> KEYS = List.of("a", "b");
+  static final String TREE = "tree";
+
+  /** The keys that the processes read while they run. */
+  static final List<String> LIVE = List.of(TREE + "/a", TREE + "/b");
+
+  /** Some processes read this key, but only at their start. */
+  static final String AT_START = "start";
+
+  static final String UNREAD = "unread";
+
+  private static final List<String> ALL = List.of(LIVE.get(0), LIVE.get(1), AT_START, UNREAD);
 
   /** Stands for a key that does not exist. */
   static final String MISSING = "missing";
@@ -80,7 +90,6 @@ final class RolloutChecker implements AutoCloseable {
     }
 
     void started() {
-      requireStored(process, "its start", getter.get().values());
       mark(hasCanary(), Mark.STARTED_DURING_STAGE);
       mark(process.context.client().sessionId() == 0, Mark.STARTED_FROM_LOCAL_COPY);
       uses(getter.get());
@@ -88,8 +97,12 @@ final class RolloutChecker implements AutoCloseable {
 
     void uses(Map<String, String> values) {
       ConfigChange before = candidate().orElse(null);
+      boolean isStart = used.isEmpty();
       used = new TreeMap<>(values);
       ConfigChange now = candidate().orElse(null);
+      if (isStart && now != null) {
+        now.startedWith(process);
+      }
       environment.trace(process.context.program(), 0, "uses " + used);
       require(states.stream().anyMatch(this::isBasedOn), "WholeReleases");
       require(inUse().noneMatch(it -> it.effect == ConfigChange.Effect.INVALID), "WholeReleases");
@@ -100,7 +113,7 @@ final class RolloutChecker implements AutoCloseable {
         mark(before != null && before.hasLostDriver(), Mark.RETURNED_WITHOUT_DRIVER);
         if (now != null) {
           require(tried.add(now), "CandidateIsTriedOnce");
-          now.triedBy(process);
+          now.triedBy(process, keys);
         }
       }
     }
@@ -120,7 +133,22 @@ final class RolloutChecker implements AutoCloseable {
                                           it.keys.contains(key) ? it.value : state.get(key))));
     }
 
+    private boolean isLive() {
+      return !keys.contains(AT_START);
+    }
+
     private void tick() {
+      boolean isReady = process.context.recipes().isReady();
+      require(
+          !isReady
+              || inUse()
+                  .noneMatch(
+                      it -> it.hasStarted(process) && it.effect == ConfigChange.Effect.HARMFUL),
+          "UnreadyUntilHealthy");
+      // An unready process keeps the values of its start until its health is known.
+      if (!isReady || !isLive()) {
+        return;
+      }
       // The view of a client can be as old as its session timeout.
       long lagNanos = environment.sessionTimeoutMillis() * MILLI + RETURN_NANOS;
       ConfigChange candidate = candidate().orElse(null);
@@ -139,6 +167,9 @@ final class RolloutChecker implements AutoCloseable {
 
     /** If nobody answers, even an invalid value is stored. Each reader then keeps its last one. */
     private boolean isCurrent() {
+      if (!isLive()) {
+        return !used.isEmpty();
+      }
       return changesIn(keys.stream().map(stored()::get).toList())
               .anyMatch(it -> it.effect == ConfigChange.Effect.INVALID)
           ? candidate().isEmpty()
@@ -170,7 +201,7 @@ final class RolloutChecker implements AutoCloseable {
 
   /** The stored values after each change. */
   private final List<Map<String, String>> states =
-      new ArrayList<>(List.of(valuesOf(key -> Optional.empty())));
+      new ArrayList<>(List.of(valuesOf(ALL, key -> Optional.empty())));
 
   private long elapsedNanos;
   private long restNanos;
@@ -185,9 +216,10 @@ final class RolloutChecker implements AutoCloseable {
     }
   }
 
-  static Map<String, String> valuesOf(Function<String, Optional<String>> source) {
+  static Map<String, String> valuesOf(
+      List<String> keys, Function<String, Optional<String>> source) {
     Map<String, String> values = new TreeMap<>();
-    KEYS.forEach(key -> values.put(key, source.apply(key).orElse(MISSING)));
+    keys.forEach(key -> values.put(key, source.apply(key).orElse(MISSING)));
     return values;
   }
 
@@ -215,9 +247,16 @@ final class RolloutChecker implements AutoCloseable {
         .filter(
             it ->
                 !it.used.isEmpty()
+                    && it.process.context.recipes().isReady()
                     && it.keys.stream().anyMatch(keys::contains)
                     && hasReported(it.process))
-        .forEach(it -> change.witnesses.add(it.process.context.client().sessionId()));
+        .forEach(
+            it ->
+                change.witnesses.add(
+                    new ConfigChange.Witness(
+                        it.process.context.client().sessionId(),
+                        it.process.application(),
+                        it.keys)));
     environment.trace(
         writer.program(), 0, "changes " + keys + " to " + change.value + ", " + stages);
     if (hasCanary()) {
@@ -258,7 +297,7 @@ final class RolloutChecker implements AutoCloseable {
   }
 
   private boolean hasCanary() {
-    return readers().anyMatch(it -> it.candidate().isPresent());
+    return readers().anyMatch(it -> it.isLive() && it.candidate().isPresent());
   }
 
   private boolean hasReported(RolloutJob process) {
@@ -276,6 +315,7 @@ final class RolloutChecker implements AutoCloseable {
     Map<String, String> before = stored();
     Map<String, String> now =
         valuesOf(
+            ALL,
             key ->
                 environment.data(SimEnvironment.ROOT + ROOT + "/" + key).map(Codec.TEXT::decode));
     if (now.equals(before)) {
@@ -285,17 +325,26 @@ final class RolloutChecker implements AutoCloseable {
     readers().forEach(it -> it.behindNanos = 0);
     environment.trace(0, 0, "stored " + now);
     List<ConfigChange> fresh = changesIn(now.values()).filter(it -> !it.wasStored()).toList();
-    fresh.forEach(it -> it.stored(before));
+    fresh.forEach(ConfigChange::stored);
     before.forEach(
         (key, old) -> {
           String value = now.getOrDefault(key, MISSING);
           if (!value.equals(old)) {
             changes.values().forEach(it -> it.otherValueStored(key));
             if (fresh.isEmpty()) {
-              changesIn(List.of(old)).forEach(it -> it.undone(key, value));
+              throw environment.violation(
+                  "R36 NoWriteIsLost", 0, old + " was replaced by the older " + value);
             }
           }
         });
+  }
+
+  /** Kills the process on a host. The workload starts it again. */
+  void restart(String host) {
+    processes.values().stream()
+        .filter(it -> it.host().equals(host) && !it.context.process().isDead())
+        .toList()
+        .forEach(it -> it.context.crash());
   }
 
   /** Returns the directory of a local copy, which survives a restart. */
@@ -334,7 +383,11 @@ final class RolloutChecker implements AutoCloseable {
       restNanos += TICK_NANOS;
       Optional<RolloutJob> behind =
           processes.values().stream()
-              .filter(it -> !hasReported(it) || !it.readers.stream().allMatch(Reader::isCurrent))
+              .filter(
+                  it ->
+                      !hasReported(it)
+                          || !it.context.recipes().isReady()
+                          || !it.readers.stream().allMatch(Reader::isCurrent))
               .findFirst();
       int leftovers = ownersIn(Topics.CANDIDATES).size() + ownersIn(Topics.ROLLOUTS).size();
       hasAgreed = behind.isEmpty() && leftovers == 0;

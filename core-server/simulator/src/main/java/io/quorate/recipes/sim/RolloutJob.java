@@ -2,10 +2,13 @@ package io.quorate.recipes.sim;
 
 import static io.quorate.recipes.sim.RandomStream.MILLI;
 
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.ConfigSnapshot;
 import io.quorate.recipes.config.ConfigTree;
 import io.quorate.recipes.config.Draft;
+import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Rollout;
 import io.quorate.recipes.config.RolloutStatus;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +33,8 @@ import java.util.function.Supplier;
  */
 final class RolloutJob implements Job {
   private static final List<String> STEPS = List.of("1", "1", "1,2", "2,3", "1,75%", "1,zone=1");
+
+  private static final long UNREADY_NANOS_MAX = 15_000 * MILLI;
 
   final ClientContext context;
   final List<Reader> readers = new ArrayList<>();
@@ -50,7 +56,15 @@ final class RolloutJob implements Job {
     }
   }
 
-  int zone() {
+  String application() {
+    return "app" + context.program() % 3;
+  }
+
+  String host() {
+    return "host" + context.program();
+  }
+
+  private int zone() {
     return context.program() % 2;
   }
 
@@ -64,7 +78,7 @@ final class RolloutJob implements Job {
   private void read() {
     context
         .recipes()
-        .identify("app" + context.program() % 3, Map.of("zone", Integer.toString(zone())));
+        .identify(application(), Map.of("zone", Integer.toString(zone()), "host", host()));
     if (zone() == 1) {
       CopyDirectory.open(
           context.client(),
@@ -80,18 +94,35 @@ final class RolloutJob implements Job {
     if (context.program() % 3 != 0) {
       readTree();
     } else {
-      readValue("a");
+      readValue(RolloutChecker.LIVE.get(0));
+    }
+    if (context.program() % 3 == 1) {
+      readAtStart();
     }
     if (random.oneIn(2)) {
-      context.after(random.between(0, 2_000 * MILLI), () -> readValue(any(RolloutChecker.KEYS)));
+      context.after(random.between(0, 2_000 * MILLI), () -> readValue(any(RolloutChecker.LIVE)));
+    }
+    // An operator replaces a process that stays unready, as it does after the death of a writer.
+    context.after(UNREADY_NANOS_MAX, this::restartIfUnready);
+  }
+
+  private void restartIfUnready() {
+    if (!context.recipes().isReady()) {
+      context.crash();
+    } else if (!checker.hasAgreed()) {
+      context.after(UNREADY_NANOS_MAX, this::restartIfUnready);
     }
   }
 
   private void readTree() {
-    ConfigTree tree = context.recipes().configTree(RolloutChecker.ROOT);
+    ConfigTree tree = context.recipes().configTree(RolloutChecker.ROOT + "/" + RolloutChecker.TREE);
+    Function<ConfigSnapshot, Map<String, String>> byKey =
+        texts ->
+            RolloutChecker.valuesOf(
+                RolloutChecker.LIVE, key -> texts.get(ZnodePath.name("/" + key)));
     Reader reader =
-        newReader(RolloutChecker.KEYS, () -> RolloutChecker.valuesOf(tree::get), tree.awaitAsync());
-    tree.onChange(now -> use(reader, RolloutChecker.valuesOf(now::get)));
+        newReader(RolloutChecker.LIVE, () -> byKey.apply(tree.get()), tree.awaitAsync());
+    tree.onChange(now -> use(reader, byKey.apply(now)));
     tree.validate(now -> validate(now.values().values())).health(() -> isHealthy(reader)).start();
   }
 
@@ -111,6 +142,19 @@ final class RolloutJob implements Job {
         config.validate(now -> validate(List.of(now))).health(() -> isHealthy(reader)).start());
   }
 
+  /** Like the address of a database, this value is never read again. */
+  private void readAtStart() {
+    String key = RolloutChecker.AT_START;
+    Config<String> config =
+        context
+            .recipes()
+            .config(RolloutChecker.ROOT + "/" + key, Codec.TEXT)
+            .initially(RolloutChecker.MISSING);
+    Reader reader = newReader(List.of(key), () -> Map.of(key, config.get()), config.awaitAsync());
+    config.validate(now -> validate(List.of(now))).health(() -> isHealthy(reader)).start();
+    context.afterwards(config.awaitAsync(), () -> suffer(reader));
+  }
+
   private Reader newReader(
       List<String> keys, Supplier<Map<String, String>> getter, CompletableFuture<?> loaded) {
     Reader reader = checker.newReader(this, keys, getter);
@@ -120,6 +164,12 @@ final class RolloutJob implements Job {
   }
 
   private void validate(Collection<String> values) {
+    for (ConfigChange change : checker.changesIn(values).filter(it -> !it.wasStored()).toList()) {
+      change.checkedBy(this);
+      if (change.effect == Effect.FATAL_CHECK && !context.process().isDead()) {
+        context.crash();
+      }
+    }
     if (checker.changesIn(values).anyMatch(it -> it.effect == Effect.INVALID)) {
       throw new IllegalArgumentException("invalid");
     }
@@ -127,6 +177,10 @@ final class RolloutJob implements Job {
 
   private void use(Reader reader, Map<String, String> values) {
     reader.uses(values);
+    suffer(reader);
+  }
+
+  private void suffer(Reader reader) {
     for (ConfigChange change : reader.inUse().toList()) {
       long nanos = random.between(0, change.stages.observation().toNanos());
       if (change.effect == Effect.FATAL) {
@@ -161,12 +215,21 @@ final class RolloutJob implements Job {
     Effect effect =
         switch (way) {
           case PLAIN, FORCED -> Effect.NONE;
-          case ASKED, DRY_RUN -> any(List.of(Effect.NONE, Effect.INVALID));
+          case ASKED, DRY_RUN ->
+              any(List.of(Effect.NONE, Effect.NONE, Effect.INVALID, Effect.FATAL_CHECK));
           case STAGED -> random.oneIn(3) ? Effect.NONE : any(List.of(Effect.values()));
         };
-    List<String> keys = random.oneIn(3) ? RolloutChecker.KEYS : List.of(any(RolloutChecker.KEYS));
+    List<String> live = random.oneIn(3) ? RolloutChecker.LIVE : List.of(any(RolloutChecker.LIVE));
+    List<String> keys =
+        switch (way == Way.STAGED ? random.below(10) : 9) {
+          case 0, 1 -> List.of(RolloutChecker.AT_START);
+          case 2 -> List.of(RolloutChecker.AT_START, live.get(0));
+          case 3 -> List.of(RolloutChecker.UNREAD, live.get(0));
+          default -> live;
+        };
     Stages stages =
-        new Stages(Stages.parse(any(STEPS)).steps(), random.millis(20, 400), random.oneIn(3));
+        new Stages(
+            Stages.parse(any(STEPS)).steps(), random.millis(20, 400), random.oneIn(3), List.of());
     ConfigChange change = checker.newChange(context, way, effect, keys, stages);
     Draft draft = releases.draft();
     keys.forEach(key -> draft.put(key, Codec.TEXT.encode(change.value)));
@@ -197,7 +260,14 @@ final class RolloutJob implements Job {
     switch (change.way) {
       case FORCED -> rollout.force();
       case DRY_RUN -> rollout.dryRun();
-      case STAGED -> rollout.stages(change.stages).check(status -> check(change, status));
+      case STAGED ->
+          rollout
+              .stages(change.stages)
+              .check(status -> check(change, status))
+              .restart(
+                  process -> restart(change, rollout, process.host()), ReaderStatus.UNAUTHENTICATED)
+              .restartOnlyInstance()
+              .restartTimeout(random.millis(3_000, 15_000));
       default -> {}
     }
     change.drivenBy(rollout);
@@ -209,20 +279,26 @@ final class RolloutJob implements Job {
         .thenAccept(
             last -> {
               context.trace(change.value + " " + last.outcome() + " " + last.lines());
-              change.ended(last.outcome(), checker.stored().containsValue(change.value));
+              change.ended(last.outcome());
             });
+  }
+
+  private CompletableFuture<?> restart(ConfigChange change, Rollout rollout, String host) {
+    change.restarting(host, rollout.status().phase());
+    context.after(0, () -> checker.restart(host));
+    return CompletableFuture.completedFuture(true);
   }
 
   private CompletableFuture<?> check(ConfigChange change, RolloutStatus status) {
     boolean passes = !random.oneIn(20);
-    change.observed(status.stage(), passes);
+    change.observed(status, passes);
     return passes
         ? CompletableFuture.completedFuture(true)
         : CompletableFuture.failedFuture(new IllegalStateException("too many errors"));
   }
 
   private void progressed(ConfigChange change, Rollout rollout, RolloutStatus status) {
-    change.progressed();
+    change.progressed(status.phase());
     context.trace(change.value + " " + status.phase() + " " + status.stage());
     long soonNanos = random.oneIn(3) ? 0 : random.between(0, 20 * MILLI);
     // Most can go wrong around the commit, and few rollouts get that far.

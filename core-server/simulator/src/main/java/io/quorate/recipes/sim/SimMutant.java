@@ -15,6 +15,9 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
   private static final String RECIPES = "recipes/recipes/src/main/java/io/quorate/recipes/";
   private static final String KERNEL = RECIPES + "internal/lock/";
 
+  private static final String WRITER = "internal/writer/RolloutMachine.java";
+  private static final String READER = "internal/reader/ReaderMachine.java";
+
   static final List<SimMutant> ALL =
       List.of(
           new SimMutant(
@@ -128,14 +131,14 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               ""),
           ofRollouts(
               "stored-early",
-              "RolloutMachine.java",
-              "case STAGED -> firstStage();",
-              "case STAGED -> enterStage(stages.steps().size());"),
+              WRITER,
+              "        stage = 1;\n        beginStage();\n",
+              "        store();\n"),
           ofRollouts(
               "start-takes-the-candidate",
-              "internal/ConfigReader.java",
-              "trial.isWanted() ? trial",
-              "trial.isWanted() || delivery == null ? trial"),
+              "internal/reader/ConfigReader.java",
+              "trial.standing().usesCandidate() ? trial",
+              "trial.standing().usesCandidate() || delivery == null ? trial"),
           ofRollouts(
               "candidate-in-the-local-copy",
               "ConfigTree.java",
@@ -143,37 +146,59 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "Optional.ofNullable(overlay == null ? lastComplete : overlay.values())"),
           ofRollouts(
               "candidate-outlives-its-driver",
-              "internal/ConfigReader.java",
-              "trials.keySet().retainAll(found.keySet());",
-              "trials.keySet().removeIf(id -> !found.containsKey(id) &&"
-                  + " !trials.get(id).isWanted());"),
+              READER,
+              "hasFault() || isWithdrawn() || hasLostSession()",
+              "hasFault() || hasLostSession()"),
           ofRollouts(
               "no-return-without-contact",
-              "internal/ConfigReader.java",
-              "executor.execute(ConfigReader.this::step)",
-              "{}"),
+              READER,
+              "hasFault() || isWithdrawn() || hasLostSession()",
+              "hasFault() || isWithdrawn()"),
           ofRollouts(
-              "crashed-canary-is-replaced",
-              "RolloutMachine.java",
-              "fail(RolloutTexts.namesOf(silent)",
-              """
-              if (step == Step.TRY) {
-                silent.forEach(it -> chosen.remove(it.session()));
-                enterStage(stage);
-                return;
-              }
-              fail(RolloutTexts.namesOf(silent)
-              """),
+              "crash-counts-as-a-stop",
+              "internal/writer/Members.java",
+              "farewells.containsAll(old.reports())",
+              "true"),
           ofRollouts(
               "stage-without-a-fresh-answer",
-              "RolloutMachine.java",
-              "order(step, Phase.CONFIRMING);",
-              "enter(Phase.CONFIRMING);"),
+              WRITER,
+              "  void checked() {\n    ask(Phase.CONFIRMING);",
+              "  void checked() {\n    enter(Phase.CONFIRMING);"),
+          ofRollouts("health-is-ignored", READER, "failure = Texts.of(worse);", ""),
           ofRollouts(
-              "health-is-ignored",
-              "internal/HealthProbe.java",
-              "round > 0 && !failures.isEmpty()",
-              "false"),
+              "all-check-at-once",
+              READER,
+              "          case FIRST -> facts.isNamed();",
+              "          case FIRST -> true;"),
+          ofRollouts(
+              "silence-is-consent",
+              WRITER,
+              "  private void refuseSilence() {\n",
+              "  private void refuseSilence() {\n"
+                  + "if (options.mode() == Mode.ASKED) { store(); return; }\n"),
+          ofRollouts(
+              "applied-counts-as-used",
+              "internal/writer/Evidence.java",
+              "!answer.unused().contains(listed)",
+              "true"),
+          ofRollouts(
+              "key-without-a-reader-passes",
+              WRITER,
+              "evidence.unread().stream().filter(it -> !options.excuses(it))",
+              "Stream.<Key>empty()"),
+          ofRollouts(
+              "ticket-is-given-again",
+              WRITER,
+              "        if (bearer == null ||",
+              "if (bearer == null) { start.ticket = 0; hasGranted = true; continue; }\n"
+                  + "if (bearer == null ||"),
+          ofRollouts(
+              "ready-before-healthy", READER, "last != null && last.failures().isEmpty()", "true"),
+          ofRollouts(
+              "failed-start-keeps-running",
+              WRITER,
+              "restarts.run(process);",
+              "start.replacedAbove = 0;"),
           new SimMutant(
               new Mutant(
                   "item-without-a-common-name",

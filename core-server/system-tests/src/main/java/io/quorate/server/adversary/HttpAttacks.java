@@ -251,7 +251,7 @@ final class HttpAttacks {
     String caller =
         "{\"name\":\"n\",\"zxid\":0,\"busy\":[%s1],\"delayMillis\":0}".formatted(numbers);
     String reader =
-        "{\"name\":\"n\",\"application\":\"a\",\"labels\":{},\"keys\":[%s\"\"],\"deep\":true,\"release\":0,\"rollout\":\"\",\"unrecovered\":[],\"answers\":[]}"
+        "{\"name\":\"n\",\"application\":\"a\",\"labels\":{},\"keys\":[%s\"\"],\"deep\":true,\"host\":\"\",\"condition\":{\"release\":0,\"state\":\"applied\",\"reason\":\"\",\"unprovenKeys\":[]},\"rollout\":\"\",\"answers\":[]}"
             .formatted("\"ab\",".repeat(padding / 5));
     fillStore(
         i ->
@@ -265,9 +265,9 @@ final class HttpAttacks {
     create(TARGET, null);
     String text = "a".repeat(padding);
     String progress =
-        ("{'id':'%%d','message':'%s','paths':[],'stages':[],'stage':0,'phase':'ASKING',"
-                + "'outcome':'RUNNING','reason':'','release':0,'processes':[],'unprovenKeys':[],"
-                + "'unvalidatedKeys':[],'unknownKeys':[],'lines':[]}")
+        ("{'id':'%%d','message':'%s','paths':[],'stages':[],'stage':0,'phase':'asking',"
+                + "'outcome':'running','reason':'','release':0,'processes':[],'unprovenKeys':[],"
+                + "'unvalidatedKeys':[],'missingEvidence':[],'withoutEvidence':[],'lines':[]}")
             .formatted(text)
             .replace('\'', '"');
     fillStore(

@@ -300,7 +300,15 @@ class BrowserTest {
     List<RolloutStatus.Mark> marks =
         IntStream.range(0, 1_000)
             .mapToObj(
-                i -> new RolloutStatus.Mark(i + 1, i + LONG, LONG, states[i % states.length], LONG))
+                i ->
+                    new RolloutStatus.Mark(
+                        "0x" + (i + 1),
+                        i + LONG,
+                        LONG,
+                        "user:a",
+                        "",
+                        states[i % states.length],
+                        LONG))
             .toList();
     RolloutStatus status =
         new RolloutStatus(
@@ -314,6 +322,7 @@ class BrowserTest {
             "",
             0,
             marks,
+            List.of(),
             List.of(),
             List.of(),
             List.of(),

@@ -27,10 +27,10 @@ final class ConfigReaders {
   private final HostedSessions sessions;
   private final Map<HostedSessions.Handle, RemoteReader> readers = new HashMap<>();
 
-  record Opened(String reader, long safeForMillis) {}
+  record Opened(String reader, long safeForMillis, String ensemble) {}
 
   /** A limit must not keep an application from its values. */
-  record OnlyValues(Map<String, EncodedValue> values, String warning) {}
+  record OnlyValues(Map<String, EncodedValue> values, String warning, String ensemble) {}
 
   ConfigReaders(LocalClients clients, HostedSessions sessions) {
     this.clients = clients;
@@ -49,7 +49,9 @@ final class ConfigReaders {
                     values ->
                         Futures.call(() -> start(request, in, paths, values))
                             .exceptionally(
-                                failure -> onlyValues(values, ClientFailures.toProblem(failure)))));
+                                failure ->
+                                    onlyValues(
+                                        values, ClientFailures.toProblem(failure), client))));
   }
 
   private static CompletableFuture<Map<String, byte[]>> read(
@@ -67,7 +69,8 @@ final class ConfigReaders {
     return Futures.all(reads).thenApply(done -> values);
   }
 
-  private static OnlyValues onlyValues(Map<String, byte[]> values, HttpProblem problem) {
+  private static OnlyValues onlyValues(
+      Map<String, byte[]> values, HttpProblem problem, QuorateClient client) {
     if (problem.code() != HttpProblem.Code.LIMIT_REACHED
         && problem.code() != HttpProblem.Code.INSUFFICIENT_SPACE) {
       throw problem;
@@ -75,7 +78,13 @@ final class ConfigReaders {
     Map<String, EncodedValue> encoded = new TreeMap<>();
     values.forEach((path, data) -> encoded.put(path, EncodedValue.of(data)));
     return new OnlyValues(
-        encoded, "This process takes no part in rollouts. " + problem.getMessage());
+        encoded,
+        "This process takes no part in rollouts. " + problem.getMessage(),
+        ensembleOf(client));
+  }
+
+  private static String ensembleOf(QuorateClient client) {
+    return Long.toHexString(client.spi().clusterId());
   }
 
   private CompletableFuture<Object> start(
@@ -110,11 +119,14 @@ final class ConfigReaders {
                         .identify(in.text("application"), in.texts("labels"));
                     return true;
                   });
-              RemoteReader reader = new RemoteReader(session, paths, in.flag("validates"));
+              ThisProcess.of(session.client).setHost(in.text("host"));
+              RemoteReader reader =
+                  new RemoteReader(session, paths, in.flag("validates"), in.flag("starting"));
               readers.put(session.handle, reader);
               var unused = session.ended.thenRun(() -> readers.remove(session.handle));
               reader.start(in.flag("checksHealth"));
-              return new Opened(session.handle.text(), reader.safeForMillis(request));
+              return new Opened(
+                  session.handle.text(), reader.safeForMillis(request), ensembleOf(session.client));
             })
         .exceptionally(
             failure -> {
@@ -133,7 +145,7 @@ final class ConfigReaders {
 
   CompletableFuture<Leases.Ended> close(ApiRequest request, Parameters in) {
     Optional<RemoteReader> reader = find(request, in);
-    reader.ifPresent(it -> it.session.close());
+    reader.ifPresent(RemoteReader::close);
     return completedFuture(new Leases.Ended(reader.isPresent()));
   }
 

@@ -1,19 +1,20 @@
 package io.quorate.server.http;
 
+import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
-import io.quorate.recipes.internal.status.ReaderView;
-import io.quorate.recipes.internal.status.RolloutView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The readers, the running rollouts and the policy of a path, as the client gets them. */
 record ConfigStatusBody(
-    List<ReaderView> readers, List<RolloutView> rollouts, @Nullable Policy policy) {
-  record Policy(String stages, long observeMillis, boolean approval) {
+    List<ReaderStatus> readers, List<RolloutStatus> rollouts, @Nullable Policy policy) {
+  record Policy(String stages, long observeMillis, boolean approval, List<String> identities) {
     static Policy of(Stages it) {
-      return new Policy(it.text(), it.observation().toMillis(), it.needsApproval());
+      return new Policy(
+          it.text(), it.observation().toMillis(), it.needsApproval(), it.identities());
     }
   }
 
@@ -25,8 +26,6 @@ record ConfigStatusBody(
         .thenApply(
             done ->
                 new ConfigStatusBody(
-                    readers.join().stream().map(ReaderView::of).toList(),
-                    rollouts.join().stream().map(RolloutView::of).toList(),
-                    policy.join().map(Policy::of).orElse(null)));
+                    readers.join(), rollouts.join(), policy.join().map(Policy::of).orElse(null)));
   }
 }

@@ -11,7 +11,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.HistoryEntry;
 import io.quorate.recipes.config.Draft;
-import io.quorate.recipes.config.internal.Documents;
+import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Futures;

@@ -22,7 +22,9 @@ record ReleaseEndpoints(LocalClients clients, Rollouts rollouts) {
       String commit,
       List<String> keys,
       boolean outside,
-      boolean forced) {
+      boolean forced,
+      boolean rollback,
+      List<String> withoutEvidence) {
     static Entry of(Release release) {
       return new Entry(
           release.number(),
@@ -32,7 +34,9 @@ record ReleaseEndpoints(LocalClients clients, Rollouts rollouts) {
           release.commit(),
           release.keys(),
           release.isOutside(),
-          release.isForced());
+          release.isForced(),
+          release.isRollback(),
+          release.withoutEvidence());
     }
   }
 

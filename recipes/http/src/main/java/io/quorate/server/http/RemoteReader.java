@@ -5,9 +5,15 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.Znode;
-import io.quorate.recipes.config.internal.ConfigReader;
-import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.RequestCounts;
+import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.Use;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.recipes.config.internal.reader.Application;
+import io.quorate.recipes.config.internal.reader.ConfigReader;
+import io.quorate.recipes.config.internal.reader.Values;
 import io.quorate.recipes.internal.ConfigZnodes;
+import io.quorate.recipes.internal.ThisProcess;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -19,13 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the calls of a {@link ConfigReader} into tasks that an HTTP client fetches and answers. The
  * server never answers in its place, so a dead client can neither accept a value nor pass a stage.
  */
-final class RemoteReader implements ConfigReader.Application {
+final class RemoteReader implements Application {
   /** The heap for an entry of a map, without the data that the session counts already. */
   private static final long ENTRY_BYTES = 64;
 
@@ -38,10 +45,9 @@ final class RemoteReader implements ConfigReader.Application {
       @Nullable Map<String, EncodedValue> values,
       @Nullable Map<String, EncodedValue> stored) {}
 
-  record Polled(long safeForMillis, @Nullable Task task) {}
+  record Polled(long safeForMillis, boolean ready, @Nullable Task task) {}
 
-  private record Pending(
-      String kind, ConfigReader.@Nullable Values values, Consumer<Parameters> onAnswer) {}
+  private record Pending(String kind, @Nullable Values values, Consumer<Parameters> onAnswer) {}
 
   final HostedSessions.Session session;
   private final List<String> paths;
@@ -51,11 +57,10 @@ final class RemoteReader implements ConfigReader.Application {
   private final Set<String> unreadable = new HashSet<>();
   private int lastTask;
 
-  /** The size of the last valid stored values. The reader keeps them for an undo. */
-  private long validBytes;
-
-  /** How much of that size exceeds the present values. */
-  private long surplusBytes;
+  private final ConfigReader reader;
+  private final boolean isStarting;
+  private boolean hasUsed;
+  private @Nullable RequestCounts requests;
 
   /** Whether the client has accepted stored values, to which it can return. */
   private boolean canReturn;
@@ -68,80 +73,101 @@ final class RemoteReader implements ConfigReader.Application {
   /**
    * @param session must be connected
    */
-  RemoteReader(HostedSessions.Session session, List<String> paths, boolean validates) {
+  RemoteReader(
+      HostedSessions.Session session, List<String> paths, boolean validates, boolean isStarting) {
     this.session = session;
     this.paths = paths;
     this.validates = validates;
+    this.isStarting = isStarting;
+    this.reader = new ConfigReader(session.client, this);
     ttl = session.client.sessionTimeout();
   }
 
   void start(boolean checksHealth) {
-    ConfigReader reader = new ConfigReader(session.client, this);
     Supplier<CompletableFuture<Map<String, String>>> health =
-        () ->
-            send(
-                "health",
-                null,
-                in -> in.has("problem") ? Map.of("health check", in.text("problem")) : Map.of());
+        () -> send("health", null, this::healthOf);
+    ThisProcess.of(session.client).setRequests(() -> requests);
     reader.health(health).remote(checksHealth).follow(paths, paths);
     Subscription losses = session.client.onSessionLost(loss -> session.close());
     renew();
     var unused =
         session.ended.thenRun(
             () -> {
-              reader.close();
+              reader.abandon();
               losses.close();
               expiry.close();
               wakeUp.complete(null);
             });
   }
 
+  /** Stops in order, unlike a client whose time to live has passed. */
+  void close() {
+    reader.close();
+    session.close();
+  }
+
+  private Map<String, String> healthOf(Parameters in) {
+    hasUsed = in.flag("used");
+    if (in.has("served")) {
+      requests = new RequestCounts(in.number("served"), in.has("failed") ? in.number("failed") : 0);
+    }
+    return in.has("problem") ? Map.of("health check", in.text("problem")) : Map.of();
+  }
+
   @Override
-  public CompletableFuture<Verdict> check(ConfigReader.Values values) {
+  public boolean isStarting() {
+    return isStarting;
+  }
+
+  @Override
+  public boolean hasUsed(Key key) {
+    return hasUsed;
+  }
+
+  @Override
+  public CompletableFuture<Verdict> check(Values values) {
     return send(
         "check",
         values,
         in -> {
-          Verdict verdict =
+          Use use =
               switch (in.text("effect")) {
-                case "none" -> Verdict.UNAFFECTED;
-                case "restart" -> Verdict.UNTESTABLE;
-                default -> canReturn ? Verdict.ACCEPTED : Verdict.UNTESTABLE;
+                case "none" -> Use.UNREAD;
+                case "restart" -> Use.START;
+                default -> canReturn ? Use.LIVE : Use.START;
               };
           return unlessRejected(
-              in,
-              validates
-                  ? verdict.validated(values.proposed())
-                  : verdict.unvalidated(values.proposed()));
+              in, values, Verdict.of(values.proposed(), use, use == Use.LIVE, validates));
         });
   }
 
   @Override
-  public CompletableFuture<Verdict> apply(ConfigReader.Values values) {
-    long bytes = bytesOf(values.stored());
-    holdSurplus(Math.max(0, validBytes - bytes));
+  public CompletableFuture<Verdict> apply(Values values) {
+    if (values.isCandidate() && lastTask == 0) {
+      ThisProcess process = ThisProcess.of(session.client);
+      Stream.of(process.ready(), process.failedStart())
+          .forEach(change -> change.thenRun(() -> wakeUp.complete(null)));
+    }
     return send(
         "apply",
         values,
         in -> {
           canReturn |= !in.has("problem");
-          if (!in.has("problem") && !values.isCandidate()) {
-            validBytes = bytes;
-            holdSurplus(0);
-          }
-          return unlessRejected(in, Verdict.ACCEPTED);
+          hasUsed = in.flag("used");
+          return unlessRejected(in, values, Verdict.VALID);
         });
   }
 
-  private void holdSurplus(long bytes) {
-    session.grew(bytes - surplusBytes);
-    surplusBytes = bytes;
-  }
-
-  private static Verdict unlessRejected(Parameters in, Verdict verdict) {
-    return in.has("problem")
-        ? Verdict.rejected(in.text("problem"))
-        : verdict.unproven(in.list("unprovenKeys"));
+  /** The fault of a release with one value belongs to that value. */
+  private static Verdict unlessRejected(Parameters in, Values values, Verdict verdict) {
+    String path = values.proposed().size() == 1 ? values.proposed().iterator().next() : "";
+    if (in.has("problem")) {
+      return path.isEmpty()
+          ? Verdict.rejected(null, in.text("problem"))
+          : Verdict.rejected(Key.of(path), "is invalid: " + in.text("problem"));
+    }
+    return verdict.with(
+        Use.START, in.list("unprovenKeys").stream().map(name -> new Key(path, name)).toList());
   }
 
   @Override
@@ -155,7 +181,7 @@ final class RemoteReader implements ConfigReader.Application {
   }
 
   private <T> CompletableFuture<T> send(
-      String kind, ConfigReader.@Nullable Values values, Function<Parameters, T> result) {
+      String kind, @Nullable Values values, Function<Parameters, T> result) {
     CompletableFuture<T> answered = new CompletableFuture<>();
     int id = ++lastTask;
     long bytes = values == null ? 0 : ENTRY_BYTES * values.znodes().size();
@@ -214,6 +240,7 @@ final class RemoteReader implements ConfigReader.Application {
               Map.Entry<Integer, Pending> next = tasks.higherEntry(after);
               return new Polled(
                   safeForMillis(request),
+                  ThisProcess.of(session.client).isReady(),
                   next == null ? null : taskOf(next.getKey(), next.getValue()));
             });
   }
@@ -225,7 +252,7 @@ final class RemoteReader implements ConfigReader.Application {
   }
 
   private static Task taskOf(int id, Pending task) {
-    ConfigReader.Values values = task.values();
+    Values values = task.values();
     return values == null
         ? new Task(id, task.kind(), null, null)
         : new Task(

@@ -18,7 +18,6 @@ import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.ValueChange;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.status.RolloutView;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import io.quorate.server.web.User;
@@ -66,7 +65,7 @@ final class Rollouts {
 
   private record Started(User user, String id) {}
 
-  record Running(String ticket, RolloutView rollout) {}
+  record Running(String ticket, RolloutStatus rollout) {}
 
   /**
    * @param written the value at the path of the request, unless it has changed again
@@ -74,7 +73,7 @@ final class Rollouts {
   record Result(
       boolean changed,
       ReleaseEndpoints.@Nullable Entry release,
-      RolloutView rollout,
+      RolloutStatus rollout,
       @JsonUnwrapped Write.@Nullable Written written) {}
 
   private record Run(
@@ -206,9 +205,9 @@ final class Rollouts {
           Stages.parse(in.text("stages")).observe(Duration.ofMillis(in.number("observeMillis")));
       rollout.stages(in.flag("approval") ? stages.withApproval() : stages);
     }
-    if (in.flag("allowUnknownKeys")) {
-      rollout.allowUnknownKeys();
-    }
+    rollout.withoutEvidence(in.list("withoutEvidence").toArray(String[]::new));
+    in.list("overrule").forEach(rollout::overrule);
+    rollout.restartTimeout(Duration.ofMillis(in.number("restartTimeoutMillis")));
     if (in.flag("force")) {
       rollout.force();
     }
@@ -275,7 +274,7 @@ final class Rollouts {
                 new Result(
                     release.isPresent(),
                     release.map(ReleaseEndpoints.Entry::of).orElse(null),
-                    RolloutView.of(status),
+                    status,
                     found
                         .filter(
                             stat ->
@@ -324,9 +323,7 @@ final class Rollouts {
             .after(
                 Duration.ofMillis(in.number("waitMillis")),
                 () -> {
-                  Running now =
-                      new Running(
-                          run.session().handle.text(), RolloutView.of(run.rollout().status()));
+                  Running now = new Running(run.session().handle.text(), run.rollout().status());
                   answer.complete(new Response(202, "application/json", HttpJson.write(now)));
                 });
     var unused =

@@ -2,19 +2,22 @@ package io.quorate.recipes.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Znode;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.CodecException;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.ZnodeChange;
-import io.quorate.recipes.config.internal.ConfigReader;
-import io.quorate.recipes.config.internal.Documents;
-import io.quorate.recipes.config.internal.ReportedKeys;
-import io.quorate.recipes.config.internal.RolloutTexts;
-import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.config.internal.format.Documents;
+import io.quorate.recipes.config.internal.protocol.Fault;
+import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.Texts;
+import io.quorate.recipes.config.internal.protocol.Use;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.recipes.config.internal.reader.Values;
+import io.quorate.recipes.config.internal.secret.Decryption;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ReleaseLabel;
@@ -25,7 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -34,6 +37,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,8 +104,9 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
    * Checks the initial value, and each value that is read, to be written, or proposed by a {@link
    * Rollout}.
    *
-   * @param checking throws an exception if the value is wrong. It must have no side effects, and
-   *     can run on several threads at once
+   * @param checking throws an exception if the value is wrong. The writer of a rollout sees only
+   *     its class, unless it is a {@link ConfigBindException}. The check must have no side effects,
+   *     and can run on several threads at once
    * @return this
    */
   public Config<T> validate(Consumer<? super T> checking) {
@@ -158,10 +164,9 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
       Optional.ofNullable(initial).ifPresent(check);
     } catch (RuntimeException | Error e) {
       throw new IllegalArgumentException(
-          "The initial value of %s is invalid: %s".formatted(path(), RolloutTexts.of(e)), e);
+          "The initial value of %s is invalid: %s".formatted(path(), Texts.of(e)), e);
     }
-    keepOnDisk(this::entries, this::restore);
-    follow();
+    follow(this::entries, this::restore);
     return this;
   }
 
@@ -197,9 +202,16 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
   @Override
   public T get() {
     T over = overlay;
-    T now = over == null ? value : over;
+    if (over != null) {
+      noteUse(path());
+      return over;
+    }
+    T now = value;
     if (now == null) {
       throw notReady();
+    }
+    if (now == initial && !wasReadEarly) {
+      wasReadEarly = true;
     }
     return now;
   }
@@ -212,6 +224,7 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
    * @return this
    */
   public Config<T> onChange(Consumer<? super T> listener) {
+    hasListener = true;
     addListener(listener);
     return this;
   }
@@ -227,60 +240,48 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
   }
 
   @Override
-  Runnable checkpoint() {
-    T oldValue = value;
-    boolean wasStored = stored;
-    Map<String, byte[]> oldEntries = lastValid;
-    return () -> {
-      value = oldValue;
-      stored = wasStored;
-      lastValid = oldEntries;
-    };
+  Map<String, byte[]> valuesIn(Map<String, String> entries) {
+    String saved = entries.get(path());
+    return saved == null ? Map.of() : Map.of(path(), saved.getBytes(ISO_8859_1));
   }
 
   @Override
-  Verdict check(ConfigReader.Values candidate) {
+  Verdict check(Values candidate) {
+    Key whole = Key.of(path());
+    byte[] data = Documents.dataOf(candidate.znodes().get(path()));
     if (initial == null && !candidate.znodes().containsKey(path())) {
-      return Verdict.rejected(path() + ": the application cannot start without this value");
+      return Verdict.rejected(whole, "must exist, because the application cannot start without it");
     }
     T proposed = open(candidate, false);
-    Object used = codec;
-    Verdict verdict = value == null ? Verdict.UNTESTABLE : Verdict.ACCEPTED;
-    return validates || (used != Codec.TEXT && used != Codec.BYTES)
-        ? withFields(verdict.validated(List.of(path())), candidate, proposed)
-        : verdict.unvalidated(List.of(path()));
+    Object format = codec;
+    boolean isChecked = validates || (format != Codec.TEXT && format != Codec.BYTES);
+    Verdict verdict =
+        Verdict.of(Set.of(path()), value == null ? Use.START : Use.LIVE, value != null, isChecked);
+    return data == null
+        ? verdict.with(List.of(Verdict.Fallback.of(whole, initial, "its code")))
+        : withIgnoredFields(
+            verdict, Documents.dataOf(candidate.stored().get(path())), data, proposed);
   }
 
   /** A codec ignores unknown fields, so they are missing when it writes the value again. */
-  private Verdict withFields(Verdict verdict, ConfigReader.Values candidate, T decoded) {
-    byte[] data = Documents.dataOf(candidate.znodes().get(path()));
-    if (data == null) {
-      return verdict;
-    }
-    Verdict notProven = verdict.unvalidated(List.of(ReportedKeys.field("the field names", path())));
-    Optional<Set<String>> written = Documents.fieldsOf(data);
-    if (written.isEmpty()) {
-      boolean hasFields =
-          !fieldsOf(decoded).orElse(Set.of()).isEmpty()
-              || Documents.formatOf(path(), data) == Documents.Format.JSON;
-      return hasFields ? notProven : verdict;
-    }
-    Set<String> added = new TreeSet<>(written.get());
-    Optional.ofNullable(Documents.dataOf(candidate.stored().get(path())))
-        .flatMap(Documents::fieldsOf)
-        .ifPresent(added::removeAll);
-    if (added.isEmpty()) {
-      return verdict;
-    }
-    Optional<Set<String>> kept = fieldsOf(decoded);
-    if (kept.isEmpty()) {
-      return notProven;
-    }
-    added.removeAll(kept.get());
-    return verdict.unknown(added.stream().map(it -> ReportedKeys.field(it, path())).toList());
+  private Verdict withIgnoredFields(
+      Verdict verdict, byte @Nullable [] old, byte[] data, T decoded) {
+    Map<String, String> before =
+        Optional.ofNullable(old).flatMap(Documents::fieldsOf).orElse(Map.of());
+    Map<String, String> changed = Documents.fieldsOf(data).orElseGet(TreeMap::new);
+    changed.entrySet().removeAll(before.entrySet());
+    Map<String, String> kept = changed.isEmpty() ? changed : fieldsOf(decoded).orElse(changed);
+    Map<Boolean, List<Key>> ignored =
+        changed.keySet().stream()
+            .filter(field -> !kept.containsKey(field))
+            .map(field -> new Key(path(), field))
+            .collect(Collectors.partitioningBy(key -> before.containsKey(key.field())));
+    return verdict
+        .with(Use.UNREAD, ignored.getOrDefault(true, List.of()))
+        .with(Use.UNKNOWN, ignored.getOrDefault(false, List.of()));
   }
 
-  private Optional<Set<String>> fieldsOf(T decoded) {
+  private Optional<Map<String, String>> fieldsOf(T decoded) {
     try {
       return Documents.fieldsOf(codec.encode(decoded));
     } catch (RuntimeException e) {
@@ -289,17 +290,32 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
   }
 
   @Override
-  T open(ConfigReader.Values candidate, boolean isInUse) {
+  Fault faultOf(Throwable failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof ConfigBindException declared) {
+        return new Fault(new Key(path(), declared.key()), "is not " + declared.expected());
+      } else if (each instanceof MismatchedInputException mismatch
+          && mismatch.getTargetType() != null) {
+        String field =
+            mismatch.getPath().stream()
+                .flatMap(it -> Stream.ofNullable(it.getFieldName()))
+                .collect(Collectors.joining("."));
+        return new Fault(
+            new Key(path(), field),
+            "is missing or no valid " + mismatch.getTargetType().getSimpleName());
+      }
+    }
+    return new Fault(Key.of(path()), "is invalid: its codec or check " + Fault.threw(failure));
+  }
+
+  @Override
+  T open(Values candidate, boolean isInUse) {
     Znode proposed = candidate.znodes().get(path());
     if (proposed == null && initial != null) {
       return initial;
     }
-    try {
-      // A candidate in use has passed the check, which may be slow.
-      return parse(Documents.dataOf(proposed), isInUse, isInUse ? any -> {} : check);
-    } catch (RuntimeException | Error e) {
-      throw new CodecException(path() + ": " + RolloutTexts.of(e), e);
-    }
+    // A candidate in use has passed the check, which may be slow.
+    return parse(Documents.dataOf(proposed), isInUse, isInUse ? any -> {} : check);
   }
 
   @Override
@@ -308,7 +324,7 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
     copied = found;
     if (found == null || isUnset(found)) {
       checked(path(), initial == null ? absent() : null);
-      rejection = initial == null ? path() + " does not exist" : null;
+      rejection = initial == null ? new Fault(Key.of(path()), "does not exist") : null;
       lastValid = Map.of();
       if (!stored || initial == null) {
         return null;
@@ -321,7 +337,8 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
       return null;
     }
     T next = read(path(), found, each -> parse(each.data(), true, check));
-    rejection = next == null ? reasonAt(path()) : null;
+    rejection =
+        next == null ? faultOf(problem().map(Throwable::getCause).orElseGet(this::absent)) : null;
     if (next != null) {
       value = next;
       lastValid = Map.of(path(), Objects.requireNonNullElse(found.data(), new byte[0]));
@@ -345,7 +362,7 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
 
   @Override
   protected boolean isComplete() {
-    return value != null;
+    return value != null || overlay != null;
   }
 
   /** Whether the znode may exist only as the parent of others. */

@@ -3,7 +3,12 @@ package io.quorate.recipes.config;
 import io.quorate.client.QuorateException;
 import org.jspecify.annotations.Nullable;
 
-/** A configuration key is missing, or its text does not fit the component of a record. */
+/**
+ * A configuration key is missing, or its text does not fit the component of a record.
+ *
+ * <p>Your own check can throw it too. The writer of a rollout then sees the key and what was
+ * expected. Of any other exception it sees only the class.
+ */
 public final class ConfigBindException extends QuorateException {
   private static final long serialVersionUID = 1L;
 
@@ -11,7 +16,15 @@ public final class ConfigBindException extends QuorateException {
   private final String expected;
   private final String found;
 
-  ConfigBindException(String key, String expected, String found, @Nullable Throwable cause) {
+  /**
+   * Creates the exception.
+   *
+   * @param key the key of a tree, or the field of a JSON value
+   * @param expected for example "at least 1". Other clients can read it, so it must quote no value
+   * @param found appears only in this process
+   * @param cause null if there is none
+   */
+  public ConfigBindException(String key, String expected, String found, @Nullable Throwable cause) {
     super("config key '" + key + "': expected " + expected + ", found " + found, cause);
     this.key = key;
     this.expected = expected;

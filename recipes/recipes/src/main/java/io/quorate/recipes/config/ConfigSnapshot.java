@@ -1,6 +1,8 @@
 package io.quorate.recipes.config;
 
 import io.quorate.data.internal.Zxid;
+import io.quorate.recipes.config.internal.format.RecordBinding;
+import io.quorate.recipes.config.internal.secret.Decryption;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;

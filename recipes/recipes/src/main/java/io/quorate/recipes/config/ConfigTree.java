@@ -9,11 +9,18 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.ZnodeChange;
-import io.quorate.recipes.config.internal.ConfigReader;
-import io.quorate.recipes.config.internal.RolloutTexts;
-import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.config.internal.format.RecordBinding;
+import io.quorate.recipes.config.internal.protocol.Fault;
+import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.Texts;
+import io.quorate.recipes.config.internal.protocol.Use;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.recipes.config.internal.reader.Values;
+import io.quorate.recipes.config.internal.secret.Decryption;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Waits;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +31,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -45,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
     implements Supplier<ConfigSnapshot> {
+  /** An application can build keys from its input. */
+  private static final int ASKED_MAX = 10_000;
+
   private volatile @Nullable ConfigSnapshot snapshot;
 
   /**
@@ -58,6 +69,9 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
 
   /** The texts of the snapshot before decryption. */
   private volatile Map<String, String> stored = Map.of();
+
+  /** The keys for which the application has asked. The empty key stands for all. */
+  private final Set<String> asked = ConcurrentHashMap.newKeySet();
 
   private boolean isValid = true;
   private boolean decrypts = true;
@@ -79,8 +93,9 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
    * Checks the texts that are read, or proposed by a {@link Rollout}. If stored texts fail the
    * check, all keys keep their old texts.
    *
-   * @param checking throws an exception if the texts are wrong. It must have no side effects, and
-   *     can run on several threads at once
+   * @param checking throws an exception if the texts are wrong. The writer of a rollout sees only
+   *     its class, unless it is a {@link ConfigBindException}. The check must have no side effects,
+   *     and can run on several threads at once
    * @return this
    */
   public ConfigTree validate(Consumer<? super ConfigSnapshot> checking) {
@@ -148,8 +163,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
    */
   public ConfigTree start() {
     setup.start(this);
-    keepOnDisk(() -> Optional.ofNullable(lastComplete), saved -> show(0, saved));
-    follow();
+    follow(() -> Optional.ofNullable(lastComplete), saved -> show(0, saved));
     return this;
   }
 
@@ -160,7 +174,18 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
    */
   @Override
   public ConfigSnapshot get() {
+    return read("");
+  }
+
+  /** Notes which keys the application reads, because a stage needs evidence for them. */
+  private ConfigSnapshot read(String key) {
+    if (!asked.contains(key)) {
+      asked.add(asked.size() < ASKED_MAX ? key : "");
+    }
     ConfigSnapshot over = overlay;
+    if (over != null && asked.contains(key)) {
+      noteUse(ZnodePath.pathOf(path(), key));
+    }
     ConfigSnapshot now = over == null ? snapshot : over;
     if (now == null) {
       throw notReady();
@@ -175,7 +200,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
    * @throws UnavailableException if nothing is loaded yet
    */
   public Optional<String> get(String key) {
-    return get().get(key);
+    return read(key).get(key);
   }
 
   /**
@@ -197,13 +222,14 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
    * @return this
    */
   public ConfigTree onChange(Consumer<? super ConfigSnapshot> listener) {
+    hasListener = true;
     addListener(listener);
     return this;
   }
 
   @Override
   protected @Nullable ConfigSnapshot present() {
-    return get();
+    return overlay == null ? snapshot : overlay;
   }
 
   @Override
@@ -212,35 +238,59 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
   }
 
   @Override
-  Runnable checkpoint() {
-    ConfigSnapshot oldSnapshot = snapshot;
-    Map<String, String> oldTexts = stored;
-    Map<String, String> oldEntries = lastComplete;
-    return () -> {
-      snapshot = oldSnapshot;
-      stored = oldTexts;
-      lastComplete = oldEntries;
-    };
+  Map<String, byte[]> valuesIn(Map<String, String> entries) {
+    Map<String, byte[]> values = new HashMap<>();
+    entries.forEach(
+        (key, text) -> values.put(ZnodePath.pathOf(path(), key), Codec.TEXT.encode(text)));
+    return values;
   }
 
   @Override
-  Verdict check(ConfigReader.Values candidate) {
+  Verdict check(Values candidate) {
     List<String> paths = candidate.proposed().stream().filter(this::isKey).toList();
     if (paths.isEmpty()) {
-      return Verdict.UNAFFECTED;
+      return Verdict.VALID;
     }
     var unused = open(candidate, false);
-    Predicate<String> validated = at -> isValidated.test(ZnodePath.keyOf(path(), at));
-    Predicate<String> isUnknown = at -> hasType && !candidate.stored().containsKey(at);
-    List<String> others = paths.stream().filter(validated.negate()).toList();
-    return (snapshot == null ? Verdict.UNTESTABLE : Verdict.ACCEPTED)
-        .validated(paths.stream().filter(validated).toList())
-        .unvalidated(others.stream().filter(isUnknown.negate()).toList())
-        .unknown(others.stream().filter(isUnknown).toList());
+    Map<Use, Set<Key>> keys = new HashMap<>();
+    Set<Key> unchecked = new HashSet<>();
+    List<Verdict.Fallback> fallbacks = new ArrayList<>();
+    for (String at : paths) {
+      Use use = useOf(ZnodePath.keyOf(path(), at), !candidate.stored().containsKey(at));
+      keys.computeIfAbsent(use, any -> new HashSet<>()).add(Key.of(at));
+      if (use.reads() && !isValidated.test(ZnodePath.keyOf(path(), at))) {
+        unchecked.add(Key.of(at));
+      }
+      if (use.reads() && !candidate.znodes().containsKey(at)) {
+        fallbacks.add(Verdict.Fallback.of(Key.of(at), null, ""));
+      }
+    }
+    return new Verdict(null, snapshot != null, keys, unchecked, fallbacks);
+  }
+
+  private Use useOf(String key, boolean isNew) {
+    boolean isDeclared = hasType && isValidated.test(key);
+    boolean readsAll = !hasType && (hasListener || asked.contains("") || snapshot == null);
+    if (isDeclared || readsAll || asked.contains(key)) {
+      return snapshot == null ? Use.START : Use.LIVE;
+    }
+    return isNew && hasType ? Use.UNKNOWN : Use.UNREAD;
   }
 
   @Override
-  ConfigSnapshot open(ConfigReader.Values candidate, boolean isInUse) {
+  Fault faultOf(Throwable failure) {
+    if (failure instanceof ConfigBindException binding) {
+      return new Fault(
+          Key.of(ZnodePath.pathOf(path(), binding.key())),
+          "is missing or not " + binding.expected());
+    }
+    return failure instanceof InvalidValueException invalid
+        ? new Fault(Key.of(invalid.path()), "cannot be decoded or decrypted")
+        : new Fault(null, "the check of " + path() + " " + Fault.threw(failure));
+  }
+
+  @Override
+  ConfigSnapshot open(Values candidate, boolean isInUse) {
     SortedMap<String, Znode> znodes = new TreeMap<>(candidate.znodes());
     Map<String, String> texts = new TreeMap<>();
     znodes.forEach(
@@ -251,7 +301,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
               texts.put(key, decode(Codec.TEXT, znode));
             } catch (CodecException e) {
               if (candidate.proposed().contains(at)) {
-                throw new CodecException(at + ": " + e.getMessage(), e);
+                throw new InvalidValueException(at, candidate.zxid(), Texts.of(e), e);
               }
               texts.computeIfAbsent(key, stored::get);
             }
@@ -287,7 +337,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
     rejection =
         changes.stream()
             .filter(each -> invalid.contains(ZnodePath.keyOf(path(), each.path())))
-            .map(each -> each.path() + " is not UTF-8")
+            .map(each -> new Fault(Key.of(each.path()), "is not UTF-8"))
             .findFirst()
             .orElse(null);
     if (stored.keySet().containsAll(invalid)) {
@@ -309,12 +359,12 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
       snapshot = validated(decrypted(zxid, texts, snapshot, true));
     } catch (RuntimeException | Error e) {
       isValid = false;
-      rejection = RolloutTexts.of(e);
+      rejection = faultOf(e);
       checked(
           "texts",
           e instanceof InvalidValueException invalid
               ? invalid
-              : new InvalidValueException(path(), zxid, rejection, e));
+              : new InvalidValueException(path(), zxid, Texts.of(e), e));
       return null;
     }
     isValid = true;
@@ -364,7 +414,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
 
   @Override
   protected boolean isComplete() {
-    return snapshot != null;
+    return snapshot != null || overlay != null;
   }
 
   private SortedMap<String, String> values(SortedMap<String, Znode> znodes, Set<String> invalid) {

@@ -14,7 +14,10 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.config.internal.Documents;
+import io.quorate.recipes.config.internal.format.ConfigLayout;
+import io.quorate.recipes.config.internal.format.Documents;
+import io.quorate.recipes.config.internal.writer.Options.Mode;
+import io.quorate.recipes.config.internal.writer.Plan;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Futures;
@@ -61,6 +64,7 @@ public final class Draft {
   private String commit = "";
   private long after = -1;
   private String kind = ReleaseLabel.PLAIN;
+  private List<String> withoutEvidence = List.of();
 
   /** The only keys that may differ, because the readers have checked no others. */
   private Predicate<String> isChecked = key -> true;
@@ -71,28 +75,6 @@ public final class Draft {
    * @param expectsBefore whether the values must still have the old data of the changes
    */
   record Rollback(long number, long newest, boolean expectsBefore, List<ValueChange> changes) {}
-
-  /**
-   * @param zxid the newest change of the values that were read
-   * @param paths the path of each change
-   * @param found the znodes that were read, by key
-   * @param restores as in {@link Rollback#number}; -1 unless it is a rollback
-   */
-  record Plan(
-      List<ValueChange> changes,
-      List<Op> ops,
-      long zxid,
-      List<String> paths,
-      Map<String, Znode> found,
-      long restores) {
-    boolean isRollback() {
-      return restores >= 0;
-    }
-
-    List<String> keys() {
-      return changes.stream().map(ValueChange::key).toList();
-    }
-  }
 
   /**
    * @param zxid a reader that has reached it has the wanted values, or newer ones
@@ -278,18 +260,15 @@ public final class Draft {
     return copy;
   }
 
-  /** Refuses to change other values than those of a plan. */
-  Draft within(Plan plan) {
-    isChecked = plan.keys()::contains;
-    return this;
-  }
-
   /**
    * Returns a draft with the changes of a plan that has passed its stages. Other values matter only
    * for the conditions.
    */
-  Draft exactly(Plan plan) {
-    Draft copy = withConditions(fixed(new Rollback(plan.restores(), -1, false, plan.changes())));
+  private Draft exactly(Plan plan) {
+    Rollback fixed = new Rollback(plan.restores(), -1, false, plan.changes());
+    Draft copy =
+        withConditions(
+            new Draft(client, releases, () -> client.syncAsync().thenApply(synced -> fixed)));
     copy.kind = ReleaseLabel.STAGED;
     for (ValueChange change : plan.changes()) {
       Znode old = plan.found().get(change.key());
@@ -300,19 +279,15 @@ public final class Draft {
     return copy;
   }
 
-  /**
-   * As {@link Releases#undo}, but needs neither the history nor the permission to read the root.
-   */
-  Draft inverse(Plan plan, long release) {
-    List<ValueChange> back =
-        plan.changes().stream()
-            .map(each -> new ValueChange(each.key(), each.after(), each.before()))
-            .toList();
-    return fixed(new Rollback(release - 1, -1, true, back));
-  }
-
-  private Draft fixed(Rollback changes) {
-    return new Draft(client, releases, () -> client.syncAsync().thenApply(synced -> changes));
+  /** Stores the release of a rollout. */
+  CompletableFuture<Optional<Release>> store(
+      Plan plan, Mode mode, List<Op> ops, List<String> unproven) {
+    Draft last = mode == Mode.STAGED ? exactly(plan) : copy(mode == Mode.FORCED);
+    // The readers have checked no other keys.
+    last.isChecked = mode == Mode.FORCED || ops.isEmpty() ? isChecked : plan.keys()::contains;
+    last.further.addAll(ops);
+    last.withoutEvidence = mode == Mode.FORCED ? List.of() : unproven;
+    return last.publishAsync();
   }
 
   private Draft withConditions(Draft other) {
@@ -360,7 +335,9 @@ public final class Draft {
                           commit,
                           plan.keys(),
                           false,
-                          kind.equals(ReleaseLabel.FORCED))),
+                          kind.equals(ReleaseLabel.FORCED),
+                          plan.isRollback(),
+                          withoutEvidence)),
                   done.zxid());
             });
   }
@@ -444,6 +421,9 @@ public final class Draft {
         }
         if (wanted.containsKey(key)) { // a rollback restores even a broken value
           Documents.check(key.isEmpty() ? path : key, old, data);
+          if (data != null) {
+            ConfigLayout.requireLoadable(path);
+          }
         }
         changes.add(new ValueChange(key, old, data));
         writes.addAll(write(path, znode, data));
@@ -451,10 +431,12 @@ public final class Draft {
       }
     }
     long newest = reliesOnFolder && restored.newest() >= 0 ? restored.newest() : after;
-    boolean isRollback = restored.number() >= 0 && !kind.equals(ReleaseLabel.FORCED);
+    String asRollback =
+        kind.equals(ReleaseLabel.FORCED) ? ReleaseLabel.FORCED_ROLLBACK : ReleaseLabel.ROLLBACK;
     ops.addAll(
         0,
-        new ReleaseLabel(isRollback ? ReleaseLabel.ROLLBACK : kind, commit, message)
+        new ReleaseLabel(
+                restored.number() >= 0 ? asRollback : kind, commit, message, withoutEvidence)
             .begin(
                 releases.root(), after >= 0 ? Math.min(after, newest) : newest, restored.number()));
     ops.addAll(writes);

@@ -4,36 +4,65 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
-import io.quorate.recipes.config.internal.ConfigReader;
-import io.quorate.recipes.config.internal.ConfigReader.Values;
-import io.quorate.recipes.config.internal.RolloutTexts;
-import io.quorate.recipes.config.internal.UndoPoint;
-import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.config.internal.format.Documents;
+import io.quorate.recipes.config.internal.protocol.Fault;
+import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.Texts;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.recipes.config.internal.reader.Application;
+import io.quorate.recipes.config.internal.reader.ConfigReader;
+import io.quorate.recipes.config.internal.reader.Origin;
+import io.quorate.recipes.config.internal.reader.Values;
+import io.quorate.recipes.config.internal.secret.Decryption;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Setup;
+import io.quorate.recipes.internal.disk.CopyDirectory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects {@link Config} and {@link ConfigTree} to a {@link ConfigReader}. A candidate lies over
  * their stored value and never replaces it, so it cannot reach a file or a write.
  */
 abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCopy<S, C> {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigReader.class);
+
   final ConfigReader reader;
 
   /** The candidate that is in use instead of the stored one. */
   volatile @Nullable C overlay;
+
+  /** Whether the application has asked for a value before the servers have sent one. */
+  volatile boolean wasReadEarly;
+
+  /** A listener gets each value, so it counts as a use of all keys. */
+  volatile boolean hasListener;
+
+  /** The paths that the application has read since it took the candidate. */
+  final Set<String> used = ConcurrentHashMap.newKeySet();
+
+  private volatile Origin origin = Origin.UNKNOWN;
 
   final Setup setup = new Setup();
   private volatile Callable<Boolean> isHealthy = () -> true;
@@ -41,14 +70,21 @@ abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCo
   // ---- confined to the executor
 
   /** Why the last change of the stored values was rejected. */
-  @Nullable String rejection;
+  @Nullable Fault rejection;
 
   private Map<String, Znode> znodes = Map.of();
   private boolean isReadable;
   private long zxid;
   private @Nullable C nextOverlay;
   private boolean isOverlayNew;
-  private final UndoPoint<Runnable> undoPoint = new UndoPoint<>();
+
+  /**
+   * The znodes of the candidate in use. The listeners need not hear them again when they are
+   * stored.
+   */
+  private Map<String, Znode> tried = Map.of();
+
+  private boolean isCommit;
 
   FollowedConfig(QuorateClient client, String what, String path) {
     super(client, what, RecipePaths.valid(path, "a " + what), (was, now) -> now);
@@ -61,8 +97,8 @@ abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCo
   /** Returns the value that is in use without a candidate. */
   abstract @Nullable C settled();
 
-  /** Returns a task that makes the present value the last valid one again. */
-  abstract Runnable checkpoint();
+  /** Returns the data of the entries of a local copy, by path. */
+  abstract Map<String, byte[]> valuesIn(Map<String, String> entries);
 
   /** Returns the value of a candidate, or throws an exception whose message has no secret. */
   abstract C open(Values candidate, boolean isInUse);
@@ -70,12 +106,40 @@ abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCo
   /** Checks a candidate without any effect. Any thread. */
   abstract Verdict check(Values candidate);
 
-  /** Returns the reason for a value that {@link #read} has just refused. */
-  final String reasonAt(String path) {
-    return path + ": " + problem().map(Throwable::getCause).map(RolloutTexts::of).orElse("invalid");
+  /** Notes that the application reads a path of the candidate. */
+  final void noteUse(String at) {
+    if (!used.contains(at)) {
+      used.add(at);
+    }
   }
 
-  final void follow() {
+  /** Names the key and the kind of a fault. The message of the exception stays in this process. */
+  abstract Fault faultOf(Throwable failure);
+
+  /**
+   * Begins to follow the values.
+   *
+   * @param entries returns the texts for the local copy, or empty to leave it unchanged
+   * @param restore takes them over if no server answers
+   */
+  final void follow(
+      Supplier<Optional<Map<String, String>>> entries, Consumer<Map<String, String>> restore) {
+    Function<Map<String, String>, Map<String, String>> withoutOrigin =
+        saved -> {
+          Map<String, String> texts = new TreeMap<>(saved);
+          texts.remove(Origin.ENTRY);
+          return texts;
+        };
+    keepOnDisk(
+        () -> entries.get().map(texts -> origin.addTo(texts)),
+        saved -> restore.accept(withoutOrigin.apply(saved)));
+    CopyDirectory.of(client)
+        .map(directory -> directory.file(toString()).peek())
+        .ifPresent(
+            copy ->
+                reader.remembers(
+                    copy.thenApply(
+                        saved -> Origin.ofCopy(saved, valuesIn(withoutOrigin.apply(saved))))));
     begin(reader.follow(path())::age, reader::close);
   }
 
@@ -93,9 +157,18 @@ abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCo
                         ? Map.of()
                         : Map.of("", "its health check returned false");
                   } catch (Exception | Error e) {
-                    return Map.of("", Decryption.of(client).describe(e));
+                    return Map.of("", "its health check " + logged(e));
                   }
                 }));
+  }
+
+  /** Logs a failure of the application, and returns its kind for other clients. */
+  private String logged(Throwable failure) {
+    LOG.warn(
+        "The application has failed with the values of {}.",
+        this,
+        Decryption.of(client).forLog(failure));
+    return Fault.threw(failure);
   }
 
   /** Runs code of the application so that it delays neither a value nor another check. */
@@ -114,13 +187,31 @@ abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCo
       return overlay == null ? news : null;
     }
     isOverlayNew = false;
-    return overlay == null ? settled() : overlay;
+    return isCommit ? null : overlay == null ? settled() : overlay;
   }
 
-  private final class Delivery implements ConfigReader.Application {
+  private final class Delivery implements Application {
     @Override
     public CompletableFuture<Verdict> check(Values values) {
-      return beside(() -> FollowedConfig.this.check(values));
+      return beside(
+          () -> {
+            try {
+              return FollowedConfig.this.check(values);
+            } catch (RuntimeException | Error e) {
+              LOG.info("This process refuses a proposed value of {}: {}", path(), Texts.of(e));
+              return Verdict.rejected(faultOf(e));
+            }
+          });
+    }
+
+    @Override
+    public boolean isStarting() {
+      return !isReady() && !wasReadEarly;
+    }
+
+    @Override
+    public boolean hasUsed(Key key) {
+      return hasListener || used.contains(key.path()) || used.contains(path());
     }
 
     @Override
@@ -130,13 +221,13 @@ abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCo
       C candidate = values.isCandidate() ? open(values, true) : null;
       nextOverlay = candidate;
       isOverlayNew = overlay != null || candidate != null;
-      undoPoint
-          .pass(values.stored(), reader.observer(), this::unstoredState)
-          .ifPresent(
-              restore -> {
-                restore.run();
-                isOverlayNew = true;
-              });
+      isCommit = candidate == null && overlay != null && haveSameData(tried, values.stored());
+      tried = candidate == null ? Map.of() : values.znodes();
+      if (overlay == null) {
+        used.clear();
+      }
+      origin = values.origin();
+      checked("ensemble", origin.problem().map(UnavailableException::new).orElse(null));
       znodes = values.stored();
       show(values.zxid(), changes);
       if (rejection != null && candidate == null) {
@@ -146,16 +237,16 @@ abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCo
           .handle(
               (done, failure) ->
                   failure == null
-                      ? Verdict.ACCEPTED
+                      ? Verdict.VALID
                       : Verdict.rejected(
-                          "a listener of "
-                              + path()
-                              + " failed: "
-                              + Decryption.of(client).describe(Futures.unwrap(failure))));
+                          null,
+                          "a listener of " + path() + " " + Fault.threw(Futures.unwrap(failure))));
     }
 
-    private Optional<Runnable> unstoredState() {
-      return rejection == null || settled() == null ? Optional.empty() : Optional.of(checkpoint());
+    private static boolean haveSameData(Map<String, Znode> one, Map<String, Znode> other) {
+      return Stream.concat(one.keySet().stream(), other.keySet().stream())
+          .allMatch(
+              at -> Arrays.equals(Documents.dataOf(one.get(at)), Documents.dataOf(other.get(at))));
     }
 
     private List<ZnodeChange> changesTo(Map<String, Znode> next) {

@@ -3,6 +3,7 @@ package io.quorate.recipes.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.nimbusds.jose.jwk.ECKey;
+import io.quorate.recipes.config.internal.secret.Jwe;
 import io.quorate.recipes.internal.disk.KeyFiles;
 import java.nio.file.Path;
 import java.util.List;

@@ -16,6 +16,9 @@ import java.util.List;
  * @param keys the changed values that this client may see, in order
  * @param isOutside whether a client made this change with a plain write
  * @param isForced whether the release was forced past readers and policies
+ * @param isRollback whether it restores earlier values
+ * @param withoutEvidence the keys, applications and overruled processes that have passed without
+ *     evidence. The release is unproven if there are any
  */
 public record Release(
     long number,
@@ -26,4 +29,6 @@ public record Release(
     String commit,
     List<String> keys,
     boolean isOutside,
-    boolean isForced) {}
+    boolean isForced,
+    boolean isRollback,
+    List<String> withoutEvidence) {}

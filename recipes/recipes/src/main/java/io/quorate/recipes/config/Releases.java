@@ -17,10 +17,10 @@ import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.config.internal.Documents;
-import io.quorate.recipes.config.internal.Fleet;
-import io.quorate.recipes.config.internal.RolloutTexts;
-import io.quorate.recipes.config.internal.RolloutZnodes;
+import io.quorate.recipes.config.internal.format.Documents;
+import io.quorate.recipes.config.internal.protocol.Fleet;
+import io.quorate.recipes.config.internal.protocol.Places;
+import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
@@ -288,7 +288,9 @@ public final class Releases {
         label.commit(),
         entries.stream().map(HistoryEntry::key).sorted().toList(),
         !ReleaseLabel.isRelease(first),
-        label.kind().equals(ReleaseLabel.FORCED));
+        label.isForced(),
+        label.isRollback(),
+        label.withoutEvidence());
   }
 
   /**
@@ -578,7 +580,7 @@ public final class Releases {
                             .map(
                                 it ->
                                     Topics.CANDIDATES.entry(
-                                        Attachments.subjectOf(it), id + RolloutZnodes.GATE + stage))
+                                        Attachments.subjectOf(it), id + Places.GATE + stage))
                             .toList())),
         () ->
             failedFuture(
@@ -588,8 +590,8 @@ public final class Releases {
   }
 
   /**
-   * Withdraws the values of a rollout, even if its writer is frozen. In the last stage, the writer
-   * undoes the release. This needs the permission to write the values.
+   * Withdraws the values of a rollout, even if its writer is frozen. This needs the permission to
+   * write the values.
    *
    * @param id the id of the rollout
    * @throws ReleaseNotFoundException if no such rollout is running
@@ -712,7 +714,7 @@ public final class Releases {
               if (!keys.isEmpty()) {
                 throw new ReleaseConflictException(
                     "%s has values that no release has written: %s. If they are configuration, run 'quorate config adopt %s' first. Otherwise set the policy on a folder below it."
-                        .formatted(folder, RolloutTexts.list(keys), folder));
+                        .formatted(folder, Texts.list(keys), folder));
               }
             });
   }

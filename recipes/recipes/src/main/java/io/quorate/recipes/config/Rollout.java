@@ -3,17 +3,24 @@ package io.quorate.recipes.config;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.config.RolloutMachine.Mode;
-import io.quorate.recipes.config.internal.Fleet;
+import io.quorate.recipes.config.internal.protocol.Fleet;
+import io.quorate.recipes.config.internal.writer.Options;
+import io.quorate.recipes.config.internal.writer.Options.Mode;
+import io.quorate.recipes.config.internal.writer.Plan;
+import io.quorate.recipes.config.internal.writer.Proposal;
+import io.quorate.recipes.config.internal.writer.RolloutDriver;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -22,12 +29,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the running processes about a {@link Draft}, releases it, and waits for their results.
+ * Asks the running processes about a {@link Draft}, lets them try it in stages, and then stores it.
  *
  * <pre>{@code
  * RolloutStatus result = draft.rollout().stages(Stages.parse("1,25%")).start().await();
  * result.lines().forEach(System.out::println);
  * }</pre>
+ *
+ * <p>Stages need evidence for each changed key from each running application that reads it. A
+ * process must have used the new value, or have started with it, and must have stayed healthy.
+ * Without stages, the processes only check the values.
  *
  * <p>The rollout ends with the session of this client. All processes then use the stored values.
  *
@@ -36,6 +47,9 @@ import org.jspecify.annotations.Nullable;
 public final class Rollout {
   /** A {@link #check} that takes longer fails its stage. */
   public static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
+
+  /** The default of {@link #restartTimeout}. */
+  public static final Duration RESTART_TIMEOUT = Duration.ofMinutes(3);
 
   private static final Stages AT_ONCE = Stages.parse("100%");
 
@@ -51,7 +65,12 @@ public final class Rollout {
   private @Nullable Function<RolloutStatus, CompletableFuture<?>> check;
   private boolean forced;
   private boolean dryRun;
-  private boolean allowsUnknownKeys;
+  private final Set<String> withoutEvidence = new TreeSet<>();
+  private final Set<String> overruled = new TreeSet<>();
+  private final Set<String> restartable = new TreeSet<>();
+  private @Nullable Function<RolloutStatus.Mark, CompletableFuture<?>> restart;
+  private boolean restartsOnlyInstance;
+  private Duration restartTimeout = RESTART_TIMEOUT;
   private Consumer<RolloutStatus> listener = status -> {};
   private volatile RolloutStatus status;
   private volatile @Nullable RolloutDriver driver;
@@ -72,6 +91,7 @@ public final class Rollout {
             RolloutStatus.Outcome.RUNNING,
             "",
             0,
+            List.of(),
             List.of(),
             List.of(),
             List.of(),
@@ -99,12 +119,16 @@ public final class Rollout {
    */
   public Rollout deadline(Duration time) {
     setup.allow(this, "deadline");
+    deadline = upToAnHour("deadline", time);
+    return this;
+  }
+
+  private static Duration upToAnHour(String what, Duration time) {
     if (time.isNegative() || time.isZero() || time.compareTo(Duration.ofHours(1)) > 0) {
       throw new IllegalArgumentException(
-          "Expected a deadline above zero and up to one hour, found " + time + ".");
+          "Expected a " + what + " above zero and up to one hour, found " + time + ".");
     }
-    deadline = time;
-    return this;
+    return time;
   }
 
   /**
@@ -127,15 +151,73 @@ public final class Rollout {
   }
 
   /**
-   * Accepts new keys that no running process knows, for example for the next version of an
-   * application. By default the rollout refuses them, because they may be misspelled. A rollback
-   * always accepts them.
+   * Lets keys or applications pass without evidence, such as a key whose code comes later. A
+   * rejection or a failure still stops the release. If it needs one of the names, the history shows
+   * it as unproven.
+   *
+   * @param names as in {@link RolloutStatus#missingEvidence}. Each stands for exactly one key, list
+   *     or application
+   * @return this
+   */
+  public Rollout withoutEvidence(String... names) {
+    setup.allow(this, "withoutEvidence");
+    Stream.of(names).filter(name -> !name.isEmpty()).forEach(withoutEvidence::add);
+    return this;
+  }
+
+  /**
+   * Ignores the answers of one process, and keeps the stages for the others. The history shows the
+   * release as unproven.
+   *
+   * @param process the name or the session id of the process
+   * @return this
+   */
+  public Rollout overrule(String process) {
+    setup.allow(this, "overrule");
+    overruled.add(process);
+    return this;
+  }
+
+  /**
+   * Restarts one process of each application that can try a key only at its start. If the rollout
+   * then fails, it restarts the new process too. Without this option, the rollout waits for
+   * somebody else to restart a process.
+   *
+   * <p>A process names its own host. So the command runs only for the identities that you or a
+   * policy name, and only for a valid host name that no other application uses.
+   *
+   * @param command must not block. A failed future ends the rollout, unless the start has begun
+   * @param identities as in {@link ReaderStatus#identity}
+   * @return this
+   */
+  public Rollout restart(
+      Function<RolloutStatus.Mark, CompletableFuture<?>> command, String... identities) {
+    setup.allow(this, "restart");
+    restart = Objects.requireNonNull(command, "command");
+    restartable.addAll(List.of(identities));
+    return this;
+  }
+
+  /**
+   * Lets {@link #restart} stop an application whose processes all run on one host.
    *
    * @return this
    */
-  public Rollout allowUnknownKeys() {
-    setup.allow(this, "allowUnknownKeys");
-    allowsUnknownKeys = true;
+  public Rollout restartOnlyInstance() {
+    setup.allow(this, "restartOnlyInstance");
+    restartsOnlyInstance = true;
+    return this;
+  }
+
+  /**
+   * Sets how long the rollout waits for a start to begin, and then for it to become ready.
+   *
+   * @param time more than zero and at most one hour; 3 minutes by default
+   * @return this
+   */
+  public Rollout restartTimeout(Duration time) {
+    setup.allow(this, "restartTimeout");
+    restartTimeout = upToAnHour("restart timeout", time);
     return this;
   }
 
@@ -183,42 +265,74 @@ public final class Rollout {
     setup.start(this);
     Futures.then(
         Futures.call(() -> draft.plan(client))
-            .thenCompose(plan -> stagesFor(plan).thenCompose(all -> drive(plan, all))),
+            .thenCompose(
+                plan ->
+                    policiesOf(plan)
+                        .thenApplyAsync(all -> propose(plan, all), draft.releases().parser()))
+            .thenComposeAsync(this::drive, client.spi().executor()),
         callbacks,
         result::complete,
         result::completeExceptionally);
     return this;
   }
 
-  private CompletableFuture<Optional<Stages>> stagesFor(Draft.Plan plan) {
-    if (forced || dryRun) {
-      return completedFuture(Optional.empty());
-    }
-    List<String> paths = plan.isRollback() ? List.of() : plan.paths();
+  private CompletableFuture<List<Stages>> policiesOf(Plan plan) {
+    List<String> paths = forced ? List.of() : plan.paths();
     return RemoteTree.read(
-            client,
-            tree -> paths.stream().flatMap(path -> new Fleet(tree).policy(path).stream()).toList())
-        .thenApply(
-            policies ->
-                Stream.concat(policies.stream(), Stream.ofNullable(stages))
-                    .reduce(Stages::and)
-                    .or(() -> Optional.ofNullable(check).map(any -> AT_ONCE)));
+        client,
+        tree ->
+            paths.stream()
+                .flatMap(path -> new Fleet(tree).policy(path).stream())
+                .distinct()
+                .toList());
   }
 
-  private CompletableFuture<RolloutStatus> drive(Draft.Plan plan, Optional<Stages> all) {
-    Mode mode =
-        dryRun ? Mode.DRY_RUN : forced ? Mode.FORCED : all.isPresent() ? Mode.STAGED : Mode.ASKED;
+  private Proposal propose(Plan plan, List<Stages> policies) {
+    // No policy holds up a rollback, but its identities still say whose answers count.
+    boolean hasPolicy = !policies.isEmpty() && !plan.isRollback();
+    boolean isStaged = !forced && !dryRun && (hasPolicy || stages != null || check != null);
+    List<Stages> required =
+        isStaged && hasPolicy
+            ? policies.stream()
+                .sorted(Comparator.comparingInt(it -> it.identities().size()))
+                .toList()
+            : policies.stream()
+                .filter(any -> policies.size() == 1)
+                .map(it -> AT_ONCE.observe(Duration.ZERO).countOnly(it.identities()))
+                .toList();
+    Stages wanted = stages != null || hasPolicy ? stages : AT_ONCE;
+    Stages all =
+        Stream.concat(required.stream(), Stream.ofNullable(isStaged ? wanted : null))
+            .reduce(Stages::and)
+            .orElse(AT_ONCE);
+    Mode mode = dryRun ? Mode.DRY_RUN : forced ? Mode.FORCED : isStaged ? Mode.STAGED : Mode.ASKED;
+    Options options =
+        new Options(
+            mode,
+            all,
+            deadline,
+            plan.isRollback(),
+            withoutEvidence,
+            overruled,
+            restart == null ? null : restartable,
+            restartsOnlyInstance,
+            restartTimeout);
+    return new Proposal(
+        client,
+        id,
+        draft.message(),
+        plan,
+        options,
+        (ops, unproven) -> draft.store(plan, mode, ops, unproven));
+  }
+
+  private CompletableFuture<RolloutStatus> drive(Proposal proposal) {
     RolloutDriver next =
         new RolloutDriver(
             client,
-            new RolloutMachine(
-                mode,
-                all.orElse(AT_ONCE),
-                deadline,
-                check != null,
-                allowsUnknownKeys || plan.isRollback()),
-            new Proposal(client, id, draft, plan, mode),
+            proposal,
             Objects.requireNonNullElse(check, any -> completedFuture(true)),
+            Objects.requireNonNullElse(restart, any -> completedFuture(true)),
             now -> {
               status = now;
               callbacks.execute(() -> listener.accept(now));
@@ -242,7 +356,7 @@ public final class Rollout {
     return Optional.ofNullable(driver).flatMap(RolloutDriver::release);
   }
 
-  /** Withdraws the values, and undoes the release in the last stage. Does not wait. */
+  /** Withdraws the values, unless they are stored already. Does not wait. */
   public void abort() {
     aborted.complete(null);
   }

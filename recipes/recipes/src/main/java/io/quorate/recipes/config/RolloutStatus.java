@@ -1,9 +1,12 @@
 package io.quorate.recipes.config;
 
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.quorate.recipes.config.internal.protocol.Texts;
 import java.util.List;
 
 /**
- * The progress or the result of a {@link Rollout}. Immutable.
+ * The progress or the result of a {@link Rollout}. Immutable. The command line, HTTP and the
+ * console show this record as JSON.
  *
  * @param id identifies the rollout
  * @param message the message of the release
@@ -13,12 +16,14 @@ import java.util.List;
  * @param phase the present activity
  * @param outcome the result
  * @param reason why it did not succeed; otherwise empty
- * @param release the number of the stored release, also if it was undone; 0 if there is none
+ * @param release the number of the stored release; 0 if there is none
  * @param processes one mark for each process that reads a changed value
- * @param unprovenKeys the keys whose use a process cannot show. They may need a restart
+ * @param unprovenKeys the keys that a process has read at its start, so that they need a restart
  * @param unvalidatedKeys the keys that no process has validated
- * @param unknownKeys the new keys and values that caused a refusal. Empty unless {@link
- *     Rollout#allowUnknownKeys} would accept them
+ * @param missingEvidence the keys and applications that caused a refusal. {@link
+ *     Rollout#withoutEvidence} accepts these names
+ * @param withoutEvidence the keys, applications and overruled processes that have passed without
+ *     evidence. A release is unproven if there are any
  * @param lines the text for people. A later status only appends lines
  */
 public record RolloutStatus(
@@ -34,15 +39,22 @@ public record RolloutStatus(
     List<Mark> processes,
     List<String> unprovenKeys,
     List<String> unvalidatedKeys,
-    List<String> unknownKeys,
+    List<String> missingEvidence,
+    List<String> withoutEvidence,
     List<String> lines) {
 
   /** The activities of a rollout. */
   public enum Phase {
     /** It reads the values and looks for their readers. */
     PREPARING,
-    /** The processes check the values without using them. */
+    /** A few processes of each application show that they are alive. */
+    CALLING,
+    /** One process of each application checks the values without using them. */
+    ASKING_FIRST,
+    /** All processes check them. */
     ASKING,
+    /** One process of each application that needs it starts with the values. */
+    RESTARTING,
     /** The processes of the stage take the values. */
     APPLYING,
     /** They use the values and watch their health. */
@@ -55,10 +67,17 @@ public record RolloutStatus(
     WAITING,
     /** It stores the release. */
     STORING,
-    /** It undoes the release, because the last stage has failed. */
-    UNDOING,
+    /** The processes report the result of the stored release. */
+    SETTLING,
+    /** The rollout has failed. It restarts the processes that have started with the values. */
+    WITHDRAWING,
     /** It has an outcome. */
-    ENDED
+    ENDED;
+
+    @JsonValue
+    String json() {
+      return Texts.word(this);
+    }
   }
 
   /** The results of a rollout. */
@@ -73,23 +92,30 @@ public record RolloutStatus(
     RELEASED,
     /** Nothing was stored, and no process has used the values. */
     REFUSED,
-    /** The values were withdrawn from the processes that used them. */
+    /** Nothing was stored, and the values were withdrawn from the processes that used them. */
     ROLLED_BACK,
-    /** The release was stored and not undone, but it was rejected or not observed to the end. */
+    /** The release is stored, but a process has rejected it, or the writer could not ask. */
     FAILED,
     /** No server could tell whether the release was stored. */
-    UNKNOWN
+    UNKNOWN;
+
+    @JsonValue
+    String json() {
+      return Texts.word(this);
+    }
   }
 
   /** The states of a process in a rollout. */
   public enum State {
     /** It has not answered. */
     UNCHECKED,
+    /** Its answer does not count, because of a policy or because the writer overrules it. */
+    IGNORED,
     /** Nothing changes for it. */
     UNAFFECTED,
     /** It has accepted the values, and does not use them yet. */
     ACCEPTED,
-    /** It has accepted the values, but cannot show that it uses all changed keys. */
+    /** It has accepted the values, but needs a restart to use all of them. */
     UNPROVEN,
     /** A stage has chosen it. */
     CHOSEN,
@@ -99,20 +125,36 @@ public record RolloutStatus(
     REJECTED,
     /** Its health became worse. */
     UNHEALTHY,
-    /** It was chosen, and has died or stopped answering. */
-    LOST
+    /** It has stopped in order. */
+    STOPPED,
+    /** It has died or lost its session. */
+    LOST;
+
+    @JsonValue
+    String json() {
+      return Texts.word(this);
+    }
   }
 
   /**
    * One process in a rollout.
    *
-   * @param session identifies the process
-   * @param name the name of its client
+   * @param sessionId identifies the process, in hexadecimal
+   * @param name the name of its client, followed by its login in brackets
    * @param application the name of its application, or empty
+   * @param identity as in {@link ReaderStatus#identity}
+   * @param host the name that it gives its host
    * @param state its state
    * @param reason why it rejects the values or is unhealthy; otherwise empty
    */
-  public record Mark(long session, String name, String application, State state, String reason) {}
+  public record Mark(
+      String sessionId,
+      String name,
+      String application,
+      String identity,
+      String host,
+      State state,
+      String reason) {}
 
   /** {@return whether the rollout has ended as the writer wanted} */
   public boolean succeeded() {

@@ -4,7 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.nimbusds.jose.jwk.ECKey;
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.config.internal.Documents;
+import io.quorate.recipes.config.internal.format.DocumentStrings;
+import io.quorate.recipes.config.internal.format.Documents;
+import io.quorate.recipes.config.internal.secret.ConfigServerKey;
+import io.quorate.recipes.config.internal.secret.Decryption;
+import io.quorate.recipes.config.internal.secret.Jwe;
 import io.quorate.recipes.internal.disk.KeyFiles;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;

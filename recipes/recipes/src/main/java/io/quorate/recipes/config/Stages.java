@@ -1,10 +1,12 @@
 package io.quorate.recipes.config;
 
-import io.quorate.recipes.config.internal.RolloutTexts;
+import io.quorate.recipes.config.internal.protocol.Texts;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -12,12 +14,15 @@ import java.util.stream.Stream;
  * The stages in which a release reaches the running processes. Immutable.
  *
  * @param steps each is a number of processes, a percentage, or a label such as {@code zone=a}.
- *     Numbers and percentages include the earlier stages. The last step is always {@code 100%}
+ *     Numbers and percentages apply to each application and identity, and include the earlier
+ *     stages. The last step is always {@code 100%}
  * @param observation how long each stage is observed
  * @param needsApproval whether each stage but the last waits for {@link Releases#approve}. Without
- *     an earlier stage, the last one waits before it stores
+ *     an earlier stage, the last one waits before it begins
+ * @param identities the only logins whose answers count, such as {@code user:shop}; empty for all
  */
-public record Stages(List<String> steps, Duration observation, boolean needsApproval) {
+public record Stages(
+    List<String> steps, Duration observation, boolean needsApproval, List<String> identities) {
   private static final String ALL = "100%";
   private static final int STEPS_MAX = 10;
   private static final Pattern STEP =
@@ -29,6 +34,7 @@ public record Stages(List<String> steps, Duration observation, boolean needsAppr
    * @param steps at most ten before the last
    * @param observation from zero to one day
    * @param needsApproval whether the stages wait for approval
+   * @param identities the logins whose answers count
    * @throws IllegalArgumentException if a step or the time is invalid
    */
   public Stages {
@@ -47,6 +53,7 @@ public record Stages(List<String> steps, Duration observation, boolean needsAppr
     }
     all.add(ALL);
     steps = List.copyOf(all);
+    identities = List.copyOf(new TreeSet<>(identities));
   }
 
   /**
@@ -57,7 +64,10 @@ public record Stages(List<String> steps, Duration observation, boolean needsAppr
    */
   public static Stages parse(String text) {
     return new Stages(
-        Stream.of(text.split(",", -1)).map(String::strip).toList(), Duration.ofSeconds(30), false);
+        Stream.of(text.split(",", -1)).map(String::strip).toList(),
+        Duration.ofSeconds(30),
+        false,
+        List.of());
   }
 
   /**
@@ -66,18 +76,29 @@ public record Stages(List<String> steps, Duration observation, boolean needsAppr
    * @param time how long each stage is observed
    */
   public Stages observe(Duration time) {
-    return new Stages(steps, time, needsApproval);
+    return new Stages(steps, time, needsApproval, identities);
   }
 
   /** {@return the same stages, which wait for approval} */
   public Stages withApproval() {
-    return new Stages(steps, observation, true);
+    return new Stages(steps, observation, true, identities);
+  }
+
+  /**
+   * {@return the same stages, in which only the answers of some logins count} Other processes are
+   * listed. They can neither refuse a release nor give evidence for it.
+   *
+   * @param logins as in {@link ReaderStatus#identity}
+   */
+  public Stages countOnly(Collection<String> logins) {
+    return new Stages(steps, observation, needsApproval, List.copyOf(logins));
   }
 
   /**
    * {@return stages that satisfy both these and others} This combines policies and options.
    *
-   * @param other the steps of one must begin with the steps of the other
+   * @param other the steps of one must begin with the steps of the other. It must name no
+   *     identities, or the same as these stages
    * @throws IllegalArgumentException if they do not
    */
   public Stages and(Stages other) {
@@ -88,10 +109,16 @@ public record Stages(List<String> steps, Duration observation, boolean needsAppr
                   + " and release values with different policies separately.")
               .formatted(text(), other.text()));
     }
+    if (!other.identities.isEmpty() && !other.identities.equals(identities)) {
+      throw new IllegalArgumentException(
+          "A policy counts the answers of %s, which conflicts with %s. Release values with different policies separately."
+              .formatted(identities.isEmpty() ? "all identities" : identities, other.identities));
+    }
     return new Stages(
         steps.size() > other.steps.size() ? steps : other.steps,
         Collections.max(List.of(observation, other.observation)),
-        needsApproval || other.needsApproval);
+        needsApproval || other.needsApproval,
+        identities);
   }
 
   /** {@return the steps in the form of {@link #parse}} */
@@ -103,7 +130,8 @@ public record Stages(List<String> steps, Duration observation, boolean needsAppr
   public String toString() {
     return text()
         + ", observed for "
-        + RolloutTexts.time(observation)
-        + (needsApproval ? ", with approval" : "");
+        + Texts.time(observation)
+        + (needsApproval ? ", with approval" : "")
+        + (identities.isEmpty() ? "" : ", counting only " + String.join(", ", identities));
   }
 }

@@ -17,6 +17,7 @@ import io.quorate.recipes.internal.CurrentProblem;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Setup;
+import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -158,7 +159,11 @@ public final class Registration extends PersistentNode<Instance> {
     if (!warmUp.isZero()) {
       warm(WARMTH_STEP);
     }
-    super.start();
+    // A process that tries the values of a rollout at its start must get no calls before it is
+    // healthy.
+    ThisProcess process = ThisProcess.of(client);
+    var unused = process.ready().thenRun(super::start);
+    unused = process.failedStart().thenCompose(failed -> updateAsync(it -> it.health(Health.DOWN)));
     return this;
   }
 

@@ -12,24 +12,53 @@ import java.util.List;
  *
  * @param kind one of the constants; any other text for a change outside a release
  * @param commit the commit in a version control system, or empty
+ * @param withoutEvidence the names that have passed without evidence
  */
-public record ReleaseLabel(String kind, String commit, String message) {
+public record ReleaseLabel(
+    String kind, String commit, String message, List<String> withoutEvidence) {
   public static final String PLAIN = "release";
   public static final String STAGED = "staged-release";
   public static final String FORCED = "forced-release";
   public static final String ROLLBACK = "rollback";
+  public static final String FORCED_ROLLBACK = "forced-rollback";
 
   /** The kinds that a policy accepts. */
-  public static final List<String> UNDER_POLICY = List.of(STAGED, FORCED, ROLLBACK);
+  public static final List<String> UNDER_POLICY =
+      List.of(STAGED, FORCED, ROLLBACK, FORCED_ROLLBACK);
 
   /** The largest size of the message and the commit together. */
   public static final int BYTES_MAX = 1024;
 
-  /** Reads the label of a change. */
+  /** The names take what the servers allow beyond {@link #BYTES_MAX}. */
+  private static final int NAMES_CHARS_MAX = 300;
+
+  public ReleaseLabel(String kind, String commit, String message) {
+    this(kind, commit, message, List.of());
+  }
+
+  /** Reads the label of a change. Its lines are the commit, the names and the message. */
   public static ReleaseLabel of(HistoryEntry entry) {
-    int end = isRelease(entry) ? entry.text().indexOf('\n') : -1;
-    return new ReleaseLabel(
-        entry.kind(), entry.text().substring(0, Math.max(0, end)), entry.text().substring(end + 1));
+    String[] lines = entry.text().split("\n", 3);
+    if (!isRelease(entry) || lines.length < 3) {
+      return new ReleaseLabel(entry.kind(), "", entry.text());
+    }
+    List<String> names = lines[1].isEmpty() ? List.of() : List.of(lines[1].split("\t", -1));
+    return new ReleaseLabel(entry.kind(), lines[0], lines[2], names);
+  }
+
+  public boolean isForced() {
+    return kind.equals(FORCED) || kind.equals(FORCED_ROLLBACK);
+  }
+
+  public boolean isRollback() {
+    return kind.equals(ROLLBACK) || kind.equals(FORCED_ROLLBACK);
+  }
+
+  private String text() {
+    String names = String.join("\t", withoutEvidence);
+    boolean isLong = names.length() > NAMES_CHARS_MAX;
+    return String.join(
+        "\n", commit, isLong ? names.substring(0, NAMES_CHARS_MAX) + "..." : names, message);
   }
 
   /** Returns whether a change belongs to a release. */
@@ -59,7 +88,6 @@ public record ReleaseLabel(String kind, String commit, String message) {
     long levels =
         ZnodePath.isInSubtree(root, ConfigZnodes.DEFAULT_ROOT) ? names - 1 : Math.min(1, names);
     return List.of(
-        Op.label(root, kind, commit + "\n" + message),
-        Op.keepHistory(root, (int) levels, after, restores));
+        Op.label(root, kind, text()), Op.keepHistory(root, (int) levels, after, restores));
   }
 }

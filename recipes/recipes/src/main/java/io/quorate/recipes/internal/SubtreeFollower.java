@@ -135,6 +135,9 @@ public final class SubtreeFollower {
       return true;
     }
 
+    /** Hears each event before {@link #changed}, which can skip states. Runs on the I/O thread. */
+    default void heard(ZnodeEvent event) {}
+
     /** If false, only the new znode of a change has its data, which saves memory. Any thread. */
     default boolean needsOldData() {
       return true;
@@ -305,6 +308,7 @@ public final class SubtreeFollower {
     }
     boolean isAnyNew = false;
     for (ZnodeEvent event : transaction) {
+      owner.heard(event);
       isAnyNew |= note(event);
     }
     if (isAnyNew && !isRoundQueued) {

@@ -1,12 +1,19 @@
 package io.quorate.recipes.internal;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
+import io.quorate.client.Subscription;
+import io.quorate.recipes.RequestCounts;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +26,14 @@ public final class ThisProcess {
   private volatile String application = "";
   private volatile Map<String, String> labels = Map.of();
   private volatile @Nullable Supplier<CompletableFuture<Map<String, String>>> health;
+  private volatile Supplier<@Nullable RequestCounts> requests = () -> null;
+  private volatile @Nullable String hostName;
   private final Map<Object, Claim> claims = new ConcurrentHashMap<>();
+  private final Set<Runnable> farewells = new CopyOnWriteArraySet<>();
+  private final List<Start> starts = new CopyOnWriteArrayList<>();
+
+  /** A start of this process with the candidate of a rollout. Its reader completes the futures. */
+  public record Start(CompletableFuture<Void> ready, CompletableFuture<Void> failed) {}
 
   public static ThisProcess of(QuorateClient client) {
     return client.spi().shared(ThisProcess.class, ThisProcess::new);
@@ -40,6 +54,64 @@ public final class ThisProcess {
 
   public Map<String, String> labels() {
     return labels;
+  }
+
+  /** Returns the label {@code host}, or else the name of this machine. */
+  public String host() {
+    String name = labels.getOrDefault("host", hostName);
+    if (name == null) {
+      name = QuorateClientBuilder.defaultClientName().split(" pid ", 2)[0];
+      hostName = name;
+    }
+    return name;
+  }
+
+  /** Sets the host of a process on whose behalf a server reads. */
+  public void setHost(String name) {
+    hostName = name;
+  }
+
+  /** The supplier returns null while it knows of no requests. */
+  public void setRequests(Supplier<@Nullable RequestCounts> counts) {
+    requests = counts;
+  }
+
+  public @Nullable RequestCounts requests() {
+    return requests.get();
+  }
+
+  /** Notes that this process starts with a candidate, so that it is not ready yet. */
+  public Start newStart() {
+    Start start = new Start(new CompletableFuture<>(), new CompletableFuture<>());
+    starts.add(start);
+    return start;
+  }
+
+  /** Completes when the start has passed its health checks, or at once if it tries no candidate. */
+  public CompletableFuture<?> ready() {
+    return CompletableFuture.allOf(
+        starts.stream().map(Start::ready).toArray(CompletableFuture[]::new));
+  }
+
+  /** Completes if the start with a candidate fails, even after it was ready. */
+  public CompletableFuture<?> failedStart() {
+    return CompletableFuture.anyOf(
+        starts.stream().map(Start::failed).toArray(CompletableFuture[]::new));
+  }
+
+  public boolean isReady() {
+    return starts.stream().allMatch(it -> it.ready().isDone() && !it.failed().isDone());
+  }
+
+  /** Adds a task for {@link #stop}. */
+  public Subscription onStop(Runnable farewell) {
+    farewells.add(farewell);
+    return () -> farewells.remove(farewell);
+  }
+
+  /** Tells the writers of rollouts that this process stops in order. Does not wait. */
+  public void stop() {
+    farewells.forEach(Runnable::run);
   }
 
   public void setHealth(Supplier<CompletableFuture<Map<String, String>>> failures) {

@@ -2,8 +2,8 @@ package io.quorate.recipes.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.recipes.config.internal.ConfigLayout;
-import io.quorate.recipes.config.internal.ConfigLayout.Source;
+import io.quorate.recipes.config.internal.format.ConfigLayout;
+import io.quorate.recipes.config.internal.format.ConfigLayout.Source;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

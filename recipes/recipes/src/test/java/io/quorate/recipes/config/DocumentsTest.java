@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.recipes.config.internal.Documents;
+import io.quorate.recipes.config.internal.format.Documents;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Goal: broken documents are refused with their position, and other values pass. Method: examples.
@@ -87,7 +89,7 @@ class DocumentsTest {
   @Test
   void dotInAName_isNoNesting() {
     assertThat(Documents.fieldsOf("{\"pool.size\": 1, \"pool\": {\"size\": 2}}".getBytes(UTF_8)))
-        .contains(Set.of("\"pool.size\"", "pool.size"));
+        .contains(Map.of("\"pool.size\"", "1", "pool.size", "2"));
   }
 
   @Test
@@ -96,8 +98,20 @@ class DocumentsTest {
     String wide = "{'%s': [%s1]}".formatted("x".repeat(40_000), "{'a': 1},".repeat(15_000));
 
     assertThat(Documents.fieldsOf(plain.replace('\'', '"').getBytes(UTF_8)))
-        .contains(Set.of("a.b", "d", "e", "e.f", "e.g"));
+        .contains(Map.of("a.b", "1", "d", "", "e", "", "e.f", "1", "e.g", "2"));
     assertThat(Documents.fieldsOf(wide.replace('\'', '"').getBytes(UTF_8))).isEmpty();
     assertThat(Documents.fieldsOf("a: 1".getBytes(UTF_8))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "a.yml | {db: {pool: 5}}",
+        "a.properties | db.pool = 5",
+        "a | {\"db\": {\"pool\": 5}}"
+      })
+  void valuesOfEachFormat_haveTheSameNames(String key, String text) {
+    assertThat(Documents.valuesOf(key, text.getBytes(UTF_8))).isEqualTo(Map.of("db.pool", "5"));
   }
 }

@@ -6,8 +6,8 @@ import io.quorate.recipes.config.RolloutStatus.Mark;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
 import io.quorate.recipes.config.RolloutStatus.State;
-import io.quorate.recipes.config.internal.Fleet;
-import io.quorate.recipes.config.internal.RolloutZnodes;
+import io.quorate.recipes.config.internal.protocol.Fleet;
+import io.quorate.recipes.config.internal.protocol.Places;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class ProgressSizeTest {
   @Test
   void outcomeOfALargeFleet_fitsIntoTheJournal() {
-    List<Mark> marks = Collections.nCopies(1_000, new Mark(1, "a", "", State.APPLIED, ""));
+    List<Mark> marks =
+        Collections.nCopies(1_000, new Mark("0x1", "a", "", "", "", State.APPLIED, ""));
     List<String> none = List.of();
     RolloutStatus status =
         new RolloutStatus(
@@ -32,8 +33,9 @@ class ProgressSizeTest {
             none,
             none,
             none,
+            none,
             none);
 
-    assertThat(Fleet.progressOf(status, new RolloutZnodes("/"), true)).hasSizeLessThan(32 << 10);
+    assertThat(Fleet.progressOf(status, new Places("/"), true)).hasSizeLessThan(32 << 10);
   }
 }

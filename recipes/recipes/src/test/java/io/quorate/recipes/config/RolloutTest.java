@@ -8,13 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.client.Deadline;
-import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
-import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.ProtectedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.client.UnavailableException;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
@@ -23,9 +20,11 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
-import io.quorate.recipes.config.internal.Instruction;
-import io.quorate.recipes.config.internal.ReaderReport;
-import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.config.internal.protocol.Answer;
+import io.quorate.recipes.config.internal.protocol.ReaderReport;
+import io.quorate.recipes.config.internal.protocol.Standing;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.recipes.config.internal.writer.Proposal;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.report.Topics;
 import java.io.IOException;
@@ -36,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -148,12 +148,16 @@ class RolloutTest extends EnsembleFixture {
     App a = app("a");
     Quorate.on(client("tool")).config(path + "/pool", Codec.TEXT).passive().start().await(LONG);
 
-    assertThat(end(pool("sixty"), Outcome.REFUSED).reason()).contains("shop (1 of 1)", "sixty");
+    assertThat(end(pool("sixty"), Outcome.REFUSED).reason())
+        .contains("shop (1 of 1)", "\"sixty\" is invalid");
     end(pool("3").dryRun(), Outcome.CHECKED);
     end(pool("1"), Outcome.UNCHANGED);
     assertThat(end(pool("2"), Outcome.RELEASED).lines())
         .containsExactly(
-            "Accepted by 1 of 1 process.", "Stored release 2.", "Applied by 1 of 1 process.");
+            "Accepted by 1 of 1 process.",
+            "The values were not tried, because only a release in stages does that.",
+            "Stored release 2.",
+            "Applied by 1 of 1 process.");
 
     assertThat(a.heard).containsExactly(1, 2);
     assertThat(releases.readers()).map(ReaderStatus::release).containsExactly(2L);
@@ -168,8 +172,10 @@ class RolloutTest extends EnsembleFixture {
   void write_failsIfAProcessRejectsTheStoredValue() throws InterruptedException {
     App a = app("a");
 
-    assertThat(end(pool("13"), Outcome.FAILED).reason()).contains("unlucky");
-    assertThat(end(pool("sixty").force(), Outcome.FAILED).reason()).contains("sixty");
+    assertThat(end(pool("13"), Outcome.FAILED).reason())
+        .contains("a listener", "IllegalStateException")
+        .doesNotContain("unlucky");
+    assertThat(end(pool("sixty").force(), Outcome.FAILED).reason()).contains("/pool");
 
     ReaderStatus reader = releases.readers().get(0);
     assertThat(reader.state()).isEqualTo(ReaderStatus.State.REJECTED);
@@ -185,13 +191,15 @@ class RolloutTest extends EnsembleFixture {
    */
   @Test
   void harmfulValue_reachesOneProcessOnce() throws InterruptedException {
-    App a = app("a");
     App b = app("b");
+    App a = app("a");
 
     assertThat(end(pool("0").stages(QUICK), Outcome.ROLLED_BACK).reason())
         .contains("a became unhealthy");
     awaitValue(a, 1);
-    assertThat(end(pool("13").stages(QUICK), Outcome.ROLLED_BACK).reason()).contains("unlucky");
+    assertThat(end(pool("13").stages(QUICK), Outcome.ROLLED_BACK).reason())
+        .contains("a listener", "IllegalStateException")
+        .doesNotContain("unlucky");
     awaitValue(a, 1);
     end(pool("2"), Outcome.RELEASED);
 
@@ -199,7 +207,6 @@ class RolloutTest extends EnsembleFixture {
     assertThat(b.heard).containsExactly(1, 2);
   }
 
-  /** The stage "100%" stores the value, and a second release undoes it. */
   @ParameterizedTest
   @ValueSource(strings = {"1", "100%"})
   void processThatStaysUnhealthyAfterARollback_needsARestart(String stages) {
@@ -291,9 +298,10 @@ class RolloutTest extends EnsembleFixture {
   }
 
   @Test
-  void failedLastStage_isUndone_evenToAMissingValue() throws InterruptedException {
+  void failedLastStage_leavesNoTrace() throws InterruptedException {
     put("other", "x").delete("pool").publish();
     App a = app("a");
+    App b = app("b");
 
     end(
         pool("2")
@@ -305,7 +313,9 @@ class RolloutTest extends EnsembleFixture {
                         : failedFuture(new IOException("errors"))),
         Outcome.ROLLED_BACK);
 
-    awaitValue(a, 9);
+    await("the return", () -> a.config.get() == 9 && b.config.get() == 9);
+    assertThat(a.heard).contains(2);
+    assertThat(releases.list()).hasSize(2);
     assertThat(releases.values()).containsOnlyKeys("other");
   }
 
@@ -321,14 +331,18 @@ class RolloutTest extends EnsembleFixture {
   /** hashicorp/terraform-provider-aws#36975: unrelated deployments of AppConfig conflict. */
   @Test
   void secondRollout_isRefusedOnlyIfItSharesAValueOrAProcess() {
-    Quorate.on(app("a").client).config("/shared", Codec.TEXT).initially("").start();
+    Quorate.on(app("a").client)
+        .config("/shared", Codec.TEXT)
+        .initially("")
+        .onChange(now -> {})
+        .start();
     awaitReport("a", 2);
     Rollout first = waiting(pool("2"));
 
     assertThat(end(pool("3").stages(QUICK), Outcome.REFUSED).reason()).contains(first.id());
     assertThat(end(put("shared", "x").rollout().stages(QUICK), Outcome.REFUSED).reason())
         .contains(first.id());
-    end(put("other", "x").rollout().stages(QUICK), Outcome.RELEASED);
+    end(put("other", "x").rollout().stages(QUICK).withoutEvidence("other"), Outcome.RELEASED);
     end(pool("4").dryRun(), Outcome.CHECKED);
     assertThat(first.status().phase()).isEqualTo(Phase.WAITING);
   }
@@ -353,31 +367,10 @@ class RolloutTest extends EnsembleFixture {
   private ConfigTree range(QuorateClient client) throws InterruptedException {
     put("min", "1").put("max", "9".getBytes(UTF_8)).publish();
     client.sync();
-    ConfigTree tree = Quorate.on(client).configTree(path).validate(Range.class).start();
+    ConfigTree tree =
+        Quorate.on(client).configTree(path).validate(Range.class).onChange(now -> {}).start();
     awaitReport(client.clientName(), 1);
     return tree;
-  }
-
-  @Test
-  void undoToAnInvalidValue_endsTheUndoneOne_afterAnotherKeyHasChanged()
-      throws InterruptedException {
-    ConfigTree tree = range(client("a"));
-    put("max", "0").publish();
-    await("the rejection", () -> tree.problem().isPresent());
-
-    end(
-        put("max", "5")
-            .rollout()
-            .deadline(LONG)
-            .stages(Stages.parse("100%").observe(Duration.ZERO))
-            .check(
-                now ->
-                    tree.updateAsync(Map.of("min", "2"))
-                        .thenCompose(done -> failedFuture(new IOException("errors")))),
-        Outcome.ROLLED_BACK);
-
-    await("the second rejection", () -> tree.problem().isPresent());
-    assertThat(tree.bind(Range.class)).isEqualTo(new Range(1, 9));
   }
 
   @Test
@@ -392,8 +385,8 @@ class RolloutTest extends EnsembleFixture {
     assertThat(both)
         .map(it -> get(it.awaitAsync()).outcome())
         .containsExactlyInAnyOrder(Outcome.RELEASED, Outcome.REFUSED);
-    assertThat(end(pool("x").dryRun(), Outcome.CHECKED).unvalidatedKeys())
-        .containsExactly(path + "/pool");
+    assertThat(end(pool("x").dryRun(), Outcome.CHECKED).lines())
+        .contains("Unchecked: nobody has checked " + path + "/pool.");
   }
 
   record Pool(int size, Optional<Integer> idle) {}
@@ -413,10 +406,7 @@ class RolloutTest extends EnsembleFixture {
     String typo = "{\"size\": 1, \"note\": 2, \"idel\": 2}";
 
     for (Rollout each : List.of(pool(typo), pool(typo).dryRun(), pool(typo).stages(QUICK))) {
-      assertThat(end(each, Outcome.REFUSED).lines())
-          .containsExactly(
-              "No running process knows the new key idel in %s/pool. Nothing was changed."
-                  .formatted(path));
+      assertThat(end(each, Outcome.REFUSED).missingEvidence()).contains("idel");
     }
     assertThat(stored()).isEqualTo(before);
     end(pool(typo.replace("idel", "idle")), Outcome.RELEASED);
@@ -448,35 +438,6 @@ class RolloutTest extends EnsembleFixture {
     end(pool(next), Outcome.RELEASED);
   }
 
-  private List<String> dryRun(String text) {
-    return end(pool(text).dryRun(), Outcome.CHECKED).lines();
-  }
-
-  @Test
-  void fieldsThatCannotBeCompared_areNotProven() throws InterruptedException {
-    put("pool", "{\"size\": 1}").publish();
-    String notProven = "Not proven: nobody validates the field names in " + path + "/pool.";
-    follow("typed", Pool.class);
-    String tooManyNames =
-        "{\"size\": 2, \"%s\": [%s1]}".formatted("x".repeat(40_000), "{\"a\": 1},".repeat(200));
-
-    assertThat(dryRun("{\"size\": 2}")).doesNotContain(notProven);
-    assertThat(dryRun(tooManyNames)).contains(notProven);
-
-    Codec<Pool> onlyReads =
-        Codec.of(
-            "a pool",
-            pool -> {
-              throw new UnsupportedOperationException();
-            },
-            Json.of(Pool.class)::decode);
-    Quorate.on(client("reader")).config(path + "/pool", onlyReads).start();
-    awaitReport("reader", 1);
-
-    assertThat(dryRun("{\"size\": 2}")).doesNotContain(notProven);
-    assertThat(dryRun("{\"size\": 2, \"idel\": 1}")).contains(notProven);
-  }
-
   @Test
   void misspelledKeyOfATree_isRefused() throws InterruptedException {
     range(client("a"));
@@ -490,8 +451,10 @@ class RolloutTest extends EnsembleFixture {
     range(client("a"));
 
     RolloutStatus allowed =
-        end(put("step", "1").rollout().deadline(LONG).allowUnknownKeys(), Outcome.RELEASED);
-    assertThat(allowed.lines()).contains("Not proven: nobody validates " + path + "/step.");
+        end(put("step", "1").rollout().deadline(LONG).withoutEvidence("step"), Outcome.RELEASED);
+    assertThat(releases.list().get(0).withoutEvidence())
+        .isEqualTo(allowed.withoutEvidence())
+        .containsExactly(path + "/step");
     long changed = end(put("step", "2").rollout().deadline(LONG), Outcome.RELEASED).release();
     end(releases.draft().delete("step").rollout().deadline(LONG), Outcome.RELEASED);
     end(releases.rollbackTo(changed).rollout().deadline(LONG), Outcome.RELEASED);
@@ -562,31 +525,42 @@ class RolloutTest extends EnsembleFixture {
     ConfigTree tree = range(writer);
     writer.setAcl(path + "/min", Acl.CREATOR_ALL);
     assertThat(end(put("min", "private").rollout().deadline(LONG), Outcome.REFUSED).reason())
-        .contains("/min: see the log")
-        .doesNotContain("private");
+        .contains("/min: \"private\" is missing or not int");
+    assertThat(releases.readers().toString()).doesNotContain("private");
     tree.close();
     awaitReport("writer", 0);
 
-    Verdict no = Verdict.rejected("no");
+    Answer guess =
+        new Answer(
+            "guess",
+            0,
+            9,
+            Standing.WAITING,
+            0,
+            Verdict.rejected(null, "no"),
+            "",
+            false,
+            true,
+            Set.of(),
+            null);
     ReaderReport forged =
         new ReaderReport(
             "stranger",
             "",
+            "",
             Map.of(),
             List.of(""),
             true,
-            9,
-            no,
+            new ReaderReport.Condition(9, ReaderStatus.State.REJECTED, "no", List.of()),
             "",
-            List.of(),
-            List.of(new ReaderReport.Answer("guess", 0, 9, no, "", false, true)));
+            List.of(guess));
     client("stranger")
         .create(
             Topics.READERS.entry(path, "x"),
             ReaderReport.ALL.codec().encode(forged),
             CreateMode.EPHEMERAL);
 
-    end(put("min", "2").rollout().stages(QUICK).deadline(Duration.ofMillis(1)), Outcome.RELEASED);
+    end(put("min", "2").rollout().deadline(Duration.ofMillis(1)), Outcome.RELEASED);
   }
 
   @Test
@@ -600,7 +574,7 @@ class RolloutTest extends EnsembleFixture {
         .validate(
             texts -> {
               if (texts.values().containsValue("2")) {
-                throw new IllegalArgumentException(texts.values().toString());
+                throw new ConfigBindException("pool", texts.values().toString(), "", null);
               }
             })
         .start();
@@ -682,41 +656,7 @@ class RolloutTest extends EnsembleFixture {
   }
 
   @Test
-  void deletion_doesNotRestoreTheLocalCopy_ofAProcessThatJoinedTheLastStage(@TempDir Path directory)
-      throws InterruptedException {
-    try (Quorate earlier = Quorate.on(client("earlier")).keepLocalCopy(directory)) {
-      earlier.config(path + "/pool", Codec.TEXT).start().await(LONG);
-    }
-    app("a");
-    CompletableFuture<Boolean> passes = new CompletableFuture<>();
-    Rollout rollout =
-        pool("2").stages(Stages.parse("100%").observe(Duration.ZERO)).check(now -> passes).start();
-    await("the last stage", () -> stored().equals("2"));
-    int follower = ensemble.followers().get(0);
-    ensemble.kill(follower);
-
-    try (Quorate late =
-        Quorate.connect(ensemble.connectString(follower)).keepLocalCopy(directory)) {
-      Config<String> config = late.config(path + "/pool", Codec.TEXT);
-      try {
-        config.start().await(LONG);
-        assertThat(config.get()).isEqualTo("1");
-      } finally {
-        ensemble.restart(follower);
-      }
-      await("the stored value", () -> config.get().equals("2"));
-      passes.complete(true);
-      assertThat(rollout.await().outcome()).isEqualTo(Outcome.RELEASED);
-
-      releases.draft().delete("pool").publish();
-
-      await("the deletion", () -> config.problem().isPresent());
-      assertThat(config.get()).isEqualTo("2");
-    }
-  }
-
-  @Test
-  void revertedRepair_bringsBackTheValueFromBeforeTheRollout() throws InterruptedException {
+  void invalidValueAfterARepair_leavesTheRepairInUse() throws InterruptedException {
     App a = app("a");
     put("pool", "sixty").publish();
     await("the rejection", () -> a.config.problem().isPresent());
@@ -724,29 +664,8 @@ class RolloutTest extends EnsembleFixture {
     awaitValue(a, 2);
 
     put("pool", "sixty").publish();
-
-    awaitValue(a, 1);
-  }
-
-  @Test
-  void deletion_worksAfterAnotherOneWasUndoneToAnInvalidValue() throws InterruptedException {
-    App a = app("a");
-    put("pool", "sixty").publish();
     await("the rejection", () -> a.config.problem().isPresent());
-    end(
-        releases
-            .draft()
-            .delete("pool")
-            .rollout()
-            .deadline(LONG)
-            .stages(Stages.parse("100%").observe(Duration.ZERO))
-            .check(now -> failedFuture(new IOException("errors"))),
-        Outcome.ROLLED_BACK);
-    awaitValue(a, 1);
-
-    releases.draft().delete("pool").publish();
-
-    awaitValue(a, 9);
+    assertThat(a.config.get()).isEqualTo(2);
   }
 
   @Test
@@ -775,25 +694,6 @@ class RolloutTest extends EnsembleFixture {
   }
 
   @Test
-  void undo_outlivesTheSession_butSparesALaterWrite() throws InterruptedException {
-    Draft draft = put("pool", "2");
-    Proposal proposal =
-        new Proposal(writer, "id", draft, get(draft.plan(writer)), RolloutMachine.Mode.STAGED);
-    draft.publish();
-    CompletableFuture<?> undone;
-    try (Subscription frozen = ensemble.freeze(writer)) {
-      undone = proposal.undo(2);
-      ensemble.expireSession(writer.sessionId());
-    }
-    get(undone);
-    get(proposal.undo(2));
-    assertThat(stored()).isEqualTo("1");
-
-    put("pool", "3").publish();
-    assertThatThrownBy(() -> get(proposal.undo(2))).isInstanceOf(ReleaseConflictException.class);
-  }
-
-  @Test
   @Tag("long")
   void newLeader_doesNotEndAStage() throws InterruptedException {
     App a = app("a");
@@ -812,13 +712,13 @@ class RolloutTest extends EnsembleFixture {
     Rollout rollout = pool("sixty").deadline(Duration.ofSeconds(3));
     try (Subscription frozen = ensemble.freeze(a.client)) {
       rollout.start();
-      await("the question", () -> rollout.status().phase() == Phase.ASKING);
+      await("the question", () -> rollout.status().phase() == Phase.CALLING);
       Deadline first = Deadline.after(Duration.ofMillis(3_500), System::nanoTime);
       ensemble.killLeader();
       await("the first deadline", first::hasPassed);
     }
 
-    end(rollout, Outcome.REFUSED);
+    assertThat(ended(rollout, Outcome.REFUSED).reason()).contains("sixty");
   }
 
   @Test
@@ -840,8 +740,9 @@ class RolloutTest extends EnsembleFixture {
   @Test
   void localCopy_neverHasACandidate(@TempDir Path directory) throws IOException {
     try (Quorate quorate = Quorate.on(client("a")).keepLocalCopy(directory)) {
-      Config<String> config = quorate.config(path + "/pool", Codec.TEXT).start();
-      ConfigTree tree = quorate.configTree(path).start();
+      Config<String> config =
+          quorate.config(path + "/pool", Codec.TEXT).onChange(now -> {}).start();
+      ConfigTree tree = quorate.configTree(path).onChange(now -> {}).start();
       awaitReport("a", 2);
       waiting(pool("untested"));
       assertThat(tree.get("pool")).contains(config.get()).contains("untested");
@@ -862,7 +763,7 @@ class RolloutTest extends EnsembleFixture {
   @Test
   @Tag("long")
   void largestReleases_fitIntoTheirTransactions() {
-    Quorate.on(client("a")).configTree(path).start();
+    Quorate.on(client("a")).configTree(path).onChange(now -> {}).start();
     awaitReport("a", 1);
     Draft many = releases.draft();
     for (String text : List.of("1", "2")) {
@@ -870,28 +771,5 @@ class RolloutTest extends EnsembleFixture {
       end(many.rollout().stages(QUICK).deadline(LONG), Outcome.RELEASED);
     }
     end(pool("x".repeat(DataLimits.DATA_BYTES_MAX)).stages(QUICK), Outcome.RELEASED);
-  }
-
-  @Test
-  void unansweredCommit_isLookedUp() throws InterruptedException {
-    for (boolean wasStored : List.of(false, true)) {
-      Draft draft = put("pool", "2");
-      Proposal proposal =
-          new Proposal(
-              writer, "id" + wasStored, draft, get(draft.plan(writer)), RolloutMachine.Mode.ASKED);
-      var at = new RolloutMachine.Position(1, Phase.ASKING, Instruction.Step.DECIDE, 1, 0, false);
-      get(proposal.announce(at, List.of()));
-      CompletableFuture<Optional<Release>> unknown =
-          failedFuture(new OutcomeUnknownException("sent"));
-      if (wasStored) {
-        Optional<Release> release = get(proposal.store(at, List.of()));
-        assertThat(get(proposal.settle(unknown))).isEqualTo(release);
-      } else {
-        assertThatThrownBy(() -> get(proposal.settle(unknown)))
-            .isInstanceOf(UnavailableException.class);
-        assertThatThrownBy(() -> get(proposal.store(at, List.of())))
-            .isInstanceOf(NoNodeException.class);
-      }
-    }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.recipes.config.internal.format.DocumentStrings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

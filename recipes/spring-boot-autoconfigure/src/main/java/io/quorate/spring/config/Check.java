@@ -2,17 +2,25 @@ package io.quorate.spring.config;
 
 import static io.quorate.spring.config.TrialEnvironment.nameOf;
 
+import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.Texts;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.spring.internal.SecretMask;
 import io.quorate.spring.internal.ValueResolver;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanWrapperImpl;
+import org.springframework.beans.BeansException;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -23,8 +31,12 @@ import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.PropertySource;
 import org.springframework.util.ClassUtils;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
@@ -47,7 +59,15 @@ final class Check {
   private final TrialEnvironment trial;
   private final ConfigurableListableBeanFactory beans;
   private final AskedKeys asked;
-  private final KnownKeys known = new KnownKeys();
+
+  /** The keys that the affected properties beans bind. */
+  final KnownKeys known = new KnownKeys();
+
+  /** The checked objects by their prefix. */
+  private final Map<ConfigurationPropertyName, Object> bound = new HashMap<>();
+
+  /** The defaults of {@code @Value} that take the place of removed keys. */
+  private final Map<String, String> defaults = new HashMap<>();
 
   /**
    * @param isQuestion whether the values are only proposed, so that no init method may see them
@@ -99,7 +119,7 @@ final class Check {
     if (bean.isPlain()) {
       ScratchBean scratch = bean.in(trial.after);
       try {
-        scratch.check();
+        bound.put(bean.prefix(), scratch.check());
         return keysOf(bean, scratch);
       } catch (RuntimeException e) {
         if (scratch.skipped.isEmpty() && !bean.hasFactory() && acceptsPresentValues(bean)) {
@@ -127,7 +147,7 @@ final class Check {
       errors.removeIf(
           it -> !(it instanceof FieldError field && keys.test(nameOf(Reasons.keyOf(field)))));
       if (!errors.isEmpty()) {
-        throw new IllegalArgumentException(Reasons.of(errors));
+        throw Reasons.of(errors);
       }
       return;
     }
@@ -204,16 +224,18 @@ final class Check {
   /** Converts the new text of a {@code @Value}. It evaluates no expression. */
   private void convert(ValueResolver.Injection value) {
     String text = resolve(value.template());
+    Set<String> keys = trial.keysIn(value.template());
+    keys.stream()
+        .filter(key -> value.template().contains(key + ":" + text + "}"))
+        .forEach(key -> defaults.put(key, text));
     if (text.contains("#{") || !Conversions.isPlain(value.type().getResolvableType())) {
       return;
     }
-    Set<String> keys = trial.keysIn(value.template());
     try {
       beans.getTypeConverter().convertIfNecessary(text, value.type().getType(), value.type());
     } catch (TypeMismatchException e) {
       String place = keys.isEmpty() ? value.template() : String.join(", ", keys);
-      throw new IllegalArgumentException(
-          Reasons.mismatch(place, e.getValue(), e.getRequiredType(), e));
+      throw Reasons.mismatch(place, e.getValue(), e.getRequiredType(), e);
     }
     validated.addAll(keys);
   }
@@ -239,29 +261,40 @@ final class Check {
     try {
       return trial.after.resolveRequiredPlaceholders(template);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(
-          "The application needs a value for %s: %s".formatted(template, e.getMessage()));
+      String problem = "the application needs a value for " + template;
+      throw new Reasons.Invalid("", problem, Texts.sentence(problem) + " " + e.getMessage());
     }
   }
 
-  /** Returns those of the keys that are new, and for which nothing has asked. */
-  Set<String> unknownAmong(Set<String> keys) {
-    Set<String> unknown = new TreeSet<>(keys);
-    unknown.removeIf(key -> !trial.oldValue(key).isEmpty() || known.contains(key));
-    // The further sources cost more time.
-    if (!unknown.isEmpty()) {
-      known.addLibraries(beans.getBeanClassLoader());
-      Set<String> readers = new HashSet<>(asked.all());
-      readers.addAll(trial.referencedKeys());
-      // Code that has asked for the first element of a list takes further ones too.
-      unknown.removeIf(
-          key -> readers.contains(key) || readers.contains(key.replaceAll("\\[\\d+]", "[0]")));
-      // Only a key in the canonical form also finds its other spellings.
-      readers.stream()
-          .filter(ConfigurationPropertyName::isValid)
-          .forEach(it -> known.add(nameOf(it)));
-      unknown.removeIf(known::contains);
+  /** Returns what the application gets without a removed key. */
+  Verdict.Fallback fallbackOf(Key key) {
+    ConfigurationPropertyName name = nameOf(key.field());
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(trial.after)) {
+      ConfigurationProperty other = source.getConfigurationProperty(name);
+      if (other != null && source.getUnderlyingSource() instanceof PropertySource<?> owner) {
+        String value = SecretMask.of(trial.after).apply(other.getValue().toString());
+        return Verdict.Fallback.of(
+            key, value, owner.getName().replaceFirst("^Config resource '(.*?)'.*", "$1"));
+      }
     }
-    return unknown;
+    for (Map.Entry<ConfigurationPropertyName, Object> bean : bound.entrySet()) {
+      if (bean.getKey().isAncestorOf(name)) {
+        String property = name.subName(bean.getKey().getNumberOfElements()).toString();
+        try {
+          String path =
+              Pattern.compile("-(.)")
+                  .matcher(property)
+                  .replaceAll(it -> it.group(1).toUpperCase(Locale.ROOT));
+          return Verdict.Fallback.of(
+              key, new BeanWrapperImpl(bean.getValue()).getPropertyValue(path), "its code");
+        } catch (BeansException e) {
+          break; // It is an element of a list or a map, or has no getter.
+        }
+      }
+    }
+    String text = defaults.get(key.field());
+    return text == null
+        ? new Verdict.Fallback(key, "its default, if it has one")
+        : Verdict.Fallback.of(key, text, "its code");
   }
 }

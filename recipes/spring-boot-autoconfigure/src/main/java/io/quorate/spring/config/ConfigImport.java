@@ -4,9 +4,12 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
+import io.quorate.recipes.config.internal.reader.Origin;
+import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.recipes.internal.disk.CopyFile;
 import io.quorate.spring.QuorateProperties;
+import io.quorate.spring.internal.ProcessLabels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,8 +27,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -55,6 +60,7 @@ final class ConfigImport {
   final AskedKeys asked = new AskedKeys();
   private final ImportRules rules = new ImportRules();
   private final Loading loading;
+  private final SpringApplication owner;
   private volatile Loading.@Nullable Result accepted;
 
   // ---- set during the start
@@ -66,6 +72,9 @@ final class ConfigImport {
 
   /** The warning that no server has answered. Logging is not ready during the import. */
   @Nullable String outage;
+
+  /** Null unless this start uses the candidate of a rollout. */
+  @Nullable TrialStart trial;
 
   /** Gives a snapshot that has at least these roots. */
   private interface Reader {
@@ -89,6 +98,11 @@ final class ConfigImport {
       } else if (event instanceof ApplicationContextInitializedEvent initialized
           && imported != null) {
         imported.register(initialized.getApplicationContext());
+      } else if (event instanceof ApplicationFailedEvent failed
+          && imported != null
+          && imported.trial != null
+          && failed.getSpringApplication().equals(imported.owner)) {
+        imported.trial.fail(failed.getException());
       }
     }
   }
@@ -101,6 +115,7 @@ final class ConfigImport {
         sources.contains("bootstrap") ? binder -> new Lookup(Snapshot.EMPTY, "", "") : this::lookup;
     sources.addFirst(new ImportSource(new ImportSource.Run(lookup, rules, false), asked));
     this.loading = new Loading(start, rules);
+    this.owner = start.getSpringApplication();
   }
 
   static boolean isUsed(ConfigurableEnvironment environment) {
@@ -192,7 +207,8 @@ final class ConfigImport {
     if (!local.lookup().isRequired && properties.requestTimeout().compareTo(SHORT_WAIT) > 0) {
       builder.requestTimeout(SHORT_WAIT);
     }
-    try (QuorateClient client = builder.build()) {
+    QuorateClient client = builder.build();
+    try {
       namespace = client.namespace();
       String directory = properties.localCopy();
       if (directory != null && !directory.isEmpty()) {
@@ -202,6 +218,10 @@ final class ConfigImport {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("The import of the configuration was interrupted.", e);
+    } finally {
+      if (trial == null) {
+        client.close();
+      }
     }
   }
 
@@ -216,7 +236,11 @@ final class ConfigImport {
         copy = client.join(file.get().fallBack(answer, Optional::of));
       }
       if (copy.isEmpty()) {
-        return load(new Snapshots(client)::read, first, hint());
+        Origin copied =
+            Snapshot.fromCopy(Set.of(), file.map(it -> it.peek().join()).orElse(Map.of()))
+                .lastOrigin();
+        Snapshots snapshots = new Snapshots(client);
+        return withCandidate(client, load(roots -> snapshots.read(roots, copied), first, hint()));
       }
     } catch (UnavailableException | SessionLostException e) {
       copy = file.flatMap(CopyFile::read);
@@ -233,6 +257,19 @@ final class ConfigImport {
         roots -> Snapshot.fromCopy(roots, entries),
         first,
         warning + " Check quorate.connect, or set quorate.local-copy.");
+  }
+
+  /** Returns the values of a rollout if its writer gives them to this start. */
+  private Loading.Result withCandidate(QuorateClient client, Loading.Result stored)
+      throws InterruptedException {
+    ThisProcess.of(client).identify(application, ProcessLabels.of(stored.environment()));
+    TrialStart claim = new TrialStart(client);
+    if (!claim.claim(stored)) {
+      return stored;
+    }
+    Loading.Result result = load(claim::read, stored.lookup().asked, hint());
+    trial = claim;
+    return result;
   }
 
   private void register(ConfigurableApplicationContext context) {
@@ -262,6 +299,9 @@ final class ConfigImport {
             new MapPropertySource("quorate-refresh", Map.of(key, String.join(",", retained))));
     if (outage != null) {
       LOG.warn("{}", outage);
+    }
+    if (trial != null) {
+      LOG.warn("This start tries the values of a rollout. It is not ready before it is healthy.");
     }
     LOG.info("Imported {} configuration znodes.", accepted().lookup().snapshot.values().size());
     warnOfOverrides(environment, any -> true);

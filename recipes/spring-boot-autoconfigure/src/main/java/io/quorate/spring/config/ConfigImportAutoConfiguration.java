@@ -1,6 +1,7 @@
 package io.quorate.spring.config;
 
 import io.quorate.Quorate;
+import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.spring.QuorateAutoConfiguration;
 import io.quorate.spring.QuorateEvents;
@@ -9,6 +10,7 @@ import io.quorate.spring.SecretsAutoConfiguration;
 import io.quorate.spring.internal.OptionalBeans;
 import org.springframework.beans.factory.InjectionPoint;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -70,6 +72,19 @@ public class ConfigImportAutoConfiguration {
     };
   }
 
+  /** Spring Boot passes each observation to the handlers among the beans. */
+  @Bean
+  RequestCounter quorateRequestCounter(ConfigurableEnvironment environment) {
+    return new RequestCounter(environment);
+  }
+
+  @Bean
+  SmartInitializingSingleton quorateRequests(
+      RequestCounter counter, ObjectProvider<Quorate> recipes) {
+    return () ->
+        recipes.forEach(each -> ThisProcess.of(each.client()).setRequests(counter::counts));
+  }
+
   /** A child context must not consume the changes of its parent's import. */
   @Bean
   @ConditionalOnBean(
@@ -89,13 +104,7 @@ public class ConfigImportAutoConfiguration {
     }
     boolean refreshes =
         properties.config().refresh() && OptionalBeans.exists(context, REFRESH_SCOPE);
-    LiveEnvironment live =
-        new LiveEnvironment(
-            imported,
-            context,
-            objects,
-            events,
-            refreshes ? change -> CloudRefresh.run(context, change) : Runnable::run);
-    return new Reloader(imported, live, quorate.client(), events);
+    LiveEnvironment live = new LiveEnvironment(imported, context, objects, events, refreshes);
+    return new Reloader(imported, live, quorate.client(), events, context);
   }
 }

@@ -3,7 +3,8 @@ package io.quorate.spring.config;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.config.internal.ConfigReader;
+import io.quorate.recipes.config.internal.reader.Application;
+import io.quorate.recipes.config.internal.reader.ConfigReader;
 import io.quorate.recipes.internal.Futures;
 import java.util.Collection;
 import java.util.HashSet;
@@ -18,12 +19,12 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ImportReader implements AutoCloseable {
   private final QuorateClient client;
-  private final ConfigReader reader;
+  final ConfigReader reader;
   private final Set<String> roots = new TreeSet<>();
   private final Set<String> existing = new HashSet<>();
   private final Set<String> readableFolders = new HashSet<>();
 
-  ImportReader(QuorateClient client, ConfigReader.Application application) {
+  ImportReader(QuorateClient client, Application application) {
     this.client = client.spi().forRecipes();
     this.reader = new ConfigReader(client, application);
   }

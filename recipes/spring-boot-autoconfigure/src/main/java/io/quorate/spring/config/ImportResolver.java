@@ -1,7 +1,7 @@
 package io.quorate.spring.config;
 
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.config.internal.ConfigLayout;
+import io.quorate.recipes.config.internal.format.ConfigLayout;
 import io.quorate.recipes.internal.ConfigZnodes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,7 +102,9 @@ final class ImportResolver implements ConfigDataLocationResolver<Imported> {
           && profiles != null
           && found.stream().allMatch(it -> isDocument && it.isProfileSpecific)) {
         // Spring Boot's report of its own exception would leave out the hint.
-        throw new IllegalStateException(
+        throw new Reasons.Invalid(
+            "",
+            "a required import has found no configuration",
             "The import %s found no configuration at %s. %s To start without it, import optional:%s"
                 .formatted(part, path, lookup.hint, part));
       }

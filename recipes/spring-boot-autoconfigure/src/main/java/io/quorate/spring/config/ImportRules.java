@@ -41,7 +41,9 @@ final class ImportRules {
       parts(location).forEach(local::add);
     } else if (!parts(location)
         .allMatch(it -> allowed.contains(it) || (!byCentral && local.contains(it)))) {
-      throw new IllegalArgumentException(
+      throw new Reasons.Invalid(
+          "spring.config.import",
+          "is not listed in the local setting quorate.config.allowed-imports",
           "%s imports %s, which the local setting quorate.config.allowed-imports does not list."
               .formatted(
                   byCentral ? "A central document" : "Only with the central values, a local file",

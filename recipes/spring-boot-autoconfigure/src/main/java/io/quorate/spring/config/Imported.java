@@ -112,7 +112,9 @@ final class Imported extends ConfigDataResource {
       for (PropertySource<?> source : sources) {
         for (String key : Loading.keysOf(source)) {
           if (LOCAL_ONLY.matcher(uniform(key)).matches()) {
-            throw new IllegalArgumentException(
+            throw new Reasons.Invalid(
+                key,
+                "must be set locally, because the import itself needs it",
                 "%s sets %s, which the import itself needs. Set it locally."
                     .formatted(imported.path, key));
           }

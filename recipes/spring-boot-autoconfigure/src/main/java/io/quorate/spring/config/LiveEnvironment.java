@@ -1,9 +1,11 @@
 package io.quorate.spring.config;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.Use;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.recipes.config.internal.reader.Values;
 import io.quorate.spring.QuorateEvents;
 import io.quorate.spring.internal.SecretMask;
 import java.util.ArrayList;
@@ -13,14 +15,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
@@ -32,18 +33,17 @@ import org.springframework.core.env.PropertySource;
 final class LiveEnvironment {
   private static final Logger LOG = LoggerFactory.getLogger(LiveEnvironment.class);
 
-  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^${}:]+)");
-
-  /** A placeholder whose name is composed or escaped, so that it can refer to any property. */
-  private static final Pattern INDIRECT =
-      Pattern.compile("\\$\\{[^$\\\\}:]*+[$\\\\]|\\$\\\\|\\\\[xuU]0*+24");
+  /** The gateway builds its routes again after each refresh of Spring Cloud. */
+  private static final Pattern ROUTES =
+      Pattern.compile("spring\\.cloud\\.gateway\\.(server\\.web(flux|mvc)\\.|mvc\\.)?routes\\[.*");
 
   private final ConfigImport imported;
   private final ConfigurableEnvironment environment;
   private final ConfigurableListableBeanFactory beans;
   private final LiveObjects objects;
   private final QuorateEvents events;
-  private final Consumer<Runnable> refresh;
+  private final boolean refreshes;
+  private final ConfigurableApplicationContext context;
   private final SecretMask mask;
   private final LogLevels logLevels = new LogLevels();
 
@@ -60,20 +60,21 @@ final class LiveEnvironment {
   private record Checkpoint(Map<String, Object> objects, Map<String, List<String>> unproven) {}
 
   /**
-   * @param refresh runs a change of the environment, and lets Spring Cloud refresh its beans
+   * @param refreshes whether Spring Cloud refreshes its beans after a change
    */
   LiveEnvironment(
       ConfigImport imported,
       ConfigurableApplicationContext context,
       LiveObjects objects,
       QuorateEvents events,
-      Consumer<Runnable> refresh) {
+      boolean refreshes) {
     this.imported = imported;
     this.environment = context.getEnvironment();
     this.beans = context.getBeanFactory();
     this.objects = objects;
     this.events = events;
-    this.refresh = refresh;
+    this.refreshes = refreshes;
+    this.context = context;
     this.mask = beans.getBean(SecretMask.class);
   }
 
@@ -83,29 +84,29 @@ final class LiveEnvironment {
    * @param stored the stored values, loaded for a check like the next ones
    * @throws RuntimeException if they are invalid
    */
-  Verdict ask(Loading.Result stored, Loading.Result next) {
+  Verdict ask(Loading.Result stored, Loading.Result next, Values values) {
     TrialEnvironment trial = trial(replacedBy(stored), stored, next);
     Check check = new Check(trial, beans, imported.asked, objects, true);
-
-    Set<String> derived = derivedKeys(trial, stored);
     Set<String> keys = trial.effectiveKeys();
-    keys.addAll(derived);
-    if (keys.isEmpty()) {
-      return next.reordered(stored).isEmpty() ? Verdict.UNAFFECTED : Verdict.ACCEPTED;
-    }
-    Set<String> doubtful = unprovenKeys(trial, check);
-    doubtful.removeIf(key -> trial.newValue(key).equals(unproven.get(key)));
-    doubtful.addAll(derived);
-    Set<String> validated = trial.effectiveKeys();
-    validated.retainAll(check.validated);
-    keys.removeAll(validated);
-    Set<String> unknown = check.unknownAmong(keys);
-    keys.removeIf(key -> unknown.contains(key) || isOfTheLoading(key));
-    return Verdict.ACCEPTED
-        .unproven(doubtful)
-        .validated(validated)
-        .unvalidated(keys)
-        .unknown(unknown);
+    keys.addAll(derivedKeys(trial, stored));
+    keys.addAll(next.reordered(stored));
+    keys.removeIf(LiveEnvironment::isOfTheLoading);
+    return new KeyUses(trial, check, imported.asked, this::isReloaded)
+        .verdict(
+            keys,
+            KeyUses.written(values, List.of(stored, next)),
+            key -> trial.newValue(key).equals(unproven.get(key)),
+            beans.getBeanClassLoader());
+  }
+
+  private boolean isReloaded(String key) {
+    return refreshes && ROUTES.matcher(key).matches();
+  }
+
+  /** Returns whether the application uses the present value of a key. */
+  boolean hasUsed(String key) {
+    return !unproven.containsKey(key)
+        || (imported.asked.sinceChange().test(key) && !imported.asked.atStart().test(key));
   }
 
   /**
@@ -128,15 +129,22 @@ final class LiveEnvironment {
         .toList();
   }
 
-  private static Set<String> unprovenKeys(TrialEnvironment trial, Check check) {
+  /** Returns the keys that the application reads, but not through {@link Live}. */
+  private Set<String> unprovenKeys(TrialEnvironment trial, Check check) {
+    KeyUses uses = new KeyUses(trial, check, imported.asked, this::isReloaded);
     Set<String> keys = trial.effectiveKeys();
-    keys.removeIf(key -> check.used.contains(key) || isOfTheLoading(key));
+    keys.removeIf(
+        key ->
+            check.used.contains(key)
+                || isOfTheLoading(key)
+                || isReloaded(key)
+                || !uses.of(key).reads());
     return keys;
   }
 
   /** Such a key only selects other keys. */
-  private static boolean isOfTheLoading(String key) {
-    return key.startsWith("spring.config.");
+  static boolean isOfTheLoading(String key) {
+    return key.matches("spring\\.config\\.(import|activate)\\b.*");
   }
 
   private TrialEnvironment trial(
@@ -182,6 +190,7 @@ final class LiveEnvironment {
     Check check = new Check(trial, beans, imported.asked, objects, false);
     mask.add(next.environment());
     onValid.run();
+    unproven.keySet().removeIf(this::hasUsed);
     if (!isCandidate) {
       checkpoint = null;
     } else if (checkpoint == null) {
@@ -223,6 +232,7 @@ final class LiveEnvironment {
     Runnable change =
         () -> {
           replaceSources(next);
+          imported.asked.changed();
           objects.replace(trial, created);
           logLevels.apply(trial, beans);
         };
@@ -232,7 +242,11 @@ final class LiveEnvironment {
     }
     CompletableFuture<Void> refreshed = completedFuture(null);
     try {
-      refresh.accept(change);
+      if (refreshes) {
+        CloudRefresh.run(context, change);
+      } else {
+        change.run();
+      }
     } catch (RuntimeException | LinkageError e) {
       LOG.error("The configuration has changed, but the refresh of the beans has failed.", e);
       refreshed = CompletableFuture.failedFuture(e);
@@ -256,8 +270,14 @@ final class LiveEnvironment {
 
   /** Returns the state of the values in effect, after their listeners have returned. */
   CompletableFuture<Verdict> state() {
-    Verdict applied = Verdict.ACCEPTED.unproven(Set.copyOf(unproven.keySet()));
-    return heard.thenApply(done -> applied);
+    return heard.thenApply(
+        done ->
+            Verdict.VALID.with(
+                Use.START,
+                unproven.keySet().stream()
+                    .filter(key -> !hasUsed(key))
+                    .map(key -> new Key("", key))
+                    .toList()));
   }
 
   /**
@@ -274,36 +294,21 @@ final class LiveEnvironment {
     }
   }
 
-  /**
-   * Explains a failure without secrets. It also hides the values that a document fetches from
-   * elsewhere, or else a dry run with a placeholder could read any environment variable.
-   */
-  String reason(Throwable failure, Loading.Result values) {
-    ConfigurableEnvironment all = copyWith(replacedBy(values), values);
-    String documents =
-        values.used().values().values().stream()
-            .map(it -> new String(it.bytes(), UTF_8))
-            .collect(Collectors.joining("\n"));
-    Stream<String> named = PLACEHOLDER.matcher(documents).results().map(it -> it.group(1));
-    Stream<String> others = Stream.empty();
-    if (values.failure() == null) {
-      others = values.difference(imported.accepted()).stream();
-    } else if (INDIRECT.matcher(documents).find()) {
-      others = Sources.of(all).stream().flatMap(it -> Loading.keysOf(it).stream());
-    }
-    List<String> fetched =
-        Stream.concat(named, others)
-            .map(key -> valueOf(all, key))
-            .filter(it -> !documents.contains(it))
-            .toList();
-    return mask.forReport(Reasons.of(failure), all, fetched);
+  /** Explains a failure for the log of this process, without decrypted values. */
+  String details(Throwable failure, Loading.Result values) {
+    String text = String.valueOf(Reasons.of(failure).getMessage());
+    return mask.apply(SecretMask.of(values.environment()).apply(text));
   }
 
-  private static String valueOf(ConfigurableEnvironment all, String key) {
-    try {
-      return all.resolvePlaceholders("${" + key + ":}");
-    } catch (RuntimeException e) {
-      return "";
-    }
+  /** Names the key and the kind of a failure for other clients. */
+  static Verdict rejection(Throwable failure, Values values, Loading.Result loaded) {
+    Reasons.Invalid invalid = Reasons.of(failure);
+    ConfigurationPropertyName name = TrialEnvironment.nameOf(invalid.key);
+    Key key =
+        KeyUses.written(values, List.of(loaded)).keySet().stream()
+            .filter(it -> TrialEnvironment.nameOf(it.field()).equals(name))
+            .findFirst()
+            .orElse(new Key("", invalid.key));
+    return Verdict.rejected(invalid.key.isEmpty() ? null : key, invalid.problem);
   }
 }

@@ -1,8 +1,9 @@
 package io.quorate.spring.config;
 
-import io.quorate.recipes.internal.Passwords;
+import io.quorate.recipes.config.internal.protocol.Fault;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeansException;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.convert.ConversionFailedException;
@@ -24,33 +26,74 @@ import org.springframework.validation.ObjectError;
 final class Reasons {
   private Reasons() {}
 
-  static String of(Throwable failure) {
+  /** A fault that other clients may learn, because it has no value and no foreign message. */
+  static final class Invalid extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    /** Empty if no single key has the fault. */
+    final String key;
+
+    final String problem;
+
+    /**
+     * @param problem continues the key, as in "is not a number"
+     * @param details the text for this process, which can quote values
+     */
+    Invalid(String key, String problem, String details) {
+      super(details.replaceAll("\\s+", " "));
+      this.key = key;
+      this.problem = problem;
+    }
+  }
+
+  static Invalid of(Throwable failure) {
     String text = failure.getMessage() == null ? failure.toString() : failure.getMessage();
+    Invalid found = new Invalid("", "the application " + threw(failure), text);
     for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof BindValidationException invalid) {
+      if (each instanceof Invalid known) {
+        return known;
+      } else if (each instanceof BindValidationException invalid) {
         return of(invalid.getValidationErrors().getAllErrors());
-      }
-      if (each instanceof BindException binding) {
+      } else if (each instanceof UnboundConfigurationPropertiesException unbound) {
+        String key = unbound.getUnboundProperties().iterator().next().getName().toString();
+        return new Invalid(key, "is unknown", rootMessage(unbound));
+      } else if (each instanceof BindException binding) {
         String key = binding.getName().toString();
-        text =
+        found =
             each.getCause() instanceof ConversionFailedException conversion
                 ? mismatch(key, conversion.getValue(), conversion.getTargetType().getType(), each)
-                : key + ": " + rootMessage(each);
+                : new Invalid(
+                    key, "is invalid: its class " + threw(each), key + ": " + rootMessage(each));
       } else if (each instanceof BeansException) {
-        text = rootMessage(each);
+        found = new Invalid("", "a bean " + threw(each), rootMessage(each));
       }
     }
-    return String.valueOf(text).replaceAll("\\s+", " ");
+    return found;
   }
 
-  static String of(List<ObjectError> errors) {
-    return errors.stream().map(Reasons::of).sorted().collect(Collectors.joining("; "));
+  static Invalid of(List<ObjectError> errors) {
+    List<Invalid> all =
+        errors.stream().map(Reasons::of).sorted(Comparator.comparing(it -> it.key)).toList();
+    String details = all.stream().map(Throwable::getMessage).collect(Collectors.joining("; "));
+    return new Invalid(all.get(0).key, all.get(0).problem, details);
   }
 
-  private static String of(ObjectError error) {
-    return error instanceof FieldError field
-        ? quote(keyOf(field), field.getRejectedValue()) + " " + field.getDefaultMessage()
-        : error.getObjectName() + ": " + error.getDefaultMessage();
+  /** The application writes the message of a constraint, but it can insert the value. */
+  private static Invalid of(ObjectError error) {
+    String message = String.valueOf(error.getDefaultMessage());
+    String broken = "violates " + error.getCode() + "; see the log of the process";
+    if (!(error instanceof FieldError field)) {
+      return new Invalid(error.getObjectName(), broken, error.getObjectName() + ": " + message);
+    }
+    String key = keyOf(field);
+    Object value = field.getRejectedValue();
+    boolean isQuoted =
+        !(value instanceof Number)
+            && value != null
+            && !value.toString().isBlank()
+            && message.contains(value.toString());
+    return new Invalid(
+        key, isQuoted ? broken : message, quote(key, field.getRejectedValue()) + " " + message);
   }
 
   static String keyOf(FieldError error) {
@@ -58,15 +101,13 @@ final class Reasons {
   }
 
   /** Explains a value that cannot be converted. */
-  static String mismatch(
+  static Invalid mismatch(
       String key, @Nullable Object value, @Nullable Class<?> target, Throwable failure) {
     Class<?> type = target == null ? Object.class : ClassUtils.resolvePrimitiveIfNecessary(target);
-    String expected;
+    String expected = "a valid " + type.getSimpleName();
+    String cause = "";
     if (Number.class.isAssignableFrom(type)) {
-      expected =
-          String.valueOf(value).matches("-?[0-9.]+")
-              ? "a valid " + type.getSimpleName()
-              : "a number";
+      expected = String.valueOf(value).matches("-?[0-9.]+") ? expected : "a number";
     } else if (type == Boolean.class) {
       expected = "true or false";
     } else if (type == Duration.class) {
@@ -76,14 +117,18 @@ final class Reasons {
     } else if (type.isEnum()) {
       expected = "one of " + Arrays.toString(type.getEnumConstants());
     } else {
-      expected = "a valid %s (%s)".formatted(type.getSimpleName(), rootMessage(failure));
+      cause = " (" + rootMessage(failure) + ")";
     }
-    return quote(key, value) + " is not " + expected;
+    return new Invalid(
+        key, "is not " + expected, quote(key, value) + " is not " + expected + cause);
   }
 
   private static String quote(String key, @Nullable Object value) {
-    return key
-        + (value == null || Passwords.isSecretKey(key) ? ": the value" : ": \"" + value + "\"");
+    return key + (value == null ? ": the value" : ": \"" + value + "\"");
+  }
+
+  static String threw(Throwable failure) {
+    return Fault.threw(NestedExceptionUtils.getMostSpecificCause(failure));
   }
 
   private static String rootMessage(Throwable failure) {

@@ -6,14 +6,18 @@ import io.quorate.client.ClientClosedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
-import io.quorate.recipes.config.internal.ConfigReader;
-import io.quorate.recipes.config.internal.ConfigReader.Values;
-import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.Texts;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.recipes.config.internal.reader.Application;
+import io.quorate.recipes.config.internal.reader.Values;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.spring.QuorateEvents;
 import io.quorate.spring.internal.ProblemSource;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +29,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
@@ -35,7 +44,11 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
  * <p>One thread applies values. Others answer questions, so a slow validation delays no change.
  */
 final class Reloader
-    implements ConfigReader.Application, SmartLifecycle, ProblemSource, AutoCloseable {
+    implements Application,
+        ApplicationListener<ApplicationReadyEvent>,
+        SmartLifecycle,
+        ProblemSource,
+        AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
 
   private static final Duration RETRY = Duration.ofSeconds(2);
@@ -48,7 +61,16 @@ final class Reloader
   private final Snapshots snapshots;
   private final ExecutorService applier = threads("quorate-config-", 1);
   private final ExecutorService checkers = threads("quorate-config-check-", CHECKS_MAX);
+  private final ApplicationContext context;
+
+  /** Completes when the runners of the application have returned. */
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private volatile @Nullable ImportReader reader;
+
+  /** Whether {@link #stored} is still the candidate with which the process has started. */
+  private volatile boolean isUnstored;
 
   /** The last valid stored values. They are in effect unless a candidate is. */
   private volatile Loading.Result stored;
@@ -59,7 +81,13 @@ final class Reloader
   private volatile @Nullable String copyProblem;
 
   Reloader(
-      ConfigImport imported, LiveEnvironment live, QuorateClient client, QuorateEvents events) {
+      ConfigImport imported,
+      LiveEnvironment live,
+      QuorateClient client,
+      QuorateEvents events,
+      ApplicationContext context) {
+    this.context = context;
+    this.isUnstored = imported.trial != null;
     this.imported = imported;
     this.live = live;
     this.client = client;
@@ -89,13 +117,47 @@ final class Reloader
 
   @Override
   public void start() {
-    reader = new ImportReader(client, this);
-    imported.asked.watch(null);
+    ImportReader next = new ImportReader(client, this);
+    next.reader.remembers(completedFuture(stored.lookup().snapshot.lastOrigin()));
+    if (imported.trial != null && !started.isDone()) {
+      next.reader.continues(imported.trial.start());
+    }
+    reader = next;
+    imported.asked.started();
     // The beans have accepted the imported values by now.
     if (imported.outage == null) {
       saveCopy();
     }
     connect();
+  }
+
+  /**
+   * Holds up a start with a candidate until its health checks pass. Spring Boot declares the
+   * process ready only after this event.
+   */
+  @Override
+  public void onApplicationEvent(ApplicationReadyEvent event) {
+    TrialStart trial = imported.trial;
+    if (!event.getApplicationContext().equals(context)
+        || !started.complete(null)
+        || trial == null) {
+      return;
+    }
+    ThisProcess process = ThisProcess.of(client);
+    var unused = process.failedStart().thenRunAsync(this::refuseTraffic, checkers);
+    CompletableFuture.anyOf(process.ready(), stopped).join();
+    if (stopped.isDone()) {
+      throw new IllegalStateException("The process has stopped before it was ready.");
+    }
+    // The writer must see the report of this client before that of the import disappears.
+    unused =
+        client.syncAsync().handleAsync((synced, failure) -> synced, checkers).thenRun(trial::close);
+  }
+
+  private void refuseTraffic() {
+    LOG.error(
+        "This process has failed with the values of a rollout, and stays unready. Restart it.");
+    AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
   }
 
   /** The server of this client can be behind the one that the import has read. */
@@ -112,7 +174,7 @@ final class Reloader
             // The client reports an outage itself.
             if (!(failure instanceof UnavailableException
                 || failure instanceof SessionLostException)) {
-              report(Reasons.of(failure));
+              report(Texts.of(failure));
             }
             own.spi().schedule(RETRY, this::connect);
           }
@@ -123,37 +185,45 @@ final class Reloader
   private CompletableFuture<Verdict> follow(Loading.Result loaded, Set<String> existing) {
     ImportReader running = reader;
     return running == null
-        ? completedFuture(Verdict.UNAFFECTED)
-        : running.follow(loaded.lookup().asked, existing).thenApply(done -> Verdict.UNAFFECTED);
+        ? completedFuture(Verdict.VALID)
+        : running.follow(loaded.lookup().asked, existing).thenApply(done -> Verdict.VALID);
   }
 
   @Override
   public CompletableFuture<Verdict> check(Values values) {
     // Earlier stored values must be in effect first, because the answer compares with them.
-    return CompletableFuture.supplyAsync(() -> snapshots.of(values), applier)
-        .thenComposeAsync(snapshot -> check(snapshot, values.proposed()), checkers);
+    return CompletableFuture.supplyAsync(
+            () ->
+                List.of(
+                    isUnstored ? snapshots.of(values.withoutCandidate()) : stored.lookup().snapshot,
+                    snapshots.of(values)),
+            applier)
+        .thenComposeAsync(both -> check(both.get(0), both.get(1), values), checkers);
   }
 
-  private CompletableFuture<Verdict> check(Snapshot snapshot, Set<String> proposed) {
-    Loading.Result next = imported.check(snapshot);
+  private CompletableFuture<Verdict> check(Snapshot before, Snapshot after, Values values) {
+    Loading.Result next = imported.check(after);
     if (!next.lookup().isComplete()) {
       return follow(next, Set.of());
     }
-    if (proposed.stream().noneMatch(next.used()::covers)) {
-      return completedFuture(Verdict.UNAFFECTED);
+    if (values.proposed().stream().noneMatch(next.used()::covers)) {
+      return completedFuture(Verdict.VALID);
     }
     try {
-      Verdict verdict = live.ask(imported.check(stored.lookup().snapshot), next);
-      boolean repairs = problem != null && verdict.equals(Verdict.UNAFFECTED);
-      return completedFuture(repairs ? Verdict.ACCEPTED : verdict);
+      return completedFuture(live.ask(imported.check(before), next, values));
     } catch (RuntimeException | Error e) {
-      return completedFuture(refuse(live.reason(e, next)));
+      return completedFuture(refuse(e, values, next));
     }
   }
 
-  private static Verdict refuse(String reason) {
-    LOG.info("This process refuses a proposed configuration: {}", reason);
-    return Verdict.rejected(reason);
+  private Verdict refuse(Throwable failure, Values values, Loading.Result next) {
+    LOG.info("This process refuses a proposed configuration: {}", live.details(failure, next));
+    return LiveEnvironment.rejection(failure, values, next);
+  }
+
+  @Override
+  public boolean hasUsed(Key key) {
+    return live.hasUsed(key.field());
   }
 
   /** The reader cancels the result if newer values arrive. A waiting task then does not run. */
@@ -172,14 +242,16 @@ final class Reloader
 
       live.apply(next, true, () -> {});
     } catch (RuntimeException | Error e) {
-      return completedFuture(refuse(live.reason(e, next)));
+      return completedFuture(refuse(e, values, next));
     }
-    return live.state().exceptionally(e -> refuse(live.reason(Futures.unwrap(e), next)));
+    CompletableFuture<Verdict> state =
+        live.state().exceptionally(e -> refuse(Futures.unwrap(e), values, next));
+    return isUnstored ? started.thenCompose(done -> state) : state;
   }
 
   private CompletableFuture<Verdict> applyStored(Values values) {
     Snapshot snapshot = snapshots.of(values);
-    boolean isSame = snapshot.within(stored.lookup().asked).equals(stored.used());
+    boolean isSame = !isUnstored && snapshot.within(stored.lookup().asked).equals(stored.used());
     Loading.Result next = isSame ? stored : imported.load(snapshot);
     try {
       if (!next.lookup().isComplete()) {
@@ -191,9 +263,8 @@ final class Reloader
         live.apply(next, false, () -> accept(next));
       }
     } catch (RuntimeException | Error e) {
-      String reason = live.reason(e, next);
-      report(reason);
-      return completedFuture(Verdict.rejected(reason));
+      report(live.details(e, next));
+      return completedFuture(LiveEnvironment.rejection(e, values, next));
     } finally {
       live.returnTo(stored);
       var unused = follow(next, values.stored().keySet());
@@ -203,12 +274,13 @@ final class Reloader
         .exceptionally(
             e ->
                 Verdict.rejected(
-                    "The values are in effect, but a listener or the refresh has failed: "
-                        + live.reason(Futures.unwrap(e), next)));
+                    null,
+                    "The values are in effect, but a listener or the refresh " + Reasons.threw(e)));
   }
 
   private void accept(Loading.Result valid) {
     stored = valid;
+    isUnstored = false;
     if (problem != null) {
       LOG.info("The configuration is valid again.");
     }
@@ -222,7 +294,7 @@ final class Reloader
   }
 
   private void saveCopy() {
-    if (problem != null) {
+    if (problem != null || isUnstored) {
       return;
     }
     try {
@@ -245,7 +317,9 @@ final class Reloader
 
   @Override
   public Optional<String> problem() {
-    return Optional.ofNullable(problem).or(() -> Optional.ofNullable(copyProblem));
+    return Optional.ofNullable(problem)
+        .or(() -> stored.lookup().snapshot.origin().problem())
+        .or(() -> Optional.ofNullable(copyProblem));
   }
 
   @Override
@@ -261,6 +335,11 @@ final class Reloader
 
   @Override
   public void close() {
+    stopped.complete(null);
+    // A start that fails destroys its beans before it reports the failure.
+    if (imported.trial != null && started.isDone()) {
+      imported.trial.close();
+    }
     applier.shutdownNow();
     checkers.shutdownNow();
   }

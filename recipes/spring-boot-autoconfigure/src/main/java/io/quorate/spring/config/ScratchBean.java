@@ -3,6 +3,7 @@ package io.quorate.spring.config;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
@@ -115,14 +116,14 @@ final class ScratchBean {
    *
    * @throws RuntimeException if the values are invalid
    */
-  void check() {
+  Object check() {
     isCheck = true;
-    Object unused =
-        isValueObject
-            ? construct()
-            : scratch
+    return isValueObject
+        ? construct()
+        : Objects.requireNonNull(
+            scratch
                 .getBean(ConfigurationPropertiesBindingPostProcessor.class)
-                .postProcessBeforeInitialization(BeanUtils.instantiateClass(type), name);
+                .postProcessBeforeInitialization(BeanUtils.instantiateClass(type), name));
   }
 
   private final class Recorder extends AbstractBindHandler {

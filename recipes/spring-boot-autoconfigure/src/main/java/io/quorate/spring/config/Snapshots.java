@@ -8,9 +8,11 @@ import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.Releases;
-import io.quorate.recipes.config.internal.ConfigReader;
-import io.quorate.recipes.config.internal.ConfigReader.Values;
-import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.recipes.config.internal.reader.Application;
+import io.quorate.recipes.config.internal.reader.ConfigReader;
+import io.quorate.recipes.config.internal.reader.Origin;
+import io.quorate.recipes.config.internal.reader.Values;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
@@ -47,13 +49,13 @@ final class Snapshots {
    *
    * @throws UnavailableException if no server answers within the request timeout
    */
-  Snapshot read(Set<String> roots) throws InterruptedException {
+  Snapshot read(Set<String> roots, Origin localCopy) throws InterruptedException {
     CompletableFuture<Values> first = new CompletableFuture<>();
-    ConfigReader.Application once =
-        new ConfigReader.Application() {
+    Application once =
+        new Application() {
           @Override
           public CompletableFuture<Verdict> check(Values values) {
-            return CompletableFuture.completedFuture(Verdict.UNAFFECTED);
+            return CompletableFuture.completedFuture(Verdict.VALID);
           }
 
           @Override
@@ -64,7 +66,10 @@ final class Snapshots {
         };
     client.sync();
     try (ConfigReader reader = new ConfigReader(client, once)) {
-      reader.passive().follow(roots, List.of());
+      reader
+          .passive()
+          .remembers(CompletableFuture.completedFuture(localCopy))
+          .follow(roots, List.of());
       Waits.untilReady(
           client, "the configuration to be loaded", client.requestTimeout(), first::copy, () -> "");
     }
@@ -98,7 +103,7 @@ final class Snapshots {
                     data ->
                         values.put(
                             path, new Snapshot.Value(new String(data, ISO_8859_1), release))));
-    return new Snapshot(read.roots(), values, read.refused());
+    return new Snapshot(read.roots(), values, read.refused(), read.origin());
   }
 
   private CompletableFuture<Long> releaseOf(String path, ZnodeStat stat) {

@@ -119,8 +119,8 @@ final class SelfRegistration
     return !(event.getSource() instanceof ApplicationContext other) || other == application;
   }
 
-  /** Comes first, because Spring's executors reject tasks after they have heard of the close. */
-  @Order(Ordered.HIGHEST_PRECEDENCE)
+  /** Comes early, because Spring's executors reject tasks after they have heard of the close. */
+  @Order(Ordered.HIGHEST_PRECEDENCE + 1)
   record ContextListener(SelfRegistration self)
       implements ApplicationListener<ApplicationContextEvent> {
     @Override

@@ -1,11 +1,6 @@
 package io.quorate.spring.internal;
 
-import io.quorate.recipes.internal.Passwords;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -17,7 +12,6 @@ import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.StringUtils;
@@ -27,6 +21,7 @@ import org.springframework.util.StringUtils;
  * can copy a secret into any property. For the starter's own use. Thread-safe.
  */
 public final class SecretMask {
+  private static final String MASK = "******";
   private static final int PART_LENGTH_MIN = 4;
 
   /** The longest comes first, so that its parts cannot hide it from the search. */
@@ -80,45 +75,9 @@ public final class SecretMask {
   public String apply(String text) {
     String masked = text;
     for (String secret : texts) {
-      masked = masked.replace(secret, Passwords.MASK);
+      masked = masked.replace(secret, MASK);
     }
     return masked;
-  }
-
-  /**
-   * {@return a text that may leave this process} It also hides passwords that were never encrypted,
-   * and logins in URLs. This mask learns nothing.
-   *
-   * @param text a message
-   * @param environment the present environment, or a proposed one
-   * @param hidden further values to hide
-   */
-  public String forReport(String text, ConfigurableEnvironment environment, List<String> hidden) {
-    List<String> values = new ArrayList<>(hidden);
-    for (PropertySource<?> source : environment.getPropertySources()) {
-      if (source instanceof EnumerablePropertySource<?> listed) {
-        Stream.of(listed.getPropertyNames())
-            .filter(key -> Passwords.isSecretKey(key) || isOfJasypt(source, key))
-            .forEach(key -> values.add(valueOf(environment, source, key)));
-      }
-    }
-    SecretMask wider = of(environment);
-    wider.texts.addAll(texts);
-    values.stream().filter(it -> it.strip().length() >= PART_LENGTH_MIN).forEach(wider::add);
-    return Passwords.maskUrls(wider.apply(text));
-  }
-
-  private static boolean isOfJasypt(PropertySource<?> source, String key) {
-    return source.getSource() instanceof Map<?, ?> raw
-        && String.valueOf(raw.get(key)).contains("ENC(");
-  }
-
-  private static String valueOf(Environment environment, PropertySource<?> source, String key) {
-    try {
-      return environment.resolvePlaceholders(Objects.toString(source.getProperty(key), ""));
-    } catch (RuntimeException e) {
-      return ""; // No message can quote a value that cannot be read.
-    }
   }
 
   /** Replaces Spring Boot's report of a failed start if that would quote a secret. */

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.recipes.config.DocumentSyntaxException;
-import io.quorate.recipes.config.internal.Documents;
+import io.quorate.recipes.config.internal.format.Documents;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.quorate.spring.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -33,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -122,7 +124,11 @@ class ImportRolloutTest {
 
   /** Returns when the application uses the candidate. */
   private Rollout hold(Draft draft) {
-    Rollout rollout = rollout(draft).stages(ONE.withApproval()).start();
+    return hold(rollout(draft));
+  }
+
+  private Rollout hold(Rollout rollout) {
+    rollout.stages(ONE.withApproval()).start();
     ensemble.await(
         "the first stage",
         () -> Set.of(Phase.WAITING, Phase.ENDED).contains(rollout.status().phase()));
@@ -180,11 +186,11 @@ class ImportRolloutTest {
             "greeting.count: x", "greeting.count: \"x\" is not a number",
             "db.maximum-pool-size: ten", "db.maximum-pool-size: \"ten\" is not a number",
             "logging.level.a: loud", "logging.level.a: \"loud\" is not one of [TRACE,",
-            "pool.size: 100", "the pool is too large",
-            "limits.max: ${local}", "limits.max: \"******\" is not a number",
-            "spring.config.import: ${local}.yml", "******.yml",
-            "spring.config.import: ${lo${x:}cal}.yml", "******.yml",
-            "spring.config.import: missing.yml", "missing.yml");
+            "pool.size: 100", "threw IllegalArgumentException",
+            "limits.max: ${local}", "limits.max: \"${local}\" is not a number",
+            "spring.config.import: ${local}.yml", "no configuration",
+            "spring.config.import: ${lo${x:}cal}.yml", "no configuration",
+            "spring.config.import: missing.yml", "no configuration");
     for (var each : reasons.entrySet()) {
       RolloutStatus status = rollout(document(each.getKey())).start().await();
 
@@ -240,31 +246,147 @@ class ImportRolloutTest {
   }
 
   @Test
-  void keysThatAreUnproven_orThatNobodyValidates_areNamed() throws Exception {
+  void keysThatNeedARestart_orThatNobodyValidates_areNamed() throws Exception {
     start(Database.class, "limits.min=${low:1}", "pool.size=4");
 
     RolloutStatus status =
         ask(
-            "{limits: {mxa: 6, hosts: [a], labels.Big: b}, low: 2, greeting.count: 2, feature.on:"
-                + " true, db.minimum-idle: 1}");
-
+            "{limits: {hosts: [a], labels.Big: b}, low: 2, greeting.count: 2, feature.on: true,"
+                + " db.minimum-idle: 1}");
     assertThat(status.unprovenKeys())
-        .containsOnly("limits.mxa", "greeting.count", "feature.on", "db.minimum-idle");
-    assertThat(status.unvalidatedKeys())
-        .containsOnly("limits.mxa", "feature.on", "db.minimum-idle");
-    assertThat(ask("{limits.max: 5, pool.size: 9}").processes())
-        .extracting(RolloutStatus.Mark::state)
-        .containsExactly(RolloutStatus.State.UNAFFECTED);
+        .containsOnly("greeting.count", "feature.on", "db.minimum-idle");
+    assertThat(status.unvalidatedKeys()).containsOnly("feature.on", "db.minimum-idle");
+    assertThat(ask("{limits.max: 5, pool.size: 9}").lines())
+        .contains("No effect in shop, which overrides pool.size.");
 
-    status = rollout(document("{limits.max: 5, greeting.count: 2}")).stages(ONE).start().await();
+    status = rollout(document("{limits.max: 5, greeting.count: 2}")).start().await();
     assertThat(String.join("\n", status.lines()))
-        .contains("Unproven: shop", "greeting.count")
-        .doesNotContain("ran it", "Applied by 1");
+        .contains("Unproven: shop", "greeting.count", "not tried")
+        .doesNotContain("Applied by 1");
     assertThat(readers().get(0).state()).isEqualTo(ReaderStatus.State.UNPROVEN);
     rollout(document("{limits.max: 6, greeting.count: 2}")).start().await();
     assertThat(readers().get(0).unprovenKeys()).containsExactly("greeting.count");
-    assertThat(rollout(document("limits.max: 6")).start().await().unprovenKeys()).isEmpty();
+    assertThat(rollout(document("limits.max: 6")).stages(ONE).start().await().outcome())
+        .isEqualTo(Outcome.RELEASED);
     assertThat(readers().get(0).state()).isEqualTo(ReaderStatus.State.APPLIED);
+  }
+
+  @Test
+  void removal_showsTheValueThatTakesItsPlace_unlessItCouldBeASecret() throws Exception {
+    releases
+        .draft()
+        .put("application.yml", "{limits.min: 2, 'limits.labels.db': hunter2}".getBytes(UTF_8))
+        .publish();
+    document("{limits: {max: 5, min: 3, labels.db: x}, greeting.count: 7}").publish();
+    start();
+
+    assertThat(ask("logging.level.a: info").lines())
+        .contains(
+            "Without limits.min, shop gets 2 from znode " + releases.root() + "/application.yml.",
+            "Without limits.labels.db, shop gets the value from znode "
+                + releases.root()
+                + "/application.yml.",
+            "Without limits.max, shop gets 10 from its code.",
+            "Without greeting.count, shop gets 1 from its code.");
+  }
+
+  @Test
+  void keyThatOnlyRequestsRead_isProvenByARead_andNeedsAStartWithoutOne() throws Exception {
+    document("{limits.max: 5, lazy: 1}").publish();
+    start();
+    Supplier<CompletableFuture<?>> request =
+        () -> completedFuture(shop.getEnvironment().getProperty("lazy"));
+    request.get().join();
+
+    RolloutStatus unread =
+        rollout(document("{limits.max: 5, lazy: 2}"))
+            .stages(ONE)
+            .restartTimeout(Duration.ofMillis(1))
+            .start()
+            .await();
+    assertThat(unread.missingEvidence()).containsExactly("lazy");
+
+    RolloutStatus read =
+        rollout(document("{limits.max: 5, lazy: 3}"))
+            .stages(ONE)
+            .check(now -> request.get())
+            .start()
+            .await();
+    assertThat(read.lines()).endsWith("Applied by 1 of 1 process.");
+  }
+
+  /** Like a pool of connections, it keeps the address that it got at the start. */
+  @Configuration(proxyBeanMethods = false)
+  @ImportAutoConfiguration(HealthEndpointAutoConfiguration.class)
+  static class Ledger {
+    @Bean
+    HealthIndicator db(@Value("${db.host}") String host) {
+      Assert.state(!host.equals("fatal"), "no such host");
+      return () -> (host.startsWith("db") ? Health.up() : Health.down()).build();
+    }
+  }
+
+  private Rollout restarting(String host, List<CompletableFuture<?>> starts) throws Exception {
+    document("db.host: db-1").publish();
+    start(Ledger.class, "quorate.labels.host=ledger-0");
+    return rollout(document("db.host: " + host))
+        .stages(ONE)
+        .restartOnlyInstance()
+        .restart(
+            process -> {
+              starts.add(
+                  CompletableFuture.runAsync(
+                      () -> {
+                        shop.close();
+                        start(
+                            Ledger.class,
+                            "quorate.labels.host=ledger-0",
+                            "quorate.local-copy=" + directory);
+                      },
+                      task -> new Thread(task).start()));
+              return completedFuture(true);
+            },
+            ReaderStatus.UNAUTHENTICATED)
+        .start();
+  }
+
+  @Test
+  void keyThatABeanReadsAtItsStart_isProvenByOneStart() throws Exception {
+    List<CompletableFuture<?>> starts = new CopyOnWriteArrayList<>();
+
+    RolloutStatus status = restarting("db-2", starts).await();
+
+    assertThat(status.lines())
+        .endsWith("Applied by 1 of 1 process.")
+        .anyMatch(it -> it.contains("has started with the new values"));
+    assertThat(starts).hasSize(1).allSatisfy(CompletableFuture::join);
+    assertThat(shop.getEnvironment().getProperty("db.host")).isEqualTo("db-2");
+    ensemble.await(
+        "one report",
+        () ->
+            readers().stream()
+                .map(ReaderStatus::state)
+                .toList()
+                .equals(List.of(ReaderStatus.State.APPLIED)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "fatal, its start threw IllegalStateException",
+    "typo, did not become ready (db: DOWN)"
+  })
+  @Tag("long")
+  void failedStart_neverBecomesReady_andTheNextOneGetsTheStoredValue(String host, String reason)
+      throws Exception {
+    List<CompletableFuture<?>> starts = new CopyOnWriteArrayList<>();
+
+    RolloutStatus status = restarting(host, starts).await();
+
+    assertThat(status.reason()).contains(reason);
+    starts.get(1).join();
+    assertThat(starts.get(0).isDone() && !starts.get(0).isCompletedExceptionally()).isFalse();
+    assertThat(shop.getEnvironment().getProperty("db.host")).isEqualTo("db-1");
+    assertThat(releases.list()).hasSize(2);
   }
 
   @ConfigurationProperties("nested")
@@ -359,8 +481,7 @@ class ImportRolloutTest {
     start("spring.profiles.active=prod");
 
     Draft typo = releases.draft().delete("shop-prod.yml").put("shop-prd.yml", text);
-    assertThat(rollout(typo).start().await().reason())
-        .contains("/config/shop-prd.yml, which no running process reads");
+    assertThat(rollout(typo).start().await().reason()).contains("/config/shop-prd.yml");
 
     Draft renamed = releases.draft().delete("shop-prod.yml").put("shop-prod.yaml", text);
     assertThat(rollout(renamed).start().await().outcome()).isEqualTo(Outcome.RELEASED);
@@ -405,8 +526,7 @@ class ImportRolloutTest {
             .put("shop/global.rate", "3".getBytes(UTF_8))
             .delete("application.yml");
 
-    Rollout rollout = hold(draft);
-
+    Rollout rollout = hold(rollout(draft).withoutEvidence("shop"));
     assertThat(limits()).isEqualTo(new Limits(77, 10, List.of("sale"), Map.of()));
     assertThat(Global.rate).isZero();
     assertThat(LoggerFactory.getLogger("tried").isDebugEnabled()).isTrue();
@@ -434,7 +554,7 @@ class ImportRolloutTest {
   }
 
   @Test
-  void undoToAnInvalidValue_endsTheUndoneOne() throws Exception {
+  void failedRepairOfAnInvalidValue_returnsToTheLastValidOne() throws Exception {
     start(Fragile.class);
     rollout(document("limits.max: many")).force().start().await();
 
@@ -442,8 +562,8 @@ class ImportRolloutTest {
         rollout(document("limits.max: 2")).stages(Stages.parse("100%")).start().await();
 
     assertThat(status.outcome()).isEqualTo(Outcome.ROLLED_BACK);
-    ensemble.await("the rejection", () -> shop.getBean(Reloader.class).problem().isPresent());
-    assertThat(limits().max()).isEqualTo(5);
+    awaitMax(5);
+    assertThat(shop.getBean(Reloader.class).problem()).isPresent();
   }
 
   public record Money(long cents) {
@@ -586,7 +706,7 @@ class ImportRolloutTest {
 
     awaitMax(5);
     ensemble.await(
-        "the rejection", () -> readers().get(0).reason().contains("\"many\" is not a number"));
+        "the rejection", () -> readers().get(0).reason().contains("limits.max is not a number"));
     assertThat(rollout(document("limits.max: 5")).start().await().outcome())
         .isEqualTo(Outcome.RELEASED);
     assertThat(readers().get(0).state()).isEqualTo(ReaderStatus.State.APPLIED);
@@ -640,10 +760,10 @@ class ImportRolloutTest {
     start(Fragile.class, "db.password=hunter2");
 
     assertThat(failureOf(document("limits.max: 1")))
-        .contains("db/orders: ****** fails at")
-        .doesNotContain("tiger", "lion", "mail");
-    assertThat(failureOf(document("limits.max: 2"))).contains("(cache: full)");
-    assertThat(failureOf(document("limits.max: 3"))).contains("cannot resize");
+        .contains("db/orders: IllegalStateException")
+        .doesNotContain("hunter2", "tiger", "lion", "mail");
+    assertThat(failureOf(document("limits.max: 2"))).contains("(cache: IllegalStateException)");
+    assertThat(failureOf(document("limits.max: 3"))).contains("threw IllegalStateException");
     assertThat(rollout(document("limits.max: 6")).stages(ONE).start().await().outcome())
         .isEqualTo(Outcome.RELEASED);
   }
@@ -660,7 +780,11 @@ class ImportRolloutTest {
   void configTree_hasTheNameAndTheHealthOfItsApplication() throws Exception {
     releases.draft().put("flags/a", "1".getBytes(UTF_8)).publish();
     start(Fragile.class);
-    try (var tree = shop.getBean(Quorate.class).configTree(releases.root() + "/flags").start()) {
+    try (var tree =
+        shop.getBean(Quorate.class)
+            .configTree(releases.root() + "/flags")
+            .onChange(now -> {})
+            .start()) {
       tree.await(Applications.TIMEOUT);
       ensemble.await("both reports", () -> readers().size() == 2);
       assertThat(readers()).extracting(ReaderStatus::application).containsOnly("shop");

@@ -16,7 +16,7 @@ public final class ExitCodes {
   /** A stage of a release failed or was aborted, and the old values are in use again. */
   public static final int ROLLED_BACK = 4;
 
-  /** A release is stored, but a process rejected it, or its last stage did not finish. */
+  /** A release is stored, but a process rejected it, or its result is unknown. */
   public static final int STORED_BUT_FAILED = 5;
 
   /** Invalid arguments. */

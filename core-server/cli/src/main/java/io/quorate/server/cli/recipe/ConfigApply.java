@@ -5,10 +5,13 @@ import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.config.Draft;
+import io.quorate.recipes.config.Release;
 import io.quorate.recipes.config.ReleaseConflictException;
 import io.quorate.recipes.config.Releases;
-import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.StoredValue;
+import io.quorate.recipes.config.ValueChange;
+import io.quorate.recipes.config.internal.format.ConfigLayout;
+import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
@@ -16,12 +19,15 @@ import io.quorate.server.cli.znode.TenantConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -117,7 +123,7 @@ final class ConfigApply {
         }
         next.put(key, differs || value == null ? LastApply.NOW : value.stat().mzxid());
       }
-      if (differs && !last.matches(key, value)) {
+      if (differs && !last.matches(key, value) && !last.isReverted(releases, key, value, data)) {
         conflicts.add(releases.pathOf(key));
       }
     }
@@ -127,10 +133,12 @@ final class ConfigApply {
     }
 
     Op remember = last.replaceWith(next);
-    List<ConfigDiff> changes = ConfigDiff.of(releases, draft.with(remember).changes());
+    List<ValueChange> planned = draft.with(remember).changes();
+    List<ConfigDiff> changes = ConfigDiff.of(releases, planned);
     List<String> unmanaged = prune ? List.of() : others.stream().map(releases::pathOf).toList();
     ReleaseOptions.Plan plan = new ReleaseOptions.Plan(changes, conflicts, unmanaged);
     options.show(quorate, plan);
+    refuseOverridden(releases, planned, stored, prune ? List.of() : others);
     if (!conflicts.isEmpty() && !overwrite && !options.isDryRun()) {
       options.report(quorate, plan, null);
       throw ConfigFolder.refused(
@@ -150,12 +158,66 @@ final class ConfigApply {
     if (changes.isEmpty() && !options.isDryRun() && !next.equals(last.zxids())) {
       client.multi(remember); // the folder has caught up with other changes
     }
-    RolloutStatus status = options.release(quorate, releases, draft);
-    if (status != null
-        && status.outcome() == RolloutStatus.Outcome.ROLLED_BACK
-        && status.release() > 0) {
-      last.restore(client, stored, releases.readableValues());
+    if (!content.git().commit().isEmpty()) {
+      Stream<String> commits =
+          releases.list().stream().map(Release::commit).filter(it -> !it.isEmpty());
+      options.excuse(content.git().trailers(commits.findFirst().orElse("")));
     }
-    return options.report(quorate, plan, status);
+    return options.report(quorate, plan, options.release(quorate, releases, draft));
+  }
+
+  /**
+   * Refuses a change that a stored value outside the folder would hide, such as an emergency fix.
+   */
+  private static void refuseOverridden(
+      Releases releases,
+      List<ValueChange> changes,
+      Map<String, StoredValue> stored,
+      List<String> others) {
+    for (ValueChange change : changes) {
+      Map<String, String> before = Documents.valuesOf(change.key(), change.before());
+      Map<String, String> after = Documents.valuesOf(change.key(), change.after());
+      for (String other : others) {
+        List<String> both = List.of(change.key(), other);
+        List<ConfigLayout.Source> sources =
+            ConfigLayout.possibleReaders(both)
+                .map(layout -> layout.sources(both))
+                .filter(it -> it.size() == 2 && it.get(1).key().equals(other))
+                .findFirst()
+                .orElse(List.of());
+        if (sources.isEmpty()) {
+          continue;
+        }
+        Map<String, String> above =
+            propertiesOf(
+                sources.get(1),
+                Documents.valuesOf(other, Objects.requireNonNull(stored.get(other)).data()));
+        Map<String, String> old = propertiesOf(sources.get(0), before);
+        Map<String, String> now = propertiesOf(sources.get(0), after);
+        if (above.keySet().stream()
+            .anyMatch(name -> !Objects.equals(old.get(name), now.get(name)))) {
+          throw ConfigFolder.refused(
+              "%s overrides a key that this release changes in %s, so that change would have no effect. Delete the overriding value with --prune, or add it to the folder."
+                  .formatted(releases.pathOf(other), change.key()));
+        }
+      }
+    }
+  }
+
+  /**
+   * Spring Boot ignores the case, dashes and underscores. A list comes from one source as a whole.
+   */
+  private static Map<String, String> propertiesOf(
+      ConfigLayout.Source source, Map<String, String> fields) {
+    Map<String, String> properties = new TreeMap<>();
+    fields.forEach(
+        (field, text) -> {
+          String name = Objects.requireNonNullElse(source.property(), field);
+          properties.merge(
+              name.toLowerCase(Locale.ROOT).replaceAll("[-_]|\\[\\d.*", ""),
+              text,
+              (one, other) -> one + "," + other);
+        });
+    return properties;
   }
 }

@@ -8,7 +8,7 @@ import io.quorate.client.Znode;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
-import io.quorate.recipes.config.internal.RolloutTexts;
+import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.recipes.internal.ZnodeReader;
@@ -266,7 +266,7 @@ public record ConfigCommand(QuorateCommand quorate) {
       footer = {"quorate config status", "quorate config status /config/shop.yml --watch"},
       description =
           "Lists the running readers and rollouts of the values at or below a path. The exit code"
-              + " is 1 if a reader rejects the stored values.")
+              + " is 1 if a reader rejects the stored values, or keeps those of another ensemble.")
   int status(
       @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: /config")
           @Nullable String path,
@@ -319,11 +319,7 @@ public record ConfigCommand(QuorateCommand quorate) {
     releases(path).abort(rollout.id());
     quorate.print("Aborted rollout " + rollout.id() + ".");
     if (rollout.release() > 0) {
-      quorate.print(
-          "Release "
-              + rollout.release()
-              + " was already stored. Check in 'quorate config history' that its writer undoes"
-              + " it.");
+      quorate.print("Release " + rollout.release() + " is stored already, and stays.");
     }
   }
 
@@ -359,10 +355,21 @@ public record ConfigCommand(QuorateCommand quorate) {
   void policy(
       @Parameters(paramLabel = "PATH") String path,
       @Mixin StageOptions options,
+      @Option(
+              names = "--identity",
+              paramLabel = "IDENTITY",
+              description =
+                  "Count only the answers of this login, such as user:shop, and allow --restart for"
+                      + " it. Can be repeated.")
+          @Nullable List<String> identities,
       @Option(names = "--remove", description = "Remove the policy of this path.") boolean remove,
       @Mixin Display display)
       throws InterruptedException {
-    Optional<Stages> stages = options.parse();
+    Optional<Stages> stages =
+        options.parse().map(it -> it.countOnly(identities == null ? List.of() : identities));
+    if (identities != null && stages.isEmpty()) {
+      throw new IllegalArgumentException("--identity needs --stages.");
+    }
     if (remove && stages.isPresent()) {
       throw new IllegalArgumentException("Expected --stages or --remove, found both.");
     }
@@ -378,7 +385,7 @@ public record ConfigCommand(QuorateCommand quorate) {
         ConfigFolder.warnings(quorate)
             .accept(
                 "The policy does not cover values that no release has written: "
-                    + RolloutTexts.list(foreign)
+                    + Texts.list(foreign)
                     + ". If they are configuration, use 'quorate config adopt'.");
       }
     } else if (remove && !releases.removePolicy("")) {

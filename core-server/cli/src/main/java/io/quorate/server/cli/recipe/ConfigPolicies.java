@@ -16,10 +16,20 @@ record ConfigPolicies(List<Policy> policies) implements Display.View {
    * @param inherited whether it belongs to a folder above the path
    */
   record Policy(
-      String path, boolean inherited, List<String> stages, long observeMillis, boolean approval) {
+      String path,
+      boolean inherited,
+      List<String> stages,
+      long observeMillis,
+      boolean approval,
+      List<String> identities) {
     static Policy of(String path, boolean inherited, Stages stages) {
       return new Policy(
-          path, inherited, stages.steps(), stages.observation().toMillis(), stages.needsApproval());
+          path,
+          inherited,
+          stages.steps(),
+          stages.observation().toMillis(),
+          stages.needsApproval(),
+          stages.identities());
     }
 
     List<String> row() {
@@ -27,7 +37,8 @@ record ConfigPolicies(List<Policy> policies) implements Display.View {
           path + (inherited ? " (inherited)" : ""),
           String.join(",", stages),
           observeMillis % 1000 == 0 ? observeMillis / 1000 + "s" : observeMillis + "ms",
-          approval ? "yes" : "no");
+          approval ? "yes" : "no",
+          identities.isEmpty() ? "all" : String.join(",", identities));
     }
   }
 
@@ -43,6 +54,7 @@ record ConfigPolicies(List<Policy> policies) implements Display.View {
 
   @Override
   public List<String> lines() {
-    return TextTable.lines(List.of("PATH", "STAGES", "OBSERVE", "APPROVAL"), policies, Policy::row);
+    return TextTable.lines(
+        List.of("PATH", "STAGES", "OBSERVE", "APPROVAL", "IDENTITIES"), policies, Policy::row);
   }
 }

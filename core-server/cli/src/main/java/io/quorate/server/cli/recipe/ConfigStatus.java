@@ -1,8 +1,9 @@
 package io.quorate.server.cli.recipe;
 
+import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Releases;
-import io.quorate.recipes.internal.status.ReaderView;
-import io.quorate.recipes.internal.status.RolloutView;
+import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.TextTable;
 import java.util.List;
@@ -10,18 +11,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The output of {@code quorate config status}. */
-record ConfigStatus(List<ReaderView> readers, List<RolloutView> rollouts) implements Display.View {
+record ConfigStatus(List<ReaderStatus> readers, List<RolloutStatus> rollouts)
+    implements Display.View {
   private static final List<String> HEADINGS =
       List.of("PROCESS", "APPLICATION", "LABELS", "PATH", "RELEASE", "STATE");
 
   static ConfigStatus read(Releases releases) throws InterruptedException {
-    return new ConfigStatus(
-        releases.readers().stream().map(ReaderView::of).toList(),
-        releases.rollouts().stream().map(RolloutView::of).toList());
+    return new ConfigStatus(releases.readers(), releases.rollouts());
   }
 
   boolean hasRejection() {
-    return readers.stream().anyMatch(ReaderView::rejects);
+    return readers.stream()
+        .anyMatch(
+            it ->
+                it.state() == ReaderStatus.State.REJECTED
+                    || it.state() == ReaderStatus.State.OTHER_ENSEMBLE);
   }
 
   @Override
@@ -32,8 +36,11 @@ record ConfigStatus(List<ReaderView> readers, List<RolloutView> rollouts) implem
         .toList();
   }
 
-  private static List<String> row(ReaderView it) {
-    String details = it.reason().isEmpty() ? String.join(", ", it.unprovenKeys()) : it.reason();
+  private static List<String> row(ReaderStatus it) {
+    String details =
+        !it.reason().isEmpty() || it.unprovenKeys().isEmpty()
+            ? it.reason()
+            : "has not started with " + String.join(", ", it.unprovenKeys());
     return Stream.of(
             it.name(),
             it.application(),
@@ -43,20 +50,20 @@ record ConfigStatus(List<ReaderView> readers, List<RolloutView> rollouts) implem
             it.path(),
             it.release() == 0 ? "" : String.valueOf(it.release()),
             it.rollout().isEmpty()
-                ? it.state() + (details.isEmpty() ? "" : ": " + details)
+                ? Texts.word(it.state()) + (details.isEmpty() ? "" : ": " + details)
                 : "trying rollout " + it.rollout())
         .map(cell -> cell.isEmpty() ? "-" : cell)
         .toList();
   }
 
-  private static Stream<String> describe(RolloutView it) {
+  private static Stream<String> describe(RolloutStatus it) {
     String title =
         "Rollout %s of %s%s: %s%s"
             .formatted(
                 it.id(),
                 String.join(", ", it.paths()),
                 it.message().isEmpty() ? "" : " (" + it.message() + ")",
-                it.phase(),
+                Texts.word(it.phase()),
                 it.stage() == 0 ? "" : " in stage " + it.stage() + " of " + it.stages().size());
     return Stream.concat(Stream.of("", title), it.lines().stream().map(line -> "  " + line))
         .map(TextTable::printable);

@@ -8,9 +8,14 @@ import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.Subscription;
 import io.quorate.client.Znode;
 import io.quorate.recipes.config.Secrets;
-import io.quorate.recipes.config.internal.ConfigReader;
-import io.quorate.recipes.config.internal.Documents;
-import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.config.internal.format.Documents;
+import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.Texts;
+import io.quorate.recipes.config.internal.protocol.Use;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.recipes.config.internal.reader.Application;
+import io.quorate.recipes.config.internal.reader.ConfigReader;
+import io.quorate.recipes.config.internal.reader.Values;
 import io.quorate.recipes.internal.Backoff;
 import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.command.QuorateCommand;
@@ -34,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -155,7 +161,7 @@ final class ConfigWatch {
   }
 
   /** The state of the running command. */
-  private final class Watcher implements ConfigReader.Application {
+  private final class Watcher implements Application {
     private final QuorateCommand quorate;
     private final ShellChecks checks;
     private final StopSignal stop;
@@ -210,41 +216,48 @@ final class ConfigWatch {
     // ---- the calls of the reader
 
     @Override
-    public CompletableFuture<Verdict> check(ConfigReader.Values values) {
-      Content content = open(values);
-      boolean isSame = stored != null && Arrays.equals(stored.bytes(), content.bytes());
+    public CompletableFuture<Verdict> check(Values values) {
+      Content before = stored;
       return checks.start(
           cancelled -> {
-            validate(content, cancelled);
-            if (isSame) {
-              return Verdict.UNAFFECTED;
+            try {
+              Content content = open(values);
+              validate(content, cancelled);
+              boolean canTry = Watchdog.isSupported() && Files.exists(file);
+              boolean isSame = before != null && Arrays.equals(before.bytes(), content.bytes());
+              return Verdict.of(
+                  Set.of(path),
+                  isSame ? Use.SAME : canTry ? Use.LIVE : Use.START,
+                  canTry,
+                  checkCommand != null);
+            } catch (CommandFailure e) {
+              return Verdict.rejected(null, Texts.of(e));
             }
-            Verdict verdict =
-                Watchdog.isSupported() && Files.exists(file)
-                    ? Verdict.ACCEPTED
-                    : Verdict.UNTESTABLE;
-            return checkCommand == null
-                ? verdict.unvalidated(List.of(path))
-                : verdict.validated(List.of(path));
           });
     }
 
+    /** Without a command, nothing shows that the program has read the file. */
     @Override
-    public CompletableFuture<Verdict> apply(ConfigReader.Values values) {
+    public boolean hasUsed(Key key) {
+      return !reloadCommand().isEmpty();
+    }
+
+    @Override
+    public CompletableFuture<Verdict> apply(Values values) {
       CompletableFuture<Verdict> result = new CompletableFuture<>();
       try {
         Content content = open(values);
         stored = values.isCandidate() ? stored : content;
         waiting.set(new Delivery(content, values.isCandidate(), result));
       } catch (CommandFailure e) {
-        result.completeExceptionally(e);
+        result.complete(Verdict.rejected(null, Texts.of(e)));
         waiting.set(new Delivery(stored, false, result));
         report(file + " is kept: " + e.getMessage());
       }
       return result;
     }
 
-    private Content open(ConfigReader.Values values) {
+    private Content open(Values values) {
       Znode znode = values.znodes().get(path);
       if (znode == null || values.refused().containsKey(path)) {
         throw failure(
@@ -299,14 +312,11 @@ final class ConfigWatch {
                   .orElse(Map.of()));
     }
 
-    /** Returns a failure in the form for a report, which must not quote a decrypted secret. */
+    /** Returns a failure in the form for a report, which must not quote the output. */
     private Optional<String> runCheck(String line, Path checked, BooleanSupplier cancelled)
         throws IOException, InterruptedException {
       Optional<ShellChecks.Failure> failed =
           checks.run(line, Map.of("QUORATE_FILE", checked.toString()), cancelled);
-      if (keys.isEmpty()) {
-        return failed.map(it -> it.withOutput().replace(checked.toString(), file.toString()));
-      }
       failed.ifPresent(it -> report("a check failed: " + it.withOutput()));
       return failed.map(it -> it.reason() + "; see the log of the watcher");
     }
@@ -330,7 +340,7 @@ final class ConfigWatch {
         retry = null;
         try {
           deliver(next, client.sessionTimeout());
-          next.result().complete(Verdict.ACCEPTED);
+          next.result().complete(Verdict.VALID);
           failures = 0;
         } catch (IOException | CommandFailure e) {
           if (!stop.isRequested()) {
@@ -341,7 +351,7 @@ final class ConfigWatch {
             report(
                 FailureMessages.describe(e)
                     + (repeats ? "; trying again in " + pause.toMillis() + " ms" : ""));
-            next.result().complete(Verdict.rejected(FailureMessages.describe(e)));
+            next.result().complete(Verdict.rejected(null, FailureMessages.describe(e)));
           }
         }
       }

@@ -65,6 +65,27 @@ record GitCheckout(Path top, String commit, String subject, List<Path> ignored) 
     }
   }
 
+  /**
+   * Returns the values of the trailers {@code Without-Evidence} of the commits that are new in this
+   * release. If Git does not have the last released commit, only the newest one counts.
+   */
+  List<String> trailers(String released) throws InterruptedException {
+    String last = released.replace("-dirty", "");
+    if (!commit.matches("\\p{XDigit}++") || commit.equals(last)) {
+      return List.of();
+    }
+    String log =
+        "log --no-show-signature --format=%(trailers:key=Without-Evidence,valueonly,unfold) ";
+    try {
+      boolean isKnown =
+          last.matches("\\p{XDigit}{40,64}")
+              && !git(top, "rev-list -1 --ignore-missing " + last + " --").isEmpty();
+      return git(top, log + (isKnown ? last + "..HEAD" : "-1 HEAD") + " --").lines().toList();
+    } catch (IOException e) {
+      throw ConfigFolder.refused("Cannot read the commit messages: " + e.getMessage() + ".");
+    }
+  }
+
   /** A folder that is ignored as a whole comes from a build, so its own files count. */
   boolean ignores(Path file, Path folder) {
     return ignored.stream()

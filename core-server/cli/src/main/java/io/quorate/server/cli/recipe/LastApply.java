@@ -2,7 +2,6 @@ package io.quorate.server.cli.recipe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.client.BadVersionException;
 import io.quorate.client.Consistency;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
@@ -12,10 +11,13 @@ import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.config.Release;
+import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.StoredValue;
+import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Topics;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -23,6 +25,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -101,23 +104,42 @@ record LastApply(
     }
   }
 
-  /** Returns to this list after a rollout has undone its apply, which is no change from outside. */
-  void restore(
-      QuorateClient client, Map<String, StoredValue> before, Map<String, StoredValue> after)
+  /**
+   * Returns whether a rollback has replaced the applied data of a value, and its file no longer has
+   * any of the changes that were rolled back.
+   */
+  boolean isReverted(
+      Releases releases, String key, @Nullable StoredValue value, byte @Nullable [] file)
       throws InterruptedException {
-    SortedMap<String, Long> restored = new TreeMap<>(zxids);
-    before.forEach(
-        (key, old) -> {
-          StoredValue now = after.get(key);
-          if (matches(key, old) && now != null && Arrays.equals(old.data(), now.data())) {
-            restored.put(key, now.stat().mzxid());
-          }
-        });
-    try {
-      client.set(path, encode(restored), stat == null ? 0 : stat.version() + 1);
-    } catch (BadVersionException | NoNodeException e) {
-      // Another apply has replaced the list.
+    List<Release> later =
+        releases.list().stream()
+            .filter(
+                it ->
+                    it.keys().contains(key) && it.zxid() > zxids.getOrDefault(key, Long.MAX_VALUE))
+            .toList();
+    if (value == null
+        || file == null
+        || later.isEmpty()
+        || !later.stream().allMatch(Release::isRollback)
+        || later.get(0).zxid() != value.stat().mzxid()) {
+      return false;
     }
+    Map<String, String> applied =
+        fieldsOf(key, releases.valueAt(key, later.get(later.size() - 1).number() - 1).orElse(null));
+    Map<String, String> stored = fieldsOf(key, value.data());
+    Map<String, String> next = fieldsOf(key, file);
+    return Stream.concat(applied.keySet().stream(), stored.keySet().stream())
+        .filter(field -> !Objects.equals(applied.get(field), stored.get(field)))
+        .noneMatch(field -> Objects.equals(applied.get(field), next.get(field)));
+  }
+
+  /** The fields of a text with several lines are its lines. */
+  private static Map<String, String> fieldsOf(String key, byte @Nullable [] data) {
+    Map<String, String> fields = Documents.valuesOf(key, data);
+    String whole = fields.getOrDefault("", "");
+    return whole.contains("\n")
+        ? whole.lines().collect(Collectors.toMap(it -> it, it -> "+", String::concat))
+        : fields;
   }
 
   /** Whether nobody has changed, created or deleted a value since. */

@@ -5,7 +5,6 @@ import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Rollout;
 import io.quorate.recipes.config.RolloutStatus;
-import io.quorate.recipes.internal.status.RolloutView;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
@@ -14,6 +13,7 @@ import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.cli.supervision.ShellChecks;
 import io.quorate.server.json.JsonLine;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,9 +44,45 @@ final class ReleaseOptions {
   private boolean dryRun;
 
   @Option(
-      names = "--allow-unknown-keys",
-      description = "Accept new keys that no running process knows, such as those of new code.")
-  private boolean allowUnknownKeys;
+      names = "--without-evidence",
+      paramLabel = "NAMES",
+      description =
+          "Keys or applications that may pass without evidence, such as a key whose code comes"
+              + " later. The history shows the release as unproven.")
+  private List<String> withoutEvidence = new ArrayList<>();
+
+  @Option(
+      names = "--overrule",
+      paramLabel = "PROCESS",
+      description = "Ignore the answers of one process, and keep the stages for the others.")
+  private List<String> overruled = new ArrayList<>();
+
+  @Option(
+      names = "--restart",
+      paramLabel = "COMMAND",
+      description =
+          "Shell command that restarts the process on QUORATE_HOST, to try a value that it reads"
+              + " only at its start.")
+  private @Nullable String restart;
+
+  @Option(
+      names = "--restart-identity",
+      paramLabel = "IDENTITY",
+      description =
+          "Login for whose processes --restart may run, such as user:shop or unauthenticated. Can"
+              + " be repeated. A policy can name them too.")
+  private List<String> restartable = new ArrayList<>();
+
+  @Option(
+      names = "--restart-only-instance",
+      description = "Let --restart stop an application that runs on only one host.")
+  private boolean restartsOnlyInstance;
+
+  @Option(
+      names = "--restart-timeout",
+      paramLabel = "DURATION",
+      description = "Time to wait for a start, and then for its readiness; default 3m.")
+  private Duration restartTimeout = Rollout.RESTART_TIMEOUT;
 
   @Option(
       names = "--force",
@@ -67,7 +103,7 @@ final class ReleaseOptions {
       paramLabel = "COMMAND",
       description =
           "Shell command that runs at the end of each stage, with QUORATE_STAGE and"
-              + " QUORATE_PROCESSES. A failure rolls the release back.")
+              + " QUORATE_PROCESSES. A failure withdraws the values.")
   private @Nullable String check;
 
   @Option(
@@ -100,7 +136,12 @@ final class ReleaseOptions {
       List<ConfigDiff> changes,
       List<String> conflicts,
       List<String> unmanaged,
-      @Nullable RolloutView rollout) {}
+      @Nullable RolloutStatus rollout) {}
+
+  /** Adds names that may pass without evidence. */
+  void excuse(List<String> names) {
+    withoutEvidence.addAll(names);
+  }
 
   boolean isDryRun() {
     return dryRun;
@@ -128,7 +169,9 @@ final class ReleaseOptions {
   @Nullable RolloutStatus release(QuorateCommand quorate, Releases releases, Draft draft)
       throws InterruptedException {
     String command = check;
+    String restartCommand = restart;
     ShellChecks.validate("--check", command);
+    ShellChecks.validate("--restart", restartCommand);
     if (checkTimeout.compareTo(Rollout.CHECK_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
           "--check-timeout: expected at most 1m. Use --observe to watch a stage for longer.");
@@ -136,8 +179,16 @@ final class ReleaseOptions {
     Rollout rollout = (message == null ? draft : draft.message(message)).rollout();
     stages.parse().ifPresent(rollout::stages);
     Optional.ofNullable(deadline).ifPresent(rollout::deadline);
-    if (allowUnknownKeys) {
-      rollout.allowUnknownKeys();
+    // A comma can separate names, or belong to the folder of a profile.
+    withoutEvidence.forEach(
+        list ->
+            rollout
+                .withoutEvidence(list.strip())
+                .withoutEvidence(list.strip().split("\\s*,\\s*", -1)));
+    rollout.restartTimeout(restartTimeout);
+    overruled.forEach(rollout::overrule);
+    if (restartsOnlyInstance) {
+      rollout.restartOnlyInstance();
     }
     if (dryRun) {
       rollout.dryRun();
@@ -145,7 +196,25 @@ final class ReleaseOptions {
       rollout.force();
     }
     StopSignal stop = quorate.context().stop();
-    try (ShellChecks checks = new ShellChecks(checkTimeout, stop)) {
+    try (ShellChecks checks = new ShellChecks(checkTimeout, stop);
+        ShellChecks restarts = new ShellChecks(restartTimeout, stop)) {
+      if (restartCommand != null) {
+        rollout.restart(
+            process ->
+                restarts.start(
+                    cancelled ->
+                        require(
+                            restarts.run(
+                                restartCommand,
+                                Map.of(
+                                    "QUORATE_HOST",
+                                    process.host(),
+                                    "QUORATE_APPLICATION",
+                                    process.application()),
+                                cancelled),
+                            quorate)),
+            restartable.toArray(String[]::new));
+      }
       if (command != null) {
         rollout.check(
             status ->
@@ -192,13 +261,7 @@ final class ReleaseOptions {
         String.valueOf(status.stages().size()),
         "QUORATE_PROCESSES",
         status.processes().stream()
-            .filter(
-                it ->
-                    switch (it.state()) {
-                      case CHOSEN, APPLIED -> true;
-                      case UNPROVEN -> status.release() > 0;
-                      default -> false;
-                    })
+            .filter(it -> it.state() == RolloutStatus.State.CHOSEN)
             .limit(NAMES_MAX)
             .map(RolloutStatus.Mark::name)
             .collect(Collectors.joining("\n")));
@@ -224,8 +287,11 @@ final class ReleaseOptions {
       List<String> news =
           status.lines().stream().skip(printed.getAndSet(status.lines().size())).toList();
       news.forEach(line -> say(quorate, line));
-      if (!status.unknownKeys().isEmpty()) {
-        say(quorate, "If the spelling is right, repeat the command with --allow-unknown-keys.");
+      if (status.phase() == RolloutStatus.Phase.ENDED && !status.missingEvidence().isEmpty()) {
+        say(
+            quorate,
+            "If that is intended, repeat the command with --without-evidence "
+                + String.join(" --without-evidence ", status.missingEvidence()));
       }
       if (status.phase() == RolloutStatus.Phase.WAITING && !news.isEmpty()) {
         say(
@@ -250,7 +316,7 @@ final class ReleaseOptions {
                   plan.changes(),
                   plan.conflicts(),
                   plan.unmanaged(),
-                  status == null ? null : RolloutView.of(status))));
+                  status)));
     }
     if (status == null || status.succeeded()) {
       boolean differs = !plan.changes().isEmpty() || !plan.unmanaged().isEmpty();

@@ -22,6 +22,8 @@ record ReleaseView(
     String commit,
     boolean outside,
     boolean forced,
+    boolean rollback,
+    List<String> withoutEvidence,
     List<String> paths) {
   private static final List<String> HEADINGS =
       List.of("RELEASE", "STORED", "AUTHOR", "COMMIT", "VALUES", "MESSAGE");
@@ -39,20 +41,29 @@ record ReleaseView(
                     each.commit(),
                     each.isOutside(),
                     each.isForced(),
+                    each.isRollback(),
+                    each.withoutEvidence(),
                     each.keys().stream().map(releases::pathOf).toList()))
         .toList();
   }
 
   private List<String> row() {
+    String text =
+        ((outside ? "(outside a release) " : "")
+                + (forced ? "(forced) " : "")
+                + (rollback ? "(rollback) " : "")
+                + (withoutEvidence.isEmpty()
+                    ? ""
+                    : "(unproven: " + String.join(", ", withoutEvidence) + ") ")
+                + (outside ? "" : message))
+            .strip();
     return List.of(
         String.valueOf(number),
         Display.time(timeMillis),
         author,
         commit.isEmpty() ? "-" : commit.replaceFirst("^(\\p{XDigit}{10})\\p{XDigit}++", "$1"),
         paths.size() == 1 ? paths.get(0) : paths.size() + " values",
-        outside
-            ? "(outside a release)"
-            : forced ? ("(forced) " + message).strip() : message.isEmpty() ? "-" : message);
+        text.isEmpty() ? "-" : text);
   }
 
   record History(List<ReleaseView> releases) implements Display.View {

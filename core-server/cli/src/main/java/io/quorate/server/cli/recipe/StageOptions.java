@@ -2,6 +2,7 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.recipes.config.Stages;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,8 @@ final class StageOptions {
       names = "--stages",
       paramLabel = "LIST",
       description =
-          "Numbers, percentages or labels of the processes that get a release in turn, such as"
-              + " 1,zone=a,25%%,100%%.")
+          "Numbers, percentages or labels of the processes that try a release in turn, such as"
+              + " 1,zone=a,25%%,100%%. Numbers apply to each application.")
   private @Nullable String steps;
 
   @Option(
@@ -40,6 +41,7 @@ final class StageOptions {
         new Stages(
             parsed.steps(),
             Objects.requireNonNullElse(observation, parsed.observation()),
-            approval));
+            approval,
+            List.of()));
   }
 }

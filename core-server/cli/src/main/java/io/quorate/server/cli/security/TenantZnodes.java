@@ -13,7 +13,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.config.internal.ConfigLayout;
+import io.quorate.recipes.config.internal.format.ConfigLayout;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Futures;

@@ -5,7 +5,7 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.config.internal.ConfigLayout;
+import io.quorate.recipes.config.internal.format.ConfigLayout;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.server.access.Access;
 import io.quorate.server.cli.command.QuorateCommand;

@@ -29,6 +29,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: the commands make whole releases and lose no change. Method: folders and one server. */
@@ -207,19 +208,83 @@ class ConfigCommandTest extends ProgramFixture {
     run(0, "apply DIR --root @/x/one/deep/below");
   }
 
-  @Test
-  void undoneApply_isNoChangeFromOutside_butKeepsAnEarlierOne() throws Exception {
-    write("a", "1", "removed", "1", "urgent", "1");
+  @ParameterizedTest
+  @CsvSource({
+    "ledger/ledger.max, ledger.yml",
+    "ledger/ledger.MAX, application.yml",
+    "'ledger,prod/ledger/max', ledger-prod.yml"
+  })
+  void changeThatAnEmergencyValueOverrides_isRefused_untilThatIsPruned(
+      String emergency, String file) throws Exception {
+    write(file, "ledger: {max: 5, min: 1}");
     apply(0, "");
-    run(0, "set @/urgent 9");
-    Map<String, String> before = values();
-    write("a", "2");
-    Files.move(file("removed"), file("added"));
+    run(0, "set @/" + emergency + " 7");
+    write(file, "ledger: {max: 5, min: 2}");
+    apply(0, "");
 
-    apply(4, "--overwrite --stages 100% --observe 0s --check false");
+    write(file, "ledger: {max: 9, min: 2}");
+    assertThat(apply(1, "")).contains(path + "/" + emergency + " overrides", "--prune");
+    apply(1, "--dry-run");
+    apply(0, "--prune");
 
-    assertThat(values()).isEqualTo(before);
-    assertThat(apply(1, "")).contains("from the folder: " + path + "/urgent. Copy");
+    assertThat(values()).isEqualTo(Map.of(file, "ledger: {max: 9, min: 2}"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop.yml, ''", "nginx.conf, ''", "shop.yml, --force"})
+  void afterARollback_aFolderPasses_onlyIfItHasRevertedTheChange(String file, String options)
+      throws Exception {
+    write(file, "pool: 5\nttl: 1");
+    apply(0, "");
+    write(file, "pool: 0\nttl: 1");
+    apply(0, "");
+    run(0, "rollback @ 1 " + options);
+    assertThat(run(0, "history @")).contains("(rollback)");
+
+    write(file, "pool: 0\nttl: 2");
+    assertThat(apply(1, "")).contains("--overwrite");
+    write(file, "pool: 5\nttl: 2");
+    apply(0, "");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "shop,prod/shop-prod.yaml",
+        "shop,prod/application-dev.yml",
+        "shop,prod.yml",
+        "shop,a,b/db.yml"
+      })
+  void fileThatNoApplicationCanLoad_isRefused(String file) throws Exception {
+    write(file, "a: 1", "shop,prod/shop.yaml", "a: 1", "shop,prod/db-pool.yml", "a: 1");
+
+    assertThat(apply(64, "") + run(64, "set @/" + file + " {}"))
+        .contains("No application can load");
+    Files.delete(file(file));
+    apply(0, "");
+  }
+
+  @Test
+  void trailerOfACommit_excusesItsKeys_forThatReleaseOnly() throws Exception {
+    String commit =
+        "-c user.name=a -c user.email=a@example.com -c commit.gpgsign=false commit -qam Change";
+    String staged = "--stages 1 --observe 0s";
+    write("shop,prod/limit", "1");
+    git("init -q");
+    git("add .");
+    git(commit);
+    assertThat(apply(1, staged)).contains("--without-evidence " + path + "/shop,prod/limit");
+
+    git(commit + " --allow-empty --trailer Without-Evidence:" + path + "/shop,prod/limit");
+    apply(0, staged);
+    assertThat(run(0, "history @")).contains("(unproven: " + path + "/shop,prod/limit)");
+
+    write("shop,prod/limit", "2");
+    git(commit);
+    apply(1, staged);
+    git(commit + " --allow-empty --trailer Without-Evidence:limit");
+    git(commit + " --allow-empty");
+    apply(0, staged);
   }
 
   @Test
@@ -378,7 +443,7 @@ class ConfigCommandTest extends ProgramFixture {
     quorate.config(path + "/limits", Codec.TEXT).set("{\"max\":1}");
     assertThat(run(1, "set @/limits {\"max\":200,}")).contains("line 1, column 12");
     assertThat(run(0, "set @/limits {\"max\":200} -m Sale"))
-        .startsWith("Stored release 2.\nUnchecked: ");
+        .startsWith("Unchecked: nobody has checked " + path + "/limits.\nStored release 2.");
     client().set(path + "/limits", "plain".getBytes(UTF_8));
     assertThat(run(0, "delete @/limits --json")).contains("\"release\":4", "-plain");
     run(0, "set @/other 1");

@@ -72,7 +72,7 @@ class ConfigRolloutTest extends ProgramFixture {
     assertThat(run(3, "set @/v new --dry-run --force")).contains("Accepted by 1 of 1");
     assertThat(run(1, "set @/v typo --json"))
         .hasLineCount(1)
-        .contains("\"release\":null", "\"outcome\":\"refused\"", "exit code 1: typo");
+        .contains("\"release\":null", "\"outcome\":\"refused\"", "exit code 1; see the log");
 
     assertThat(quorate.releases(path).newest()).isEqualTo(3);
     assertThat(lines("a.log")).containsExactly("old");
@@ -96,10 +96,11 @@ class ConfigRolloutTest extends ProgramFixture {
       awaitReport(quorate.client().clientName());
       String write = "set @/pool {\"size\":2,\"idle\":1}";
 
-      assertThat(run(1, write)).contains("the new key idle", "--allow-unknown-keys");
+      assertThat(run(1, write)).contains("the new key idle", "--without-evidence idle");
       run(1, write + " --dry-run");
       assertThat(pool.get()).isEqualTo(new Pool(1));
-      assertThat(run(0, write + " --allow-unknown-keys")).contains("Applied by 1 of 1");
+      assertThat(run(0, write + " --without-evidence idle")).contains("Applied by 1 of 1");
+      assertThat(run(0, "history @")).contains("(unproven: idle)");
     }
   }
 
@@ -125,7 +126,7 @@ class ConfigRolloutTest extends ProgramFixture {
   }
 
   @Test
-  void silentCheck_isUnchecked_andDelaysNoStoredValue() throws Exception {
+  void silentCheck_isRefused_andDelaysNoStoredValue() throws Exception {
     watch("a", script("--check", "! grep slow $QUORATE_FILE || { echo $$ >pid; exec sleep 600; }"));
     start("set @/v slow --dry-run");
     processIn("pid");
@@ -134,8 +135,8 @@ class ConfigRolloutTest extends ProgramFixture {
 
     CommandRun hurried =
         begin(List.of("config", "set", value(), "slow", "--dry-run", "--deadline=50ms"));
-    assertThat(exitCode(hurried)).isEqualTo(3);
-    assertThat(hurried.out()).contains("Unchecked").doesNotContain("Accepted by 1");
+    assertThat(exitCode(hurried)).isEqualTo(1);
+    assertThat(hurried.out()).contains("within 50 ms").doesNotContain("Accepted by 1");
   }
 
   @Test
@@ -158,7 +159,7 @@ class ConfigRolloutTest extends ProgramFixture {
     watch("b", HEALTH);
 
     assertThat(run(4, "set @/v harmful" + STAGED))
-        .contains("nobody validates", "a became unhealthy", "never used");
+        .contains("nobody has checked", "a became unhealthy", "never used");
     awaitLines("a.log", 3);
     assertThat(run(4, "set @/v broken" + STAGED)).contains("failed with the exit code 9");
     awaitLines("a.log", 5);
@@ -289,7 +290,7 @@ class ConfigRolloutTest extends ProgramFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"set @/v typo --force", "delete @/v --force"})
-  void undoToAnUnusableValue_takesTheUndoneOneOutOfTheFile(String write) {
+  void failedRepairOfAnUnusableValue_leavesTheFile(String write) {
     watch("a", CHECK, HEALTH);
     run(5, write);
 
@@ -306,7 +307,8 @@ class ConfigRolloutTest extends ProgramFixture {
     assertThat(watcher.stop().exitCode()).isZero();
 
     assertThat(lines("a.log")).containsExactly("old", "new", "old");
-    assertThat(exitCode(writer)).isEqualTo(4);
+    run(0, "approve @");
+    assertThat(exitCode(writer)).as("the value has passed its stage").isZero();
   }
 
   @Test

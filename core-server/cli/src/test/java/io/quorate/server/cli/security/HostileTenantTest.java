@@ -46,7 +46,7 @@ class HostileTenantTest {
   private static final String CALLER =
       "{\"name\":\"billing\",\"zxid\":0,\"busy\":[%s1],\"delayMillis\":0}";
   private static final String READER =
-      "{\"name\":\"%s\",\"application\":\"a\",\"labels\":{},\"keys\":[\"\"],\"deep\":true,\"release\":0,\"rollout\":\"\",\"answers\":[]}";
+      "{\"name\":\"%s\",\"application\":\"a\",\"labels\":{},\"keys\":[\"\"],\"deep\":true,\"host\":\"\",\"condition\":{\"release\":0,\"state\":\"applied\",\"reason\":\"\",\"unprovenKeys\":[]},\"rollout\":\"\",\"answers\":[]}";
 
   private EmbeddedEnsemble ensemble;
   private QuorateClient shop;

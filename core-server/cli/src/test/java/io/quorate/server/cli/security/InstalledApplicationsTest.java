@@ -10,9 +10,12 @@ import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.config.internal.ConfigLayout;
-import io.quorate.recipes.config.internal.ConfigReader;
-import io.quorate.recipes.config.internal.Verdict;
+import io.quorate.recipes.config.internal.format.ConfigLayout;
+import io.quorate.recipes.config.internal.protocol.Use;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.recipes.config.internal.reader.Application;
+import io.quorate.recipes.config.internal.reader.ConfigReader;
+import io.quorate.recipes.config.internal.reader.Values;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.DrainResult;
 import io.quorate.recipes.discovery.Instance;
@@ -296,25 +299,27 @@ class InstalledApplicationsTest {
     String path = "/config/" + key;
     String good = "{\"good\":1}";
     List<String> tried = new CopyOnWriteArrayList<>();
-    ConfigReader.Application application =
-        new ConfigReader.Application() {
-          private String text(ConfigReader.Values values) {
+    Application application =
+        new Application() {
+          private String text(Values values) {
             assertThat(values.refused()).isEmpty();
             return Codec.TEXT.decode(values.znodes().get(path).data());
           }
 
           @Override
-          public CompletableFuture<Verdict> check(ConfigReader.Values values) {
+          public CompletableFuture<Verdict> check(Values values) {
             return CompletableFuture.completedFuture(
-                text(values).equals(good) ? Verdict.ACCEPTED : Verdict.rejected("bad"));
+                text(values).equals(good)
+                    ? Verdict.of(values.proposed(), Use.LIVE, true, true)
+                    : Verdict.rejected(null, "bad"));
           }
 
           @Override
-          public CompletableFuture<Verdict> apply(ConfigReader.Values values) {
+          public CompletableFuture<Verdict> apply(Values values) {
             if (values.isCandidate()) {
               tried.add(text(values));
             }
-            return CompletableFuture.completedFuture(Verdict.ACCEPTED);
+            return CompletableFuture.completedFuture(Verdict.VALID);
           }
         };
     List<String> roots =

@@ -209,10 +209,15 @@ export const Rollouts = (props) => html`<${Frame} ...${props}>
 const ReleaseLink = ({ root, release: { number, isOutside } }) =>
   html`<a href=${to('release', { root, number })}>${isOutside ? 'Change' : 'Release'} ${number}</a>`;
 
-const messageOf = ({ isOutside, isForced, message }) =>
-  isOutside || isForced
-    ? html`${message} <${Badge} tone="weak">${isForced ? 'forced' : 'outside a release'}<//>`
-    : message;
+function messageOf({ isOutside, isForced, isRollback, withoutEvidence, message }) {
+  const marks = [
+    isOutside && 'outside a release',
+    isForced && 'forced',
+    isRollback && 'rollback',
+    withoutEvidence.length > 0 && `unproven: ${withoutEvidence.join(', ')}`,
+  ];
+  return html`${message}${marks.map((mark) => mark && html` <${Badge} tone="weak">${mark}<//>`)}`;
+}
 
 const Touched = ({ root, keys }) => html`<${ValueLinks} root=${root} keys=${keys.slice(0, KEYS_NAMED_MAX)} />
   ${keys.length > KEYS_NAMED_MAX && ` and ${keys.length - KEYS_NAMED_MAX} more`}`;

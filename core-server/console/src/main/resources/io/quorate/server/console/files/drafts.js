@@ -106,7 +106,7 @@ async function ask(proposal) {
     const result = await call(`rollout${queryOf({ root: proposal.root, id: started.data })}`);
     if (result.transient)
       return { problem: `${result.problem} Look at the rollouts and releases before you repeat it.` };
-    if (result.data?.outcome !== 'RUNNING' || result.data.stage > 0) return result;
+    if (result.data?.outcome !== 'running' || result.data.stage > 0) return result;
   }
 }
 
@@ -131,7 +131,7 @@ export function ReleaseDialog({ title, request, next, onClose }) {
   const [{ data, problem }, setReview] = useState({});
   const [busy, setBusy] = useState(false);
   const [force, setForce] = useState(false);
-  const [allowUnknownKeys, setAllowUnknownKeys] = useState(false);
+  const [withoutEvidence, setWithoutEvidence] = useState([]);
   const [chosen, setChosen] = useState();
   const [answer, setAnswer] = useState();
   const staging = chosen ?? data?.policies[0] ?? NO_STAGES;
@@ -151,15 +151,15 @@ export function ReleaseDialog({ title, request, next, onClose }) {
     setBusy(true);
     setAnswer(null);
     const sent = request.fromDrafts ? edits.map(({ path }) => [path, drafts()[path]]) : [];
-    const options = { force, dryRun, allowUnknownKeys, staging: staging.steps && !force ? staging : null };
+    const options = { force, dryRun, withoutEvidence, staging: staging.steps && !force ? staging : null };
     const { data: status, problem } = await ask({ ...request, ...options, message, newest: data.newest });
-    if (problem || dryRun || status.outcome === 'REFUSED') {
+    if (problem || dryRun || status.outcome === 'refused') {
       if (!dialog.current) return announce(problem ?? status.lines.join(' '));
       await review(problem);
       setAnswer(status);
       return setBusy(false);
     }
-    const isSimple = status.processes.length === 0 && ['RELEASED', 'UNCHANGED'].includes(status.outcome);
+    const isSimple = status.processes.length === 0 && ['released', 'unchanged'].includes(status.outcome);
     if (isSimple || !dialog.current) announce(status.lines.join(' '));
     if (dialog.current) {
       onClose(true);
@@ -170,6 +170,8 @@ export function ReleaseDialog({ title, request, next, onClose }) {
     reload();
   }
 
+  const toggle = (name) =>
+    setWithoutEvidence((names) => (names.includes(name) ? names.filter((it) => it !== name) : [...names, name]));
   const isReady = editing && !busy && data?.changes.length > 0 && data.obstacles.length === 0;
   return html`<dialog ref=${dialog} aria-labelledby="release-title" onClose=${() => onClose(false)}
     onClick=${(event) => event.target.closest('a') && onClose(false)}>
@@ -198,12 +200,10 @@ export function ReleaseDialog({ title, request, next, onClose }) {
         ${busy && html`<${Notice}>Waiting for the running processes…<//>`}
         ${answer && html`<${Notice} tone=${answer.reason ? 'bad' : ''}>${answer.lines.join(' ')}<//>`}
       </div>
-      ${
-        (allowUnknownKeys || answer?.unknownKeys.length > 0) &&
-        html`<label class="choice"><input type="checkbox" checked=${allowUnknownKeys}
-          onChange=${() => setAllowUnknownKeys(!allowUnknownKeys)} />
-          Allow unknown keys: their spelling is right.</label>`
-      }
+      ${[...new Set([...withoutEvidence, ...(answer?.missingEvidence ?? [])])].sort().map(
+        (name) => html`<label key=${name} class="choice"><input type="checkbox" checked=${withoutEvidence.includes(name)}
+          onChange=${() => toggle(name)} /> Let ${name} pass without evidence.</label>`,
+      )}
     </form>
     <p class="buttons">
       <button onClick=${() => dialog.current.close()}>${busy ? 'Close' : 'Cancel'}</button>

@@ -34,29 +34,47 @@ const MARKS_MAX = 1500;
 
 /** The states of a process, the worst first. Each has its own sign, so nobody must tell colors apart. */
 const STATES = {
-  REJECTED: { sign: '✕', tone: 'bad', text: 'Rejected' },
-  UNHEALTHY: { sign: '!', tone: 'bad', text: 'Unhealthy' },
-  LOST: { sign: '†', tone: 'bad', text: 'Lost' },
-  NEEDS_RESTART: { sign: '↻', tone: 'bad', text: 'Needs a restart' },
-  UNPROVEN: { sign: '~', tone: 'weak', text: 'Unproven' },
-  UNCHECKED: { sign: '?', tone: 'weak', text: 'No answer' },
-  PENDING: { sign: '…', tone: '', text: 'Applying' },
-  CHOSEN: { sign: '◆', tone: 'changed', text: 'Chosen to try it' },
-  APPLIED: { sign: '✓', tone: 'good', text: 'Applied' },
-  ACCEPTED: { sign: '○', tone: '', text: 'Accepted, not in use' },
-  UNAFFECTED: { sign: '–', tone: '', text: 'Not affected' },
+  rejected: { sign: '✕', tone: 'bad', text: 'Rejected' },
+  unhealthy: { sign: '!', tone: 'bad', text: 'Unhealthy' },
+  lost: { sign: '†', tone: 'bad', text: 'Lost' },
+  'needs-restart': { sign: '↻', tone: 'bad', text: 'Needs a restart' },
+  'other-ensemble': { sign: '≠', tone: 'bad', text: 'Keeps values of another ensemble' },
+  unproven: { sign: '~', tone: 'weak', text: 'Unproven' },
+  unchecked: { sign: '?', tone: 'weak', text: 'No answer' },
+  pending: { sign: '…', tone: '', text: 'Applying' },
+  chosen: { sign: '◆', tone: 'changed', text: 'Chosen to try it' },
+  applied: { sign: '✓', tone: 'good', text: 'Applied' },
+  accepted: { sign: '○', tone: '', text: 'Accepted, not in use' },
+  stopped: { sign: '□', tone: '', text: 'Stopped' },
+  ignored: { sign: '∅', tone: '', text: 'Does not count' },
+  unaffected: { sign: '–', tone: '', text: 'Not affected' },
 };
-const COUNTED = ['APPLIED', 'PENDING', 'UNPROVEN', 'NEEDS_RESTART', 'REJECTED'];
+const COUNTED = ['applied', 'pending', 'unproven', 'needs-restart', 'rejected'];
 const ORDER = Object.keys(STATES);
 
-const TONES = { WAITING: 'weak', RELEASED: 'good', REFUSED: 'bad', ROLLED_BACK: 'bad', FAILED: 'bad', UNKNOWN: 'weak' };
-const WORDS = { WAITING: 'waits for approval', CHECKED: 'dry run', ROLLED_BACK: 'rolled back' };
+const TONES = {
+  waiting: 'weak',
+  released: 'good',
+  unproven: 'weak',
+  refused: 'bad',
+  'rolled-back': 'bad',
+  failed: 'bad',
+  unknown: 'weak',
+};
+const WORDS = { waiting: 'waits for approval', checked: 'dry run', untried: 'released without stages' };
+
+/** Only a release with evidence for each key is green. */
+function resultOf({ phase, outcome, stages, withoutEvidence }) {
+  if (outcome !== 'released') return outcome === 'running' ? phase : outcome;
+  if (withoutEvidence.length > 0) return 'unproven';
+  return stages.length > 0 ? outcome : 'untried';
+}
 
 const State = ({ state }) => html`<${Badge} tone=${STATES[state].tone}>${STATES[state].text}<//>`;
 
-function Progress({ rollout: { phase, outcome } }) {
-  const name = outcome === 'RUNNING' ? phase : outcome;
-  return html`<${Badge} tone=${TONES[name]}>${WORDS[name] ?? name.toLowerCase()}<//>`;
+function Progress({ rollout }) {
+  const name = resultOf(rollout);
+  return html`<${Badge} tone=${TONES[name]}>${WORDS[name] ?? name.replace('-', ' ')}<//>`;
 }
 
 const titleOf = ({ id, message }) => message || `Rollout ${id}`;
@@ -65,8 +83,9 @@ const RolloutLink = ({ root, rollout }) =>
   html`<a href=${to('rollout', { root, id: rollout.id })}>${titleOf(rollout)}</a>`;
 
 const PROCESS_COLUMNS = [
-  ['Process', (row) => html`<${ClientLink} id=${row.session} name=${row.name} />`, 'name'],
+  ['Process', (row) => html`<${ClientLink} id=${row.sessionId} name=${row.name} />`, 'name'],
   ['Application', (row) => row.application, 'name'],
+  ['Identity', (row) => row.identity, 'extra'],
   ['State', (row) => html`<${State} state=${row.state} />`, 'short'],
 ];
 
@@ -147,7 +166,7 @@ export function Rollout({ parameters: { root = '/config', id } }) {
   const [ended, setEnded] = useState();
   const result = useApi('rollout', { root, id }, ended === id ? 0 : LIVE_MILLIS);
   const status = result.data;
-  useEffect(() => setEnded(status?.phase === 'ENDED' && id), [status]);
+  useEffect(() => setEnded(status?.phase === 'ended' && id), [status]);
   return html`<${Heading} title=${titleOf(status ?? { id })} parent=${[to('rollouts', { root }), `Rollouts of ${root}`]}
       badge=${status && html`<${Progress} rollout=${status} />`}>
       ${status && html`<${Actions} root=${root} status=${status} />`}
@@ -160,12 +179,12 @@ export function Rollout({ parameters: { root = '/config', id } }) {
         </p>
       </section>
       <${Marks} processes=${processes} />
-      ${outcome === 'RUNNING' && !release && html`<${Proposed} root=${root} id=${id} />`}`}<//>`;
+      ${outcome === 'running' && !release && html`<${Proposed} root=${root} id=${id} />`}`}<//>`;
 }
 
 function Actions({ root, status: { id, stage, phase, outcome, release } }) {
   const { editing } = useShared();
-  const sent = outcome === 'RELEASED' ? [] : sentDrafts(id);
+  const sent = outcome === 'released' ? [] : sentDrafts(id);
   async function decide(method, done) {
     announce((await call(method, { root, id, stage })).problem ?? done);
     reload();
@@ -174,14 +193,14 @@ function Actions({ root, status: { id, stage, phase, outcome, release } }) {
     for (const [path, draft] of sent) setDraft(path, drafts()[path] ?? draft);
     location.hash = toRecipe('CONFIG', sent[0][0]);
   }
-  if (phase === 'ENDED') {
+  if (phase === 'ended') {
     return html`${release > 0 && html`<a href=${to('release', { root, number: release })}>Release ${release}</a>`}
       ${sent.length > 0 && html`<button onClick=${editAgain}>Edit again</button>`}`;
   }
   if (!editing) return html`<${EditHint}>approve or abort it<//>`;
   // Abort comes last, so that it stays in its place when the other button appears.
   return html`${
-    phase === 'WAITING' &&
+    phase === 'waiting' &&
     html`<button class="primary" onClick=${() => decide('approve', `Approved stage ${stage}`)}>
       Approve stage ${stage}
     </button>`
@@ -189,9 +208,9 @@ function Actions({ root, status: { id, stage, phase, outcome, release } }) {
     <button onClick=${() => decide('abort', 'Aborted')}>Abort</button>`;
 }
 
-function Steps({ status: { stages, stage, outcome } }) {
-  const present =
-    { RUNNING: STATES.CHOSEN, RELEASED: STATES.APPLIED, UNKNOWN: STATES.UNCHECKED }[outcome] ?? STATES.REJECTED;
+function Steps({ status: { stages, stage, outcome, withoutEvidence } }) {
+  const released = withoutEvidence.length > 0 ? STATES.unproven : STATES.applied;
+  const present = { running: STATES.chosen, released, unknown: STATES.unchecked }[outcome] ?? STATES.rejected;
   const step = (text, index) => {
     const { sign, tone } = index === stage ? present : { sign: index < stage ? '✓' : '○' };
     return html`<li class=${tone} aria-current=${index === stage ? 'step' : undefined}>${sign} ${text}</li>`;
@@ -218,14 +237,14 @@ function Marks({ processes }) {
     html`<${Section} title="Processes" tools=${html`<input aria-label="Filter by name or state"
       placeholder="Filter by name or state" onInput=${(event) => setFilter(event.target.value)} />`}>
       <div class=${processes.length > LARGE_MARKS_MAX ? 'marks' : 'marks large'} aria-hidden="true">
-        ${sorted.map((it) => html`<${Mark} key=${it.session} state=${it.state} title=${textOf(it)} />`)}
+        ${sorted.map((it) => html`<${Mark} key=${it.sessionId} state=${it.state} title=${textOf(it)} />`)}
       </div>
       <p class="legend">${groups.map(
         (all) => html`<span>
         <${Mark} state=${all[0].state} /> ${STATES[all[0].state].text}: <strong>${number(all.length)}</strong>
       </span>`,
       )}${processes.length === MARKS_MAX && 'There may be more processes.'}</p>
-      <${Table} rows=${rows} id=${(row) => row.session} pageSizes=${[6, 4]}
+      <${Table} rows=${rows} id=${(row) => row.sessionId} pageSizes=${[6, 4]}
         columns=${[...PROCESS_COLUMNS, ['Reason', (row) => row.reason, 'wide']]} />
     <//>`
   );

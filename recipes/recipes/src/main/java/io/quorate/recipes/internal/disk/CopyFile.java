@@ -196,20 +196,8 @@ public final class CopyFile {
 
   /** Reads the newest usable file on the calling thread, because no server answers. */
   public Optional<Content> read() {
-    List<Content> usable = new ArrayList<>();
     List<String> faults = new ArrayList<>();
-    try (DirectoryStream<Path> found = Files.newDirectoryStream(directory.path, prefix + "*")) {
-      for (Path each : found) {
-        try {
-          usable.add(parse(each));
-        } catch (IOException | IllegalArgumentException e) {
-          faults.add(each.getFileName() + ": " + e);
-        }
-      }
-    } catch (IOException e) {
-      faults.add(e.toString());
-    }
-    Optional<Content> newest = usable.stream().min(Comparator.comparing(Content::age));
+    Optional<Content> newest = newest(faults);
     if (!isUseLogged) {
       isUseLogged = true;
       newest.ifPresentOrElse(
@@ -226,6 +214,28 @@ public final class CopyFile {
                   String.join(" ", faults)));
     }
     return newest;
+  }
+
+  /** Reads the entries of the newest usable file in the background. They are empty without one. */
+  public CompletableFuture<Map<String, String>> peek() {
+    return CompletableFuture.supplyAsync(
+        () -> newest(new ArrayList<>()).map(Content::entries).orElse(Map.of()), directory.disk);
+  }
+
+  private Optional<Content> newest(List<String> faults) {
+    List<Content> usable = new ArrayList<>();
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(directory.path, prefix + "*")) {
+      for (Path each : found) {
+        try {
+          usable.add(parse(each));
+        } catch (IOException | IllegalArgumentException e) {
+          faults.add(each.getFileName() + ": " + e);
+        }
+      }
+    } catch (IOException e) {
+      faults.add(e.toString());
+    }
+    return usable.stream().min(Comparator.comparing(Content::age));
   }
 
   private Content parse(Path path) throws IOException {

@@ -49,8 +49,12 @@ public final class Report<T> implements Subscription {
   private final Executor executor;
   private final Backoff backoff;
 
+  private volatile boolean hasLeft;
+
+  /** Only the executor writes it. */
+  private volatile @Nullable Ephemeral znode;
+
   // ---- confined to the executor
-  private @Nullable Ephemeral znode;
 
   /** The data of the last write, unless it must be sent again. */
   private byte @Nullable [] sent;
@@ -115,11 +119,24 @@ public final class Report<T> implements Subscription {
         });
   }
 
+  /**
+   * Empties the report, and then closes it. This tells an orderly stop from the end of a session.
+   * It sends the write before it returns, so the caller can close the client at once.
+   */
+  public void leave() {
+    hasLeft = true;
+    Ephemeral own = znode;
+    if (own != null) {
+      var unused = client.setAsync(own.path(), new byte[0]);
+    }
+    close();
+  }
+
   private void step() {
     if (busy) {
       return;
     }
-    if (closed || !enabled) {
+    if (closed || hasLeft || !enabled) {
       withdraw();
       return;
     }

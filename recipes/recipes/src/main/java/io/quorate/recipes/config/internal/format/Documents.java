@@ -1,0 +1,303 @@
+package io.quorate.recipes.config.internal.format;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import io.quorate.client.Znode;
+import io.quorate.recipes.config.DocumentSyntaxException;
+import io.quorate.recipes.internal.ConfigZnodes;
+import io.quorate.recipes.internal.PropertyLine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the syntax of configuration values before they are stored.
+ *
+ * <p>YAML and properties follow the rules of Spring Boot's loaders. JSON follows those of {@link
+ * io.quorate.recipes.Json}. The checks are safe for hostile input.
+ */
+public final class Documents {
+  /**
+   * Finds encrypted values. Within a text, {cipher} can be a placeholder, so it counts only before
+   * a full ciphertext.
+   */
+  public static final Pattern ENCRYPTED =
+      Pattern.compile(
+          "jwe~[\\w.~-]{8,}+|^\\{cipher}\\S*+|\\{cipher}(?:\\{\\w++:[^{}]*+}){0,4}[A-Za-z0-9+/=]{32,}+");
+
+  /** The start of an object, of a list of objects or texts, or a whole list of integers. */
+  private static final Pattern JSON_START =
+      Pattern.compile("[\\[\\s]*+\\{\\s*+\"|\\[[\\[\\s]*+\"|\\[\\s*+\\d++,[\\d,\\s]*+]$");
+
+  /** Text such as {@code {0} items} or {@code {cipher}...}. */
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\w++}");
+
+  /** Each name repeats those above it, so the names can be far longer than their document. */
+  static final int FIELD_CHARS_MAX = 4 << 20;
+
+  /** The syntax of a value. */
+  public enum Format {
+    /** One JSON value in UTF-8, without duplicate keys. */
+    JSON,
+    /** Any number of YAML 1.1 documents, without duplicate keys. */
+    YAML,
+    /** Java properties in ISO 8859-1. */
+    PROPERTIES,
+    /** Any other text, or binary data. */
+    TEXT
+  }
+
+  private Documents() {}
+
+  /**
+   * {@return the format that the extension of a key stands for}
+   *
+   * @param key the name or the path of a value
+   */
+  public static Format formatOf(String key) {
+    return switch (key.substring(Math.max(0, key.lastIndexOf('.'))).toLowerCase(Locale.ROOT)) {
+      case ".json" -> Format.JSON;
+      case ".yml", ".yaml" -> Format.YAML;
+      case ".properties" -> Format.PROPERTIES;
+      default -> Format.TEXT;
+    };
+  }
+
+  /**
+   * {@return the format of a value} Without a known extension, text that begins like a JSON object
+   * or list is JSON. A key that ends with {@code .txt} always has plain text.
+   *
+   * @param key the name or the path of the value
+   * @param data the value
+   */
+  public static Format formatOf(String key, byte[] data) {
+    Format named = formatOf(key);
+    if (named != Format.TEXT || key.endsWith(".txt")) {
+      return named;
+    }
+    String text = stripped(data);
+    boolean isJson =
+        JSON_START.matcher(text).lookingAt()
+            && text.chars().noneMatch(c -> c < '\t' || c == '\uFFFD'); // binary data
+    return isJson ? Format.JSON : Format.TEXT;
+  }
+
+  /**
+   * Checks the syntax of a new value. A value that is encrypted as a whole always passes.
+   *
+   * @param key the name or the path of the value
+   * @param before the stored value, or null. If it is JSON, a new value that begins with a bracket
+   *     must be JSON too.
+   * @param after the new value, or null for a deletion
+   * @throws DocumentSyntaxException if the new value is broken
+   */
+  public static void check(String key, byte @Nullable [] before, byte @Nullable [] after) {
+    if (after == null) {
+      return;
+    }
+    String text = stripped(after);
+    if (isEncryptedAsAWhole(text)) {
+      return;
+    }
+    boolean hasBracket =
+        text.startsWith("[") || (text.startsWith("{") && !PLACEHOLDER.matcher(text).lookingAt());
+    switch (formatOf(key, after)) {
+      case JSON -> checkJson(key, decode(key, after, UTF_8));
+      case YAML -> YamlSyntax.check(key, decode(key, after, hasUtf16Mark(after) ? UTF_16 : UTF_8));
+      case PROPERTIES -> checkProperties(key, new String(after, ISO_8859_1));
+      case TEXT -> {
+        if (hasBracket && before != null && formatOf(key, before) == Format.JSON) {
+          checkJson(key, decode(key, after, UTF_8));
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the texts of a value by field, such as {@code pool.size}. The empty field stands for a
+   * value that is no document, or that cannot be parsed. The map is empty for null, and is mutable.
+   */
+  public static Map<String, String> valuesOf(String key, byte @Nullable [] data) {
+    if (data == null) {
+      return new TreeMap<>();
+    }
+    String text = withoutMark(new String(data, DocumentStrings.charsetOf(data)));
+    Map<String, String> whole = new TreeMap<>(Map.of("", text.strip()));
+    try {
+      return switch (formatOf(key, data)) {
+        case JSON -> fieldsOf(data).orElse(whole);
+        case YAML -> YamlSyntax.valuesOf(key, text);
+        case PROPERTIES -> {
+          Map<String, String> fields = new TreeMap<>();
+          DocumentStrings.properties(text)
+              .forEach((name, it) -> fields.put(name.toString(), it.toString()));
+          yield fields;
+        }
+        case TEXT -> whole;
+      };
+    } catch (IllegalArgumentException e) {
+      return whole;
+    }
+  }
+
+  /**
+   * Returns the texts of the fields of a JSON value, except objects and nulls. The elements of a
+   * list share their names, and a name with a dot is quoted. Returns empty for other data, and for
+   * too many names.
+   */
+  public static Optional<Map<String, String>> fieldsOf(byte[] data) {
+    Map<String, StringBuilder> texts = new TreeMap<>();
+    long work = 0;
+    try (JsonParser in = jsonFactory().createParser(data)) {
+      while (work <= FIELD_CHARS_MAX && in.nextToken() != null) {
+        JsonToken token = in.currentToken();
+        if (token == JsonToken.START_ARRAY
+            || (token.isScalarValue() && token != JsonToken.VALUE_NULL)) {
+          String name = nameOf(in.getParsingContext());
+          StringBuilder text = texts.computeIfAbsent(name, any -> new StringBuilder());
+          text.append(text.isEmpty() ? "" : ",").append(token.isScalarValue() ? in.getText() : "");
+          work += name.length() + in.getParsingContext().getNestingDepth();
+        }
+      }
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+    Map<String, String> fields = new TreeMap<>();
+    texts.forEach((name, text) -> fields.put(name, text.toString()));
+    fields.remove("");
+    return work <= FIELD_CHARS_MAX ? Optional.of(fields) : Optional.empty();
+  }
+
+  private static String nameOf(JsonStreamContext place) {
+    Deque<String> names = new ArrayDeque<>();
+    for (JsonStreamContext at = place; at != null; at = at.getParent()) {
+      if (at.inObject()) {
+        String name = at.getCurrentName();
+        names.addFirst(name.contains(".") ? '"' + name + '"' : name);
+      }
+    }
+    return String.join(".", names);
+  }
+
+  private static String stripped(byte[] data) {
+    return withoutMark(new String(data, UTF_8)).strip();
+  }
+
+  private static String withoutMark(String text) {
+    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+  }
+
+  public static boolean hasUtf16Mark(byte[] data) {
+    int start = data.length < 2 ? 0 : ByteBuffer.wrap(data).getChar();
+    return start == 0xFEFF || start == 0xFFFE;
+  }
+
+  private static String decode(String key, byte[] data, Charset charset) {
+    CharBuffer decoded = CharBuffer.allocate(data.length);
+    boolean failed = charset.newDecoder().decode(ByteBuffer.wrap(data), decoded, true).isError();
+    String text = withoutMark(decoded.flip().toString());
+    if (failed) {
+      throw errorAt(key, text, text.length(), "Expected " + charset + " text.");
+    }
+    return text;
+  }
+
+  private static JsonFactory jsonFactory() {
+    return JsonFactory.builder()
+        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+        .build();
+  }
+
+  private static void checkJson(String key, String text) {
+    try (JsonParser in = jsonFactory().createParser(text)) {
+      try {
+        if (in.nextToken() == null || in.skipChildren().nextToken() != null) {
+          throw new JsonParseException(in, "", in.currentTokenLocation());
+        }
+      } catch (JsonProcessingException e) {
+        JsonLocation at = Objects.requireNonNullElse(e.getLocation(), in.currentLocation());
+        throw new DocumentSyntaxException(
+            key, at.getLineNr(), Math.max(1, at.getColumnNr()), "Invalid JSON. " + advice(e));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Jackson's own messages quote the document. */
+  private static String advice(JsonProcessingException failure) {
+    String message = failure.getOriginalMessage();
+    if (!(failure instanceof JsonParseException)) {
+      return "It is nested too deeply, or a name or number is too long.";
+    }
+    if (message.startsWith("Duplicate")) {
+      return "This key is a duplicate.";
+    }
+    return message.isEmpty()
+        ? "Expected exactly one value."
+        : "Check the commas, double quotes and brackets.";
+  }
+
+  /** Only a Unicode escape can be wrong. The JDK's parser does not say where it is. */
+  private static void checkProperties(String key, String document) {
+    String text = document.replace("\r\n", "\n").replace('\r', '\n') + "\n";
+    for (PropertyLine line : PropertyLine.split(text)) {
+      for (int i = line.start(); i < line.end() && !line.isComment(); i++) {
+        boolean isUnicode = text.charAt(i) == '\\' && text.charAt(++i) == 'u';
+        for (int digit = 1; isUnicode && digit <= 4; digit++) {
+          if (!HexFormat.isHexDigit(text.charAt(i + digit))) {
+            throw errorAt(
+                key,
+                text,
+                i - 1,
+                "Invalid properties. \\u needs four hexadecimal digits. Write a backslash as"
+                    + " \\\\.");
+          }
+        }
+      }
+    }
+  }
+
+  /** Returns null for a missing or ephemeral znode, and for a folder. */
+  public static byte @Nullable [] dataOf(@Nullable Znode znode) {
+    return znode == null
+            || znode.stat().ephemeralOwner() != 0
+            || ConfigZnodes.isFolder(znode.stat(), false)
+        ? null
+        : znode.data();
+  }
+
+  static DocumentSyntaxException errorAt(String key, String text, int index, String problem) {
+    String start = text.substring(0, index).replace("\r\n", "\n").replace('\r', '\n');
+    int line = 1 + (int) start.chars().filter(c -> c == '\n').count();
+    int column = start.length() - start.lastIndexOf('\n');
+    return new DocumentSyntaxException(key, line, column, problem);
+  }
+
+  public static boolean isEncryptedAsAWhole(String text) {
+    return ENCRYPTED.matcher(text.strip()).matches();
+  }
+}

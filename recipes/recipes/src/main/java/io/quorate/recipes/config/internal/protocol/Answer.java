@@ -1,0 +1,73 @@
+package io.quorate.recipes.config.internal.protocol;
+
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer of one reader to one rollout.
+ *
+ * @param proof see {@link Order#proof}
+ * @param via the index of an order that the reader follows
+ * @param round the last round for which the reader has done everything
+ * @param ticket the session with which its process has claimed the candidate at its start, or 0
+ * @param verdict null before its check. In the step {@code STORED}, that of the stored values
+ * @param failure how its health has become worse, or empty
+ * @param provisional whether the stored values that it has tested are, or may soon be, outdated
+ * @param monitored whether it has a health check that passed before the candidate
+ * @param unused the {@link Use#LIVE} keys whose new values it has not read
+ * @param traffic null if it counts no requests
+ */
+public record Answer(
+    String proof,
+    int via,
+    int round,
+    Standing standing,
+    long ticket,
+    @Nullable Verdict verdict,
+    String failure,
+    boolean provisional,
+    boolean monitored,
+    Set<Key> unused,
+    @Nullable Traffic traffic) {
+  public Answer {
+    Objects.requireNonNull(proof, "proof");
+    Objects.requireNonNull(standing, "standing");
+    failure = Texts.reason(failure);
+    unused = new TreeSet<>(unused);
+  }
+
+  public Answer with(Verdict other) {
+    return new Answer(
+        proof,
+        via,
+        round,
+        standing,
+        ticket,
+        other,
+        failure,
+        provisional,
+        monitored,
+        unused,
+        traffic);
+  }
+
+  /** Returns a copy with other names for the keys. */
+  public Answer map(UnaryOperator<Key> rename) {
+    return new Answer(
+        proof,
+        via,
+        round,
+        standing,
+        ticket,
+        verdict == null ? null : verdict.map(rename),
+        failure,
+        provisional,
+        monitored,
+        unused.stream().map(rename).collect(Collectors.toSet()),
+        traffic);
+  }
+}

@@ -1,0 +1,109 @@
+package io.quorate.recipes.config.internal.protocol;
+
+import io.quorate.data.Identity;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.data.internal.Zxid;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.ReaderStatus;
+import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.internal.report.Reports.Filed;
+import io.quorate.recipes.internal.report.Topics;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The report of one reader. Its texts come from another client, so they are cleaned. A reader that
+ * stops in order empties its report first, so that a writer can tell this from a crash.
+ *
+ * @param host its own claim, which nobody has verified
+ * @param keys the followed paths, relative to the subject of the report
+ * @param deep whether it also follows all paths below them
+ * @param condition the result of the newest stored values
+ * @param rollout the id of the candidate in use, or empty
+ */
+public record ReaderReport(
+    String name,
+    String application,
+    String host,
+    Map<String, String> labels,
+    List<String> keys,
+    boolean deep,
+    Condition condition,
+    String rollout,
+    List<Answer> answers) {
+  private static final Codec<ReaderReport> JSON = Places.json(ReaderReport.class);
+
+  public static final Reports<ReaderReport> ALL =
+      new Reports<>(Topics.READERS, Codec.of("a report", ReaderReport::encode, JSON::decode));
+
+  /** The components of the same names in {@link ReaderStatus}. */
+  public record Condition(
+      long release, ReaderStatus.State state, String reason, List<String> unprovenKeys) {
+    public Condition {
+      Objects.requireNonNull(state, "state");
+      reason = Texts.reason(reason);
+      unprovenKeys = Texts.names(unprovenKeys);
+    }
+  }
+
+  public ReaderReport {
+    name = Texts.name(name);
+    application = Texts.name(application);
+    host = Texts.name(host);
+    rollout = Texts.name(rollout);
+    Map<String, String> clean = new TreeMap<>();
+    labels.forEach((key, value) -> clean.put(Texts.name(key), Texts.name(value)));
+    labels = Collections.unmodifiableMap(clean);
+    keys = List.copyOf(keys);
+    Objects.requireNonNull(condition, "condition");
+    answers = List.copyOf(answers);
+  }
+
+  /** If the report is too large, its last answers wait until earlier rollouts have ended. */
+  private byte[] encode() {
+    byte[] data = JSON.encode(this);
+    if (data.length <= Topics.READERS.permission().dataBytesMax() || answers.isEmpty()) {
+      return data;
+    }
+    List<Answer> fewer = answers.subList(0, answers.size() * 3 / 4);
+    return new ReaderReport(name, application, host, labels, keys, deep, condition, rollout, fewer)
+        .encode();
+  }
+
+  /** Returns the login of an author. An address is none, and differs in each process. */
+  public static String identityOf(String author) {
+    return author.startsWith(Identity.IP + ":") || author.equals(Identity.ANYONE.text())
+        ? ReaderStatus.UNAUTHENTICATED
+        : Texts.reason(author);
+  }
+
+  Stream<String> roots(String subject) {
+    return keys.stream().map(key -> ZnodePath.pathOf(subject, key));
+  }
+
+  public boolean follows(String subject, String path) {
+    return roots(subject)
+        .anyMatch(root -> deep ? ZnodePath.isInSubtree(path, root) : path.equals(root));
+  }
+
+  static ReaderStatus statusOf(Filed<ReaderReport> filed, String path) {
+    ReaderReport it = filed.value();
+    return new ReaderStatus(
+        path,
+        Zxid.format(filed.session()),
+        Texts.name(filed.signed(it.name)),
+        it.application,
+        identityOf(filed.author()),
+        it.host,
+        it.labels,
+        it.condition.release,
+        it.condition.state,
+        it.condition.reason,
+        it.condition.unprovenKeys,
+        it.rollout);
+  }
+}

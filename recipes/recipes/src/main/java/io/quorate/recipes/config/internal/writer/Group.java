@@ -1,0 +1,23 @@
+package io.quorate.recipes.config.internal.writer;
+
+import io.quorate.recipes.config.ReaderStatus;
+import java.util.Comparator;
+
+/**
+ * The processes that must give their own evidence. Each client can claim any application, so the
+ * verified identity belongs to the name.
+ */
+record Group(String application, String identity) implements Comparable<Group> {
+  @Override
+  public int compareTo(Group other) {
+    return Comparator.comparing(Group::application)
+        .thenComparing(Group::identity)
+        .compare(this, other);
+  }
+
+  @Override
+  public String toString() {
+    return (application.isEmpty() ? "the unnamed application" : application)
+        + (identity.equals(ReaderStatus.UNAUTHENTICATED) ? "" : " [" + identity + "]");
+  }
+}

@@ -1,0 +1,136 @@
+package io.quorate.recipes.config.internal.writer;
+
+import io.quorate.data.internal.Zxid;
+import io.quorate.recipes.config.internal.protocol.Answer;
+import io.quorate.recipes.config.internal.protocol.Fault;
+import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.Standing;
+import io.quorate.recipes.config.internal.protocol.Traffic;
+import io.quorate.recipes.config.internal.protocol.Use;
+import io.quorate.recipes.config.internal.protocol.Verdict;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A process that reads a changed value, with the proven answers of its readers.
+ *
+ * @param name the name that it gives itself, and its login
+ * @param reports the path of each reader's report; empty if the process has gone
+ * @param values the indexes of the changed values that it follows
+ * @param isTrusted whether it can certainly read a changed value, even if it has not answered
+ * @param isRunning whether it has applied stored values
+ */
+record Member(
+    long session,
+    String name,
+    Group group,
+    String host,
+    Map<String, String> labels,
+    List<String> reports,
+    List<Integer> values,
+    List<Answer> answers,
+    boolean isTrusted,
+    boolean isRunning) {
+
+  /** Joins the readers of one session. */
+  Member and(Member other) {
+    return new Member(
+        session,
+        name,
+        group,
+        host,
+        labels,
+        Stream.concat(reports.stream(), other.reports.stream()).toList(),
+        Stream.concat(values.stream(), other.values.stream()).toList(),
+        Stream.concat(answers.stream(), other.answers.stream()).toList(),
+        isTrusted || other.isTrusted,
+        isRunning && other.isRunning);
+  }
+
+  Member gone() {
+    return new Member(
+        session, name, group, host, labels, List.of(), values, answers, isTrusted, false);
+  }
+
+  boolean isGone() {
+    return reports.isEmpty();
+  }
+
+  boolean hasName(String given) {
+    return name.equals(given)
+        || name.startsWith(given + " [")
+        || Zxid.format(session).equals(given);
+  }
+
+  boolean hasLabel(String label) {
+    return labels.entrySet().stream()
+        .anyMatch(it -> label.equals(it.getKey() + "=" + it.getValue()));
+  }
+
+  boolean hasAnswered(int round) {
+    return !isGone()
+        && answers.size() == reports.size()
+        && answers.stream().allMatch(it -> it.round() >= round);
+  }
+
+  boolean isProvisional() {
+    return answers.stream().anyMatch(Answer::provisional);
+  }
+
+  /** Returns whether one of its readers is in a state. */
+  boolean is(Standing standing) {
+    return answers.stream().anyMatch(it -> it.standing() == standing);
+  }
+
+  boolean isStarting() {
+    return is(Standing.CLAIMING) || is(Standing.STARTING);
+  }
+
+  Stream<Verdict> verdicts() {
+    return answers.stream().flatMap(it -> Stream.ofNullable(it.verdict()));
+  }
+
+  boolean hasVerdict() {
+    return verdicts().findAny().isPresent();
+  }
+
+  /** A process without a verdict may read a changed key. */
+  boolean mayRead() {
+    return !hasVerdict() || verdicts().anyMatch(it -> it.reads() || it.rejects());
+  }
+
+  boolean canTry() {
+    return !is(Standing.DROPPED) && verdicts().anyMatch(it -> it.canTry() && it.affects());
+  }
+
+  /** Returns the most demanding use among its readers. */
+  Optional<Use> useOf(Key key) {
+    return verdicts().flatMap(it -> it.useOf(key).stream()).min(Comparator.naturalOrder());
+  }
+
+  List<Key> keys(Use use) {
+    return verdicts().flatMap(it -> it.keys(use).stream()).toList();
+  }
+
+  Optional<Fault> fault() {
+    return verdicts().flatMap(it -> Stream.ofNullable(it.fault())).findFirst();
+  }
+
+  Optional<String> failure() {
+    return answers.stream().map(Answer::failure).filter(it -> !it.isEmpty()).findFirst();
+  }
+
+  boolean isMonitored() {
+    return answers.stream().anyMatch(Answer::monitored);
+  }
+
+  /** All readers of a process count the same requests. */
+  Optional<Traffic> traffic() {
+    return answers.stream()
+        .flatMap(it -> Stream.ofNullable(it.traffic()))
+        .max(Comparator.comparingLong(it -> it.changed().served()));
+  }
+}
