@@ -3,6 +3,7 @@
   The applications of `samples/bin/dev traffic`; see docs/failed-calls.md. They know no registry.
   Each run adds Quorate's starter or the module eureka-client to their class paths.
   The module vets is the application of `samples/bin/dev rollouts`.
+  The modules ledger and gateway belong to `samples/bin/dev evidence`.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -16,6 +17,8 @@
   <modules>
     <module>pay</module>
     <module>vets</module>
+    <module>ledger</module>
+    <module>gateway</module>
     <module>caller</module>
     <module>eureka-client</module>
     <module>eureka-server</module>

@@ -4,8 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -20,17 +19,16 @@ import org.springframework.web.bind.annotation.RestController;
  * An application without any code for Quorate. It prints each edition of its values that it uses.
  */
 @SpringBootApplication(proxyBeanMethods = false)
-@EnableConfigurationProperties(Vets.Settings.class)
 @RestController
 public class Vets {
   public record Cache(int ttl, int megabytes) {}
 
-  @ConfigurationProperties("vets")
   public record Settings(String edition, Cache cache, int connections) {}
 
   private final Environment environment;
   private final Set<String> used = ConcurrentHashMap.newKeySet();
   private volatile byte[] cache = {};
+  private boolean hasStarted;
 
   /** Only a request notices it, so the harm needs load. */
   private volatile boolean exhausted;
@@ -43,9 +41,18 @@ public class Vets {
     SpringApplication.run(Vets.class, args);
   }
 
+  /** A key that is read during the start would need a restart. */
+  @EventListener(ApplicationReadyEvent.class)
+  synchronized void begin() {
+    hasStarted = true;
+  }
+
   /** Also runs after each event, to catch values that come and go between two requests. */
   @EventListener(Object.class)
   synchronized void record() {
+    if (!hasStarted) {
+      return;
+    }
     String edition = environment.getProperty("vets.edition");
     if (used.add(edition)) {
       System.out.println("USES " + edition);

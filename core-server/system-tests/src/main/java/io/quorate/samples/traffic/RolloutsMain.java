@@ -12,7 +12,6 @@ import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.process.ServerProcesses;
 import io.quorate.server.process.Signal;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,7 +96,7 @@ public final class RolloutsMain {
         "vets.cache.ttl: \"sixty\" is not a number");
     judge("typo", new Counts(0, 0, 0), "first");
 
-    finish(apply("harmful", HARMFUL, STAGES), false, "(db: no connection available)");
+    finish(apply("harmful", HARMFUL, STAGES), false, "(db: IllegalStateException)");
     judge("harmful", new Counts(1, 1, 0), "first");
 
     finish(apply("good", VALID.replace("60", "30"), STAGES), true, "10 of 10");
@@ -185,7 +184,7 @@ public final class RolloutsMain {
 
   private void finish(Command command, boolean succeeds, String text) {
     Load.await("the command to end", () -> !command.process().isAlive());
-    String output = read(command.output());
+    String output = Cluster.read(command.output());
     System.out.print(output);
     if ((command.process().exitValue() == 0) != succeeds || !output.contains(text)) {
       throw new IllegalStateException(
@@ -203,7 +202,7 @@ public final class RolloutsMain {
 
   private List<Application> usersOf(String edition) {
     return fleet.stream()
-        .filter(it -> read(it.log()).lines().anyMatch(("USES " + edition)::equals))
+        .filter(it -> Cluster.read(it.log()).lines().anyMatch(("USES " + edition)::equals))
         .toList();
   }
 
@@ -251,13 +250,5 @@ public final class RolloutsMain {
                   .allMatch(
                       it -> it.state() == ReaderStatus.State.APPLIED && it.rollout().isEmpty());
         });
-  }
-
-  private static String read(Path file) {
-    try {
-      return new String(Files.readAllBytes(file), UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

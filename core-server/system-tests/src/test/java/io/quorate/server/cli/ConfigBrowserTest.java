@@ -175,7 +175,7 @@ class ConfigBrowserTest {
     browser.click("Publish");
     browser.awaitText("No running process knows the new key colour");
 
-    browser.click("Allow unknown keys");
+    browser.click("Let colour pass without evidence");
     browser.click("Publish");
 
     browser.awaitText("Applied: 1");

@@ -118,7 +118,7 @@ final class Reporter {
 
   private void report() {
     Result result = newest;
-    if (result == null || result == shown) {
+    if (result == null || result.equals(shown)) {
       isDue = false;
       publish();
     } else if (!isLookingUp) {
@@ -132,7 +132,7 @@ final class Reporter {
             release = Math.max(release, number);
             shown = result;
             // Otherwise the next step publishes the result together with the answers.
-            if (newest != result) {
+            if (!result.equals(newest)) {
               publish();
               isDue = false;
             }
