@@ -62,7 +62,7 @@ class _Reader:
                 self._last_task = task["id"]
                 return dict(task)
 
-    async def answer(self, task: Json, problem: str | None, **fields: object) -> None:
+    async def answer(self, task: Json, problem: str | None, **fields: Any) -> None:
         fields |= {"problem": problem} if problem else {}
         with contextlib.suppress(QuorateError):  # The next poll fails too.
             await self.send("answer", self._runtime.ttl, task=task["id"], **fields)
@@ -183,7 +183,8 @@ class Config(Job, Generic[T]):
     def _with_kept(self, task: Json) -> Json:
         """Adds the values that are missing only because the ensemble is another one, for example an empty one."""
         if task["kind"] == "apply" and self._kept:
-            self._kept = {path: it for path, it in self._kept.items() if path not in task.get("stored", task["values"])}
+            stored = task["stored" if "stored" in task else "values"]
+            self._kept = {path: it for path, it in self._kept.items() if path not in stored}
             if self._kept:
                 log.warning("%s keeps %s, which another ensemble lacks.", self._title, ", ".join(self._kept))
         return task | {name: self._kept | task[name] for name in ("values", "stored") if name in task}

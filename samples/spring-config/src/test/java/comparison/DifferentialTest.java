@@ -295,7 +295,7 @@ class DifferentialTest {
   private Rollout firstStage(Map<String, String> documents) throws Exception {
     return draft(documents)
         .rollout()
-        .allowUnknownKeys()
+        .withoutEvidence("shop")
         .deadline(Duration.ofSeconds(30))
         .stages(Stages.parse("1"))
         .start();
@@ -469,7 +469,7 @@ class DifferentialTest {
       assertThat(firstStage(Map.of("shop.yml", "size: 1")).await().reason())
           .contains("livenessState: DOWN");
       assertThat(firstStage(Map.of("shop.yml", "size: 2")).await().reason())
-          .contains("cache: full");
+          .contains("cache: IllegalStateException");
       ensemble.await("the old pool", () -> application.getBean(Pool.class).size() == 5);
     }
   }

@@ -271,14 +271,7 @@ class HostileDocumentsTest {
       reads.enable("jdk.FileRead").withoutThreshold().withoutStackTrace();
       reads.start();
       var draft = releases.draft().put("shop.yml", text.getBytes(UTF_8));
-      status =
-          draft
-              .rollout()
-              .dryRun()
-              .allowUnknownKeys()
-              .deadline(Duration.ofSeconds(30))
-              .start()
-              .await();
+      status = draft.rollout().dryRun().deadline(Duration.ofSeconds(30)).start().await();
       reads.dump(events);
     }
     RecordingFile.readAllEvents(events).stream()

@@ -13,6 +13,7 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
+import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
@@ -61,6 +62,38 @@ class StartWithoutServersTest {
   private static <T extends LocalCopy<?, ?>> T loaded(T copy) throws InterruptedException {
     copy.await(LONG);
     return copy;
+  }
+
+  @Test
+  void valuesThatAnotherEnsembleLacks_stayInUse_andInTheLocalCopy() throws Exception {
+    try (Quorate first = online()) {
+      loaded(number(first, "/limit").initially("0").start()).set("5");
+      loaded(first.configTree("/tree").start()).update(Map.of("a", "1", "b", "2"));
+    }
+
+    try (EmbeddedEnsemble empty = EmbeddedEnsemble.start(1);
+        Quorate second = Quorate.on(empty.client("second")).keepLocalCopy(directory)) {
+      Config<String> limit = loaded(number(second, "/limit").initially("0").start());
+      ConfigTree tree = loaded(second.configTree("/tree").start());
+      assertThat(limit.get()).isEqualTo("5");
+      assertThat(tree.get().values()).isEqualTo(Map.of("a", "1", "b", "2"));
+      empty.await("the problem", () -> limit.problem().toString().contains("another ensemble"));
+      empty.await(
+          "the status",
+          () ->
+              second.releases("/").readersAsync().join().stream()
+                      .filter(it -> it.state() == ReaderStatus.State.OTHER_ENSEMBLE)
+                      .count()
+                  == 2);
+
+      second.releases("/tree").draft().put("a", Codec.TEXT.encode("3")).publish();
+      empty.await("the new value", () -> tree.get().values().equals(Map.of("a", "3", "b", "2")));
+    }
+
+    try (Quorate third = offline()) {
+      assertThat(loaded(number(third, "/limit").start()).get()).isEqualTo("5");
+      assertThat(loaded(third.configTree("/tree").start()).get("b")).contains("2");
+    }
   }
 
   /** nacos-sdk-nodejs#154: a deleted configuration came back from its file. */

@@ -177,7 +177,7 @@ final class Cluster {
   /** Replaces the processes that have died, and waits until all serve. */
   synchronized void heal() {
     obeyRestarts();
-    for (Pod pod : pods) {
+    for (Pod pod : pods()) {
       if (!pod.isAlive()) {
         pods.remove(pod);
         start(pod.kind, pod.application);

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -39,7 +40,7 @@ import java.util.stream.Stream;
 public final class EvidenceMain {
   private static final Path DIRECTORY = Path.of("samples/traffic/target/evidence").toAbsolutePath();
   private static final List<String> PARTS =
-      List.of("traps", "password", "hosts", "requests", "everyday", "generated");
+      List.of("traps", "password", "hosts", "requests", "everyday", "generated", "empty");
   private static final List<String> LANGUAGES = List.of("spring", "java", "python", "node");
   private static final int INSTANCES = 3;
   private static final String SHARED = "application.properties";
@@ -114,7 +115,8 @@ public final class EvidenceMain {
         case "hosts" -> hostileHosts();
         case "requests" -> failedRequests();
         case "everyday" -> everydayReleases();
-        default -> generatedReleases();
+        case "generated" -> generatedReleases();
+        default -> emptyEnsemble();
       }
     }
     System.out.printf(
@@ -385,6 +387,44 @@ public final class EvidenceMain {
         Map.of(application + "/limti", "5"),
         database(application, "acount-db.invalid"),
         both);
+  }
+
+  /** The banner has a default, so its loss would be no invalid value. */
+  private void emptyEnsemble() throws IOException, InterruptedException {
+    Map<String, String> banners = new HashMap<>();
+    LANGUAGES.forEach(it -> banners.put(it + "/banner", "kept"));
+    expect(repository.apply(banners, STAGES).exitCode() == 0, "The banners were refused.");
+    cluster.heal();
+    cluster.pods().forEach(it -> it.answers.clear());
+    long failures = cluster.failures.get();
+    long epoch = Objects.requireNonNull(servers.status(1)).epoch();
+    for (int id : servers.members()) {
+      servers.kill(id);
+    }
+    for (int id : servers.members()) {
+      Directories.delete(servers.dataDirectory(id));
+      servers.start(id);
+    }
+    servers.awaitAllServing();
+    // Java's client refuses a server that is behind it. Each election raises the zxids.
+    while (Objects.requireNonNull(servers.status(1)).epoch() <= epoch) {
+      int leader = servers.leader();
+      servers.kill(leader);
+      servers.start(leader);
+      servers.awaitAllServing();
+    }
+    for (String language : LANGUAGES) {
+      heal(language);
+    }
+    cluster.heal();
+    count(
+        "empty ensemble: processes without their banner",
+        LANGUAGES.stream().mapToLong(it -> usersOf(it, "banner=none")).sum(),
+        0);
+    count("empty ensemble: failed calls", cluster.failures.get() - failures, 0);
+    // The next part needs the values again.
+    expect(
+        repository.apply(Map.of(), List.of("--force")).exitCode() == 0, "The values were refused.");
   }
 
   // ---- values

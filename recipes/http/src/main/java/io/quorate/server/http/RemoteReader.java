@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,8 +144,9 @@ final class RemoteReader implements Application {
   public CompletableFuture<Verdict> apply(Values values) {
     if (values.isCandidate() && lastTask == 0) {
       ThisProcess process = ThisProcess.of(session.client);
-      Stream.of(process.ready(), process.failedStart())
-          .forEach(change -> change.thenRun(() -> wakeUp.complete(null)));
+      for (CompletableFuture<?> change : List.of(process.ready(), process.failedStart())) {
+        var unused = change.thenRun(() -> wakeUp.complete(null));
+      }
     }
     return send(
         "apply",

@@ -107,7 +107,8 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
 
   /**
    * As {@link #validate(Consumer)}, with the check that {@link #bind} succeeds. A rollout also
-   * refuses a new key that no such record has.
+   * refuses a new key that no such record has. It takes the records for all keys in use, so read
+   * any other key with {@link #get(String)}.
    *
    * @param type the class of the record, whose constructor can check further rules
    * @return this

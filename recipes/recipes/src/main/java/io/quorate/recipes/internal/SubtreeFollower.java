@@ -212,6 +212,9 @@ public final class SubtreeFollower {
   /** Changes when a round is given up. Its answers are ignored. */
   private int epoch;
 
+  /** The ensemble from which {@link #known} comes. */
+  private volatile long clusterId;
+
   private boolean reloading;
   private boolean reloadDue = true;
   private long reloadNanos;
@@ -237,6 +240,11 @@ public final class SubtreeFollower {
     this.batcher = new TransactionBatcher(executor, this::onEvents);
     this.staleness = new Staleness(client);
     this.pause = new Backoff(client.spi(), RETRY_FIRST, RETRY_LONGEST);
+  }
+
+  /** Returns the ensemble of the znodes in {@link Owner#changed}. The client can be at another. */
+  public long clusterId() {
+    return clusterId;
   }
 
   /** Any thread. */
@@ -475,6 +483,7 @@ public final class SubtreeFollower {
     }
     if (reloading && !roundFailed) {
       reloading = false;
+      clusterId = client.spi().clusterId();
       // Each of these was deleted, or its parent cannot be read.
       unlisted.forEach(path -> queue.add(() -> get(path)));
       pump();

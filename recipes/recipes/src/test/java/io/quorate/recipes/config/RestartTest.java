@@ -99,6 +99,31 @@ class RestartTest extends EnsembleFixture {
   }
 
   @Test
+  void singleStage_doesNotMindTheStopThatItHasCaused() {
+    Stages all = Stages.parse("100%").observe(Duration.ZERO);
+
+    ended(withCommand(url("db-2").stages(all)).start(), Outcome.RELEASED);
+  }
+
+  @Test
+  void hostOfANeighbourThatReadsOtherValues_isNotRestarted() throws InterruptedException {
+    for (String host : List.of("a", "b")) {
+      Quorate.on(client("billing-" + host))
+          .identify("billing", Map.of("host", host))
+          .config(path + "-billing/url", Codec.TEXT)
+          .initially("")
+          .start()
+          .await(LONG);
+    }
+    await(
+        "the reports", () -> Quorate.on(writer).releases(path + "-billing").readers().size() == 2);
+
+    assertThat(ended(withCommand(url("db-2")).start(), Outcome.ROLLED_BACK).reason())
+        .contains("billing also runs on its host");
+    assertThat(starts).hasSize(2);
+  }
+
+  @Test
   void goodValue_needsOneStart_andTheStatusListsTheOtherProcesses() throws InterruptedException {
     RolloutStatus status = ended(withCommand(url("db-2")).start(), Outcome.RELEASED);
 

@@ -60,6 +60,9 @@ final class Check {
   private final ConfigurableListableBeanFactory beans;
   private final AskedKeys asked;
 
+  /** The changed keys that a bean has got at its start. They are not used, even beside a Live. */
+  private final Set<String> copied = new TreeSet<>();
+
   /** The keys that the affected properties beans bind. */
   final KnownKeys known = new KnownKeys();
 
@@ -93,7 +96,8 @@ final class Check {
     for (PropertiesBean bean : affected) {
       Set<String> keys = bind(bean);
       validated.addAll(keys);
-      used.addAll(live.follows(bean) ? keys : Set.of());
+      (live.follows(bean) ? used : copied).addAll(keys);
+      copied.addAll(beans.getDependentBeans(bean.name()).length > 0 ? keys : Set.of());
     }
     if (beans instanceof DefaultListableBeanFactory factory
         && factory.getAutowireCandidateResolver() instanceof ValueResolver resolver) {
@@ -106,6 +110,7 @@ final class Check {
     if (!isQuestion) {
       affected.stream().filter(live::follows).forEach(this::create);
     }
+    used.removeAll(copied);
   }
 
   private void create(PropertiesBean bean) {
@@ -225,6 +230,7 @@ final class Check {
   private void convert(ValueResolver.Injection value) {
     String text = resolve(value.template());
     Set<String> keys = trial.keysIn(value.template());
+    copied.addAll(keys);
     keys.stream()
         .filter(key -> value.template().contains(key + ":" + text + "}"))
         .forEach(key -> defaults.put(key, text));

@@ -33,6 +33,19 @@ import org.springframework.core.env.PropertySource;
 
 /** Finds out what each key of one change means for this application, from what it has read. */
 final class KeyUses {
+  /** The text that a release gives to a key in one of its documents, or takes from it. */
+  record Written(String text, boolean isRemoved) {
+    static Written of(List<String> before, List<String> after) {
+      List<String> added = new ArrayList<>(after);
+      List<String> removed = new ArrayList<>(before);
+      before.forEach(added::remove);
+      after.forEach(removed::remove);
+      return new Written(
+          Stream.of(added, removed, after).flatMap(List::stream).findFirst().orElse(""),
+          added.isEmpty() && !removed.isEmpty());
+    }
+  }
+
   private final TrialEnvironment trial;
   private final Check check;
   private final Predicate<String> isReloaded;
@@ -69,24 +82,24 @@ final class KeyUses {
    * Describes a proposed change.
    *
    * @param effective the keys whose values change in this process
-   * @param written the keys that the release changes, each with its new text or null
+   * @param written the keys that the release changes
    * @param isAsAtStart whether a key returns to the value with which the process has started
    */
   Verdict verdict(
       Set<String> effective,
-      SortedMap<Key, Optional<String>> written,
+      SortedMap<Key, Written> written,
       Predicate<String> isAsAtStart,
       @Nullable ClassLoader libraries) {
     Map<Key, Use> uses = new TreeMap<>();
     Predicate<String> isReferenced = AskedKeys.among(trial.referencedKeys());
     written.forEach(
-        (key, text) -> {
+        (key, change) -> {
           String name = key.field();
           Use use = name.isEmpty() ? Use.SAME : of(name);
           if (use == Use.UNREAD && isReferenced.test(name)) {
             use = Use.SAME; // The key that refers to it needs the evidence.
           } else if (use.needsEvidence() && !effective.contains(name)) {
-            use = text.isEmpty() || text.equals(rawValue(name)) ? Use.SAME : Use.OVERRIDDEN;
+            use = rawValue(name).equals(Optional.of(change.text())) ? Use.SAME : Use.OVERRIDDEN;
           }
           uses.put(key, use);
         });
@@ -114,7 +127,7 @@ final class KeyUses {
             .filter(key -> !check.validated.contains(key.field()))
             .collect(Collectors.toSet()),
         affecting.stream()
-            .filter(key -> Optional.empty().equals(written.get(key)))
+            .filter(key -> written.containsKey(key) && written.get(key).isRemoved())
             .map(check::fallbackOf)
             .toList());
   }
@@ -149,13 +162,13 @@ final class KeyUses {
   }
 
   /**
-   * Returns the keys that a candidate changes, also in the documents of other profiles. Each has
-   * its new text. A value in which no property changes is one key without a field.
+   * Returns the keys that a candidate changes, also in the documents of other profiles. A value in
+   * which no property changes is one key without a field.
    *
    * @param loaded the results with and without the candidate
    */
-  static SortedMap<Key, Optional<String>> written(Values values, List<Loading.Result> loaded) {
-    SortedMap<Key, Optional<String>> keys = new TreeMap<>();
+  static SortedMap<Key, Written> written(Values values, List<Loading.Result> loaded) {
+    SortedMap<Key, Written> keys = new TreeMap<>();
     for (String path : values.proposed()) {
       if (loaded.stream().anyMatch(it -> it.used().covers(path))) {
         Map<String, List<String>> before = properties(path, values.stored().get(path), loaded);
@@ -173,8 +186,9 @@ final class KeyUses {
             name ->
                 keys.put(
                     new Key(path, name),
-                    Optional.ofNullable(after.get(name))
-                        .map(texts -> texts.get(texts.size() - 1))));
+                    Written.of(
+                        before.getOrDefault(name, List.of()),
+                        after.getOrDefault(name, List.of()))));
       }
     }
     return keys;

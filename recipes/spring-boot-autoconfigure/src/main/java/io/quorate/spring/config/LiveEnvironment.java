@@ -95,7 +95,8 @@ final class LiveEnvironment {
         .verdict(
             keys,
             KeyUses.written(values, List.of(stored, next)),
-            key -> trial.newValue(key).equals(unproven.get(key)),
+            // The values of a trial may have failed.
+            key -> imported.trial == null && trial.newValue(key).equals(unproven.get(key)),
             beans.getBeanClassLoader());
   }
 

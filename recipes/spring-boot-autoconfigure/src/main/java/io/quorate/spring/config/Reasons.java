@@ -78,7 +78,7 @@ final class Reasons {
     return new Invalid(all.get(0).key, all.get(0).problem, details);
   }
 
-  /** The application writes the message of a constraint, but it can insert the value. */
+  /** The message of a standard constraint can quote its value, and any other can quote anything. */
   private static Invalid of(ObjectError error) {
     String message = String.valueOf(error.getDefaultMessage());
     String broken = "violates " + error.getCode() + "; see the log of the process";
@@ -92,8 +92,12 @@ final class Reasons {
             && value != null
             && !value.toString().isBlank()
             && message.contains(value.toString());
+    boolean isStandard =
+        ClassUtils.isPresent("jakarta.validation.constraints." + error.getCode(), null);
     return new Invalid(
-        key, isQuoted ? broken : message, quote(key, field.getRejectedValue()) + " " + message);
+        key,
+        isQuoted || !isStandard ? broken : message,
+        quote(key, field.getRejectedValue()) + " " + message);
   }
 
   static String keyOf(FieldError error) {

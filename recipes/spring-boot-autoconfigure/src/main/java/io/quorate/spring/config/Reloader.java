@@ -145,13 +145,16 @@ final class Reloader
     }
     ThisProcess process = ThisProcess.of(client);
     var unused = process.failedStart().thenRunAsync(this::refuseTraffic, checkers);
+    // The writer must see the report of this client before that of the import disappears.
+    unused =
+        CompletableFuture.anyOf(process.ready(), process.failedStart())
+            .thenCompose(decided -> client.syncAsync())
+            .handleAsync((synced, failure) -> synced, checkers)
+            .thenRun(trial::close);
     CompletableFuture.anyOf(process.ready(), stopped).join();
     if (stopped.isDone()) {
       throw new IllegalStateException("The process has stopped before it was ready.");
     }
-    // The writer must see the report of this client before that of the import disappears.
-    unused =
-        client.syncAsync().handleAsync((synced, failure) -> synced, checkers).thenRun(trial::close);
   }
 
   private void refuseTraffic() {

@@ -47,6 +47,8 @@ final class TrialStart implements Application, AutoCloseable {
 
   /** Returns whether this start gets a candidate. */
   boolean claim(Loading.Result stored) throws InterruptedException {
+    reader.reader.remembers(
+        CompletableFuture.completedFuture(stored.lookup().snapshot.lastOrigin()));
     var unused = reader.follow(stored.lookup().asked, stored.lookup().snapshot.paths());
     boolean isGranted = next().isCandidate();
     if (!isGranted) {

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
@@ -70,6 +71,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
+import org.springframework.validation.Errors;
+import org.springframework.validation.Validator;
 import org.springframework.validation.annotation.Validated;
 import reactor.core.publisher.Mono;
 
@@ -348,6 +351,120 @@ class ImportRolloutTest {
             },
             ReaderStatus.UNAUTHENTICATED)
         .start();
+  }
+
+  private RolloutStatus withoutRestart(String text) throws Exception {
+    return rollout(document(text)).stages(ONE).restartTimeout(Duration.ofMillis(1)).start().await();
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  static class CopiesValue {
+    CopiesValue(@Value("${limits.max}") int max) {}
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  static class CopiesBean {
+    CopiesBean(Limits limits) {}
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {CopiesValue.class, CopiesBean.class})
+  void keyThatABeanCopiesBesideLive_needsAStart(Class<?> bean) throws Exception {
+    start(bean);
+
+    assertThat(withoutRestart("limits.max: 9").missingEvidence()).containsExactly("limits.max");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"db.host: fatal", "{}"})
+  void changeThatALaterDocumentOverrides_hasNoReader(String first) throws Exception {
+    String second = "\n---\nspring.config.activate.on-profile: prod\ndb.host: db-prod";
+    document("db.host: db-1" + second).publish();
+    start(Ledger.class, "spring.profiles.active=prod");
+
+    assertThat(withoutRestart(first + second).reason())
+        .contains("No running process reads db.host");
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ImportAutoConfiguration(HealthEndpointAutoConfiguration.class)
+  static class FailsLater {
+    final AtomicBoolean isLate = new AtomicBoolean();
+
+    @Bean
+    HealthIndicator db(@Value("${db.host}") String host) {
+      return () -> (host.startsWith("db") || !isLate.get() ? Health.up() : Health.down()).build();
+    }
+  }
+
+  @Test
+  void processWhoseStartHasFailed_isNoEvidenceForTheSameValue_andHasOneReport() throws Exception {
+    document("db.host: db-1").publish();
+    start(FailsLater.class);
+    Rollout first =
+        rollout(document("db.host: typo"))
+            .stages(ONE)
+            .check(
+                status -> {
+                  shop.getBean(FailsLater.class).isLate.set(true);
+                  return completedFuture(true);
+                })
+            .start();
+    ensemble.await("the wait", () -> first.status().phase() == Phase.RESTARTING);
+    shop.close();
+    start(FailsLater.class);
+    assertThat(first.await().outcome()).isEqualTo(Outcome.ROLLED_BACK);
+    ensemble.await("one report", () -> readers().size() == 1);
+
+    assertThat(withoutRestart("db.host: typo").missingEvidence()).containsExactly("db.host");
+  }
+
+  @ConfigurationProperties("link")
+  record Link(String url, String password) implements Validator {
+    @Override
+    public boolean supports(Class<?> type) {
+      return type == Link.class;
+    }
+
+    @Override
+    public void validate(Object target, Errors errors) {
+      if ("broken".equals(url)) {
+        errors.rejectValue("url", "login", "refuses " + password);
+      }
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableConfigurationProperties(Link.class)
+  static class WithLink {}
+
+  @Test
+  void documentThatAnotherEnsembleLacks_comesFromTheLocalCopy() {
+    start("quorate.local-copy=" + directory);
+    shop.close();
+
+    try (EmbeddedEnsemble empty = EmbeddedEnsemble.start(1)) {
+      ensemble = empty;
+      releases = Quorate.on(empty.client("operator")).releases(releases.root());
+      for (int i = 0; i < 2; i++) {
+        start("quorate.local-copy=" + directory);
+        empty.await(
+            "the status",
+            () ->
+                readers().stream().anyMatch(it -> it.state() == ReaderStatus.State.OTHER_ENSEMBLE));
+        assertThat(limits().max()).isEqualTo(5);
+        shop.close();
+      }
+    }
+  }
+
+  @Test
+  void messageOfAValidator_staysInTheProcess() throws Exception {
+    start(WithLink.class, "link.password=hunter2");
+
+    assertThat(ask("{limits.max: 5, link.url: broken}").reason())
+        .contains("link.url")
+        .doesNotContain("hunter2");
   }
 
   @Test

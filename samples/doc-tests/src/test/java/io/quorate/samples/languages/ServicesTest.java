@@ -130,7 +130,7 @@ class ServicesTest {
         () ->
             releases.readersAsync().join().stream()
                     .filter(it -> it.state() == ReaderStatus.State.APPLIED)
-                    .map(ReaderStatus::session)
+                    .map(ReaderStatus::sessionId)
                     .distinct()
                     .count()
                 >= 3);

@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -46,13 +47,20 @@ public record Verdict(
     private static final Pattern PLAIN =
         Pattern.compile("true|false|-?\\d{1,9}(\\.\\d{1,3})? ?[a-zA-Z]{0,2}|PT[\\d.HMS]{2,12}");
 
+    /** A password can consist of digits. */
+    private static final Pattern SECRET =
+        Pattern.compile("(?i)pass|secret|credential|(token|key|pin)$");
+
     public Fallback {
+      Objects.requireNonNull(key, "key");
       text = Texts.name(text);
     }
 
     /** Shows a plain value, and otherwise only its source. */
     public static Fallback of(Key key, @Nullable Object value, String source) {
-      boolean isPlain = value instanceof Enum || PLAIN.matcher(String.valueOf(value)).matches();
+      boolean isPlain =
+          (value instanceof Enum || PLAIN.matcher(String.valueOf(value)).matches())
+              && !SECRET.matcher(key.name()).find();
       return new Fallback(
           key, value == null ? "no value" : (isPlain ? value : "the value") + " from " + source);
     }
@@ -87,6 +95,11 @@ public record Verdict(
     Map<Use, Set<Key>> all = new HashMap<>(keys);
     all.put(use, Stream.concat(keys(use).stream(), more.stream()).collect(toSet()));
     return new Verdict(fault, canTry, all, unchecked, fallbacks);
+  }
+
+  /** Returns a copy for a process that can give no evidence. */
+  public Verdict withoutTrial() {
+    return new Verdict(fault, false, keys, unchecked, fallbacks);
   }
 
   /** Returns a copy with these fallbacks. */

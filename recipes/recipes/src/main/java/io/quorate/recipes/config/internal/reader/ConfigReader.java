@@ -395,7 +395,7 @@ public final class ConfigReader implements AutoCloseable {
             outermost.stream().filter(it -> !refused.containsKey(it)).toList(),
             depth > 0);
       }
-      if (isRescoped || changedValues > 0 || clusterId != client.spi().clusterId()) {
+      if (isRescoped || changedValues > 0 || clusterId != follower.clusterId()) {
         Map<String, Znode> values = new HashMap<>(znodes);
         // No history covers an ephemeral znode, so it must not slip into a folder of values.
         values
@@ -419,7 +419,7 @@ public final class ConfigReader implements AutoCloseable {
 
     /** Adds the values that are missing only because the ensemble is another one. */
     private void keepMissing(Map<String, Znode> values) {
-      long now = client.spi().clusterId();
+      long now = follower.clusterId();
       Map<String, Znode> last = stored == null || now == clusterId ? Map.of() : stored.stored();
       origin = origin.next(now, roots, last, values);
       values.putAll(origin.kept());

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * WAITING
  * </pre>
  *
- * <p>No transition leads back to the candidate, and none away from it needs the writer.
+ * <p>The end of a rollout also takes WAITING to DROPPED, and a stored release takes both to STORED.
+ * No transition leads back to the candidate, and none away from it needs the writer.
  */
 final class ReaderMachine {
   /**
@@ -82,7 +83,7 @@ final class ReaderMachine {
   private Standing standing;
   private Facts facts;
 
-  /** The session that has claimed the candidate for this start; 0 if there was no claim. */
+  /** The session that has claimed the candidate, or 0. It is granted while the order lists it. */
   private long ticket;
 
   /** The session in which the process runs with the candidate; 0 before that. */
@@ -101,7 +102,7 @@ final class ReaderMachine {
   private @Nullable Long startedNanos;
   private String failure = "";
 
-  /** The components that the candidate has broken; null until a probe after its end. */
+  /** The components that have failed ever since the candidate; null until a probe after its end. */
   private @Nullable Set<String> unrecovered;
 
   // ---- the counts of requests at the first probe, and before the candidate
@@ -288,7 +289,7 @@ final class ReaderMachine {
         switch (order().step()) {
           case CALL, STORED, WITHDRAW -> false;
           case FIRST -> facts.isNamed();
-          case ASK, TRY, DECIDE -> !isStarting();
+          case ASK, TRY, DECIDE -> !isUnready();
         };
     return mayCheck && !facts.isOver() && facts.isComplete() && isOutdated();
   }
@@ -335,7 +336,7 @@ final class ReaderMachine {
           case ASK, DECIDE, STORED -> true;
           case WITHDRAW -> ticket != 0;
         };
-    return isAsked && !facts.isOver() && !isStarting();
+    return isAsked && !facts.isOver() && !isUnready();
   }
 
   private boolean hasFinishedRound() {
@@ -347,7 +348,7 @@ final class ReaderMachine {
     };
   }
 
-  private boolean isStarting() {
+  private boolean isUnready() {
     return standing == Standing.CLAIMING || standing == Standing.STARTING;
   }
 

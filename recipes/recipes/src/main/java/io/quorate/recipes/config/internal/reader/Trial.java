@@ -176,7 +176,9 @@ final class Trial {
           verdict -> {
             checking = null;
             if (hasSameRoots.getAsBoolean()) {
-              machine.checked(generation, verdict);
+              // A process whose start has failed gets no requests.
+              boolean isUnready = context.process.failedStart().isDone();
+              machine.checked(generation, isUnready ? verdict.withoutTrial() : verdict);
             }
           });
     }

@@ -57,7 +57,7 @@ final class Evidence {
     for (Key key : keys()) {
       for (Member it : canaries) {
         Use use = it.useOf(key).orElse(Use.OVERRIDDEN);
-        if (use == Use.OVERRIDDEN) {
+        if (!use.reads()) {
           continue;
         }
         if (it.is(Standing.STARTED)) {
@@ -79,6 +79,11 @@ final class Evidence {
     }
     Key listed = verdict.keys(Use.LIVE).contains(key) ? key : Key.of(key.path());
     return answer.standing() == Standing.TRYING && !answer.unused().contains(listed);
+  }
+
+  /** Requires that a running process of the group uses the live keys once more. */
+  void doubt(Group group) {
+    proven.removeIf(it -> it.group.equals(group) && it.use == Use.LIVE);
   }
 
   boolean hasAny(Group group) {

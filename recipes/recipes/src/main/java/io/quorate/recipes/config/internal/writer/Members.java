@@ -47,8 +47,10 @@ final class Members {
     for (Member old : List.copyOf(all.values())) {
       if (!old.isGone() && !live.contains(old.session())) {
         boolean hasStopped = farewells.containsAll(old.reports()) || isRestarted(old);
-        boolean matters = isChosen(old) || first.contains(old.session()) || old.fault().isPresent();
-        if (matters || (!hasStopped && old.isTrusted() && all.size() < REMEMBERED_MAX)) {
+        boolean matters = old.fault().isPresent() || (!hasStopped && old.isTrusted());
+        if (isChosen(old)
+            || first.contains(old.session())
+            || (matters && options.counts(old) && all.size() < REMEMBERED_MAX)) {
           all.put(old.session(), old.gone());
           stopped.addAll(hasStopped ? Set.of(old.session()) : Set.of());
         } else {
@@ -83,6 +85,11 @@ final class Members {
   /** Returns the chosen processes that must answer each round of a stage. */
   List<Member> canaries() {
     return where(it -> isChosen(it) && !hasStopped(it) && !isRestarted(it));
+  }
+
+  /** Returns the chosen processes that have stopped without the restart command. */
+  List<Member> stoppedCanaries() {
+    return where(it -> isChosen(it) && hasStopped(it) && !isRestarted(it));
   }
 
   List<Member> first() {

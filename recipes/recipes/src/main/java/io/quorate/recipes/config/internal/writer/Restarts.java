@@ -44,6 +44,9 @@ final class Restarts {
     boolean isReady;
     boolean isRevoked;
 
+    /** Whether the command that replaces a withdrawn start is still running. */
+    boolean isRestarting;
+
     /** After a failure, a session above this one has replaced the process; 0 without a command. */
     long replacedAbove;
 
@@ -167,6 +170,7 @@ final class Restarts {
   /** Returns the process that runs with the stored values in place of a withdrawn start. */
   Optional<Member> replacementOf(Start start) {
     return members.running().stream()
+        .filter(it -> !start.isRestarting && bearerOf(start).isEmpty())
         .filter(it -> it.group().equals(start.group) && it.isRunning())
         .filter(it -> it.session() > start.replacedAbove)
         .findFirst();

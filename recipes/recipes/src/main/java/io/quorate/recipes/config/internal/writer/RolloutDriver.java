@@ -2,6 +2,9 @@ package io.quorate.recipes.config.internal.writer;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toSet;
 
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
@@ -33,6 +36,7 @@ import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.config.internal.writer.Options.Mode;
 import io.quorate.recipes.config.internal.writer.RolloutMachine.Position;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.SubtreeFollower;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Reports.Filed;
@@ -97,8 +101,8 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
   /** The readers of the changed values, by the path of their report. */
   private final Map<String, Member> readers = new TreeMap<>();
 
-  /** The host and the group of each visible reader, by the path of its report. */
-  private final Map<String, Map.Entry<String, Group>> residents = new HashMap<>();
+  /** The groups of all visible readers by their host, as of the beginning of this phase. */
+  private volatile Map<String, Set<Group>> hosts = Map.of();
 
   /** The reports whose readers have stopped in order. */
   private final Set<String> farewells = new HashSet<>();
@@ -241,13 +245,11 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
   private @Nullable Member readerOf(String path, @Nullable Znode znode) {
     Filed<ReaderReport> filed = ReaderReport.ALL.decode(path, znode).orElse(null);
     if (filed == null) {
-      residents.remove(path);
       return null;
     }
     ReaderReport report = filed.value();
     String subject = filed.subject();
-    Group group = new Group(report.application(), ReaderReport.identityOf(filed.author()));
-    residents.put(path, Map.entry(Restarts.hostKey(report.host()), group));
+
     List<String> values =
         subjects.getOrDefault(subject, List.of()).stream()
             .filter(it -> report.follows(subject, it))
@@ -268,7 +270,7 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
     return new Member(
         filed.session(),
         Texts.name(filed.signed(report.name())),
-        group,
+        groupOf(filed),
         report.host(),
         report.labels(),
         List.of(path),
@@ -279,6 +281,10 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
         !proven.isEmpty()
             || values.stream().anyMatch(it -> isOpen(subject, it) || mayRead(filed.author(), it)),
         report.condition().state() != ReaderStatus.State.PENDING);
+  }
+
+  private static Group groupOf(Filed<ReaderReport> filed) {
+    return new Group(filed.value().application(), ReaderReport.identityOf(filed.author()));
   }
 
   /** A report names a value by its index. */
@@ -416,11 +422,7 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
     }
     Map<Long, Member> processes = new TreeMap<>();
     readers.values().forEach(it -> processes.merge(it.session(), it, Member::and));
-    Map<String, Set<Group>> hosts = new HashMap<>();
-    residents
-        .values()
-        .forEach(
-            it -> hosts.computeIfAbsent(it.getKey(), any -> new HashSet<>()).add(it.getValue()));
+
     machine.see(
         new RolloutMachine.Sight(processes.values(), farewells, hosts, client.spi().nanoTime()));
     farewells.retainAll(readers.keySet());
@@ -437,8 +439,11 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
     switch (at.phase()) {
       case PREPARING ->
           watchAfter(() -> chooseHome().thenComposeAsync(done -> prepare(), executor));
-      case CALLING, ASKING_FIRST, ASKING, RESTARTING, APPLYING, OBSERVING, CONFIRMING ->
+      case CALLING, ASKING_FIRST, RESTARTING, APPLYING, OBSERVING ->
           watchAfter(() -> proposal.announce(at));
+      // The machine decides on restarts at the end of these phases.
+      case ASKING, CONFIRMING ->
+          watchAfter(() -> CompletableFuture.allOf(proposal.announce(at), findHosts()));
       // After an abort there are no orders, but the restarts must still happen.
       case WITHDRAWING -> watchAfter(() -> proposal.announce(at).handle((done, failure) -> true));
       case SETTLING ->
@@ -465,6 +470,25 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
       }
       case ENDED -> finish();
     }
+  }
+
+  /** A reader can report the host of a neighbour that reads none of the changed values. */
+  private CompletableFuture<?> findHosts() {
+    if (proposal.options.restartable() == null) {
+      return completedFuture(true);
+    }
+    return RemoteTree.read(
+            client,
+            path -> true,
+            executor,
+            tree ->
+                subjects.keySet().stream()
+                    .flatMap(it -> ReaderReport.ALL.readBelow(tree, it).stream())
+                    .collect(
+                        groupingBy(
+                            it -> Restarts.hostKey(it.value().host()),
+                            mapping(RolloutDriver::groupOf, toSet()))))
+        .thenAccept(found -> hosts = found);
   }
 
   private CompletableFuture<?> chooseHome() {
@@ -534,7 +558,12 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
     Futures.then(
         command,
         executor,
-        done -> {},
+        done -> {
+          if (isWithdrawal) {
+            machine.restarted(target);
+            advance();
+          }
+        },
         failure -> {
           if (at.phase() == (isWithdrawal ? Phase.WITHDRAWING : Phase.RESTARTING)) {
             machine.restartFailed(target, Texts.reason(Texts.of(failure)));

@@ -36,6 +36,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -53,10 +54,13 @@ import java.util.stream.Stream;
  * stage is repeated with a further process, or with a restart, while {@link Evidence} is missing.
  */
 final class RolloutMachine {
+  /** The first round. Any answer shows that its process was alive in this rollout. */
+  private static final int ROLL_CALL = 1;
+
   /** The roll call begins with so many processes of each group. */
   private static final int CALLED_FIRST = 3;
 
-  /** A group fails when so many of its chosen processes have stopped before it has any evidence. */
+  /** A stage fails when so many chosen processes of a group have stopped, and fewer still run. */
   private static final int STOPS_MAX = 3;
 
   /** The health checks of a start may fail for the observation, but at least for this time. */
@@ -102,7 +106,13 @@ final class RolloutMachine {
   private Phase phase = Phase.PREPARING;
   private Step step = Step.CALL;
   private List<Member> listed = List.of();
+
+  /** All sessions up to this one are in the audience too, so that a large one needs no list. */
   private long upTo;
+
+  /** The running sessions to which the present order is addressed. */
+  private Set<Long> addressed = Set.of();
+
   private int moves;
   private int round;
   private int stage;
@@ -117,6 +127,8 @@ final class RolloutMachine {
   private final Set<Long> settling = new HashSet<>();
 
   private boolean isOvertime;
+
+  /** Whether the next widening of the audience is approved. The last stage keeps its approval. */
   private boolean isApproved;
 
   /** Whether all chosen processes have passed an observation. */
@@ -207,6 +219,13 @@ final class RolloutMachine {
     } else {
       ask(Phase.ASKING);
     }
+  }
+
+  /** The command for a withdrawn start has succeeded. */
+  void restarted(Member target) {
+    restarts.all().stream()
+        .filter(it -> it.group.equals(target.group()))
+        .forEach(it -> it.isRestarting = false);
   }
 
   /** The restart command has failed. That does not matter if the start has begun. */
@@ -339,7 +358,7 @@ final class RolloutMachine {
   /** Returns the running processes of the groups in which none has answered. */
   private List<Member> uncalledOrSilent() {
     return Members.byGroup(members.running()).values().stream()
-        .filter(group -> group.stream().noneMatch(it -> it.hasAnswered(1)))
+        .filter(group -> group.stream().noneMatch(it -> it.hasAnswered(ROLL_CALL)))
         .flatMap(List::stream)
         .toList();
   }
@@ -353,7 +372,9 @@ final class RolloutMachine {
     }
     upTo = 0;
     List<Member> first =
-        Members.byGroup(Members.bestFirst(members.where(it -> it.hasAnswered(1)))).values().stream()
+        Members.byGroup(Members.bestFirst(members.where(it -> it.hasAnswered(ROLL_CALL))))
+            .values()
+            .stream()
             .map(group -> group.get(0))
             .toList();
     if (first.isEmpty() && !evidence.silent().isEmpty()) {
@@ -386,7 +407,7 @@ final class RolloutMachine {
       Optional<Member> next =
           peers.stream()
               .filter(peer -> !peer.isGone() && !missed.contains(peer.session()))
-              .min(Comparator.comparing(peer -> !peer.hasAnswered(1)));
+              .min(Comparator.comparing(peer -> !peer.hasAnswered(ROLL_CALL)));
       if (!members.hasStopped(it)) {
         fail(
             "the process "
@@ -584,9 +605,10 @@ final class RolloutMachine {
     } else if (!members.isChosen(it)) {
       return Optional.empty();
     } else if (members.hasStopped(it)) {
+      // An exception in a listener can end a process in order.
       boolean isSudden =
           phase == Phase.APPLYING
-              && isInAudience(it)
+              && addressed.contains(it.session())
               && !evidence.hasAny(it.group())
               && it.answers().stream().allMatch(answer -> answer.round() < round);
       return isSudden
@@ -625,6 +647,16 @@ final class RolloutMachine {
     }
     Set<Group> deserted = new HashSet<>(Members.byGroup(members.where(members::isChosen)).keySet());
     members.canaries().forEach(it -> deserted.remove(it.group()));
+    // The values may have caused the stops.
+    deserted.forEach(evidence::doubt);
+    for (List<Member> stopped : Members.byGroup(members.stoppedCanaries()).values()) {
+      Group group = stopped.get(0).group();
+      long running = members.canaries().stream().filter(it -> it.group().equals(group)).count();
+      if (stopped.size() >= STOPS_MAX && stopped.size() > running) {
+        fail(namesOf(stopped) + " stopped while they used the values");
+        return;
+      }
+    }
     boolean needsAll = stage >= options.stages().steps().size() - 1;
     List<Gap> gaps =
         evidence.gaps().stream().filter(it -> needsAll || deserted.contains(it.group())).toList();
@@ -649,15 +681,12 @@ final class RolloutMachine {
       Predicate<Member> isPeer = it -> it.group().equals(gap.group());
       Predicate<Member> hasKey =
           isPeer.and(it -> it.useOf(gap.key()).equals(Optional.of(Use.LIVE)));
-      List<Member> stopped = members.where(isPeer.and(members::isChosen).and(members::hasStopped));
+      long stopped = members.stoppedCanaries().stream().filter(isPeer).count();
       List<Member> able = members.able(askedRound).stream().filter(hasKey).toList();
       boolean wasTried = members.canaries().stream().anyMatch(hasKey);
-      if (stopped.size() >= STOPS_MAX && !evidence.hasAny(gap.group())) {
-        fail(namesOf(stopped) + " stopped while they used the values");
-        return;
-      } else if (gap.use() == Use.LIVE && !wasTried && !able.isEmpty()) {
+      if (gap.use() == Use.LIVE && !wasTried && !able.isEmpty()) {
         // If the newest process has stopped, the next one comes from the other end.
-        choose(List.of(able.get(stopped.size() % 2 == 0 ? 0 : able.size() - 1)));
+        choose(List.of(able.get(stopped % 2 == 0 ? 0 : able.size() - 1)));
       } else if (restarts.has(gap.group()) || members.running().stream().noneMatch(isPeer)) {
         refuse(
             "no process of %s has used %s or started with it"
@@ -665,6 +694,7 @@ final class RolloutMachine {
             List.of(gap.key().name()));
         return;
       } else if (gap.use() == Use.START || isObserved) {
+        // If a process has just been chosen, a live key first gets another observation.
         forStarts.add(gap);
       }
     }
@@ -774,6 +804,7 @@ final class RolloutMachine {
           && restarts.obstacle(process, false).isEmpty()) {
         note("Restarting " + process.name() + ".");
         start.replacedAbove = Math.max(process.session(), members.newestSession());
+        start.isRestarting = true;
         restarts.run(process);
       }
     }
@@ -877,6 +908,7 @@ final class RolloutMachine {
   private void order(Step next, Phase nextPhase, List<Member> audience) {
     step = next;
     listed = audience.stream().filter(it -> it.session() > upTo).toList();
+    addressed = audience.stream().map(Member::session).collect(Collectors.toSet());
     round++;
     isOvertime = false;
     enter(nextPhase);

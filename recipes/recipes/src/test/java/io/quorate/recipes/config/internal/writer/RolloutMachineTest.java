@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +43,7 @@ class RolloutMachineTest {
   private static final Verdict AT_START = Verdict.VALID.with(Use.START, Set.of(TTL));
 
   /** A process that answers each round as the test has set it up. */
-  private static final class Process {
+  private static final class Peer {
     final long session;
     String application;
     String identity = ReaderStatus.UNAUTHENTICATED;
@@ -59,7 +60,7 @@ class RolloutMachineTest {
     long ticket;
     int round;
 
-    Process(long session, String application) {
+    Peer(long session, String application) {
       this.session = session;
       this.application = application;
       this.host = "host-" + session;
@@ -104,7 +105,7 @@ class RolloutMachineTest {
     }
   }
 
-  private final Map<Long, Process> fleet = new TreeMap<>();
+  private final Map<Long, Peer> fleet = new TreeMap<>();
   private final Set<String> farewells = new HashSet<>();
   private final Map<String, Set<Group>> neighbours = new HashMap<>();
   private final Set<String> withoutEvidence = new HashSet<>();
@@ -116,14 +117,14 @@ class RolloutMachineTest {
   private long sessions;
   private RolloutMachine machine;
 
-  private List<Process> add(String application, int count) {
-    List<Process> added =
-        Stream.generate(() -> new Process(++sessions, application)).limit(count).toList();
+  private List<Peer> add(String application, int count) {
+    List<Peer> added =
+        Stream.generate(() -> new Peer(++sessions, application)).limit(count).toList();
     added.forEach(it -> fleet.put(it.session, it));
     return added;
   }
 
-  private Process at(long session) {
+  private Peer at(long session) {
     return fleet.get(session);
   }
 
@@ -154,7 +155,7 @@ class RolloutMachineTest {
   }
 
   private void see() {
-    List<Member> running = fleet.values().stream().map(Process::toMember).toList();
+    List<Member> running = fleet.values().stream().map(Peer::toMember).toList();
     machine.see(new RolloutMachine.Sight(running, farewells, neighbours, 0));
   }
 
@@ -420,6 +421,77 @@ class RolloutMachineTest {
     assertThat(failure(Outcome.ROLLED_BACK)).contains("stopped while it took");
   }
 
+  @ParameterizedTest
+  @CsvSource({"12, 12", "12, 7", "2, 2"})
+  void stopsInTheLastStage_outweighTheEvidenceOfTheFirst(int processes, int stops) {
+    add("vets", processes);
+    begin("1");
+    runTo(Phase.CONFIRMING);
+    assertThat(runTo(Phase.APPLYING).stage()).isEqualTo(2);
+    LongStream.rangeClosed(1, stops).forEach(this::stop);
+
+    assertThat(failure(Outcome.ROLLED_BACK)).startsWith("Stage 2");
+  }
+
+  private Peer startWithCandidate(Verdict verdict) {
+    runTo(Phase.RESTARTING);
+    Peer process = add("vets", 1).get(0);
+    process.standing = Standing.CLAIMING;
+    process.ticket = process.session;
+    process.verdict = verdict;
+    see();
+    process.standing = Standing.STARTED;
+    see();
+    return process;
+  }
+
+  @Test
+  void startThatNeverReadsTheKey_provesNothing() {
+    add("vets", 2).forEach(it -> it.verdict = AT_START);
+    begin("1");
+    startWithCandidate(Verdict.VALID.with(Use.UNREAD, Set.of(TTL)));
+
+    assertThat(runTo(Phase.WITHDRAWING).reason()).contains("no process of vets has used");
+  }
+
+  @Test
+  void withdrawnStart_isReplacedOnlyWhenItHasGone_andTheCommandHasReturned() {
+    restartable = Set.of(ReaderStatus.UNAUTHENTICATED);
+    add("vets", 3).forEach(it -> it.verdict = AT_START);
+    begin("1");
+    Peer started = startWithCandidate(AT_START);
+    runTo(Phase.CHECKING);
+    machine.fail("the check failed");
+    add("vets", 1);
+    stop(started.session);
+    see();
+    assertThat(status().phase()).isEqualTo(Phase.WITHDRAWING);
+
+    fleet.put(started.session, started);
+    machine.restarted(started.toMember());
+    see();
+    assertThat(status().phase()).isEqualTo(Phase.WITHDRAWING);
+
+    stop(started.session);
+    see();
+    assertThat(status().lines()).contains("vets-5 runs with the stored values.");
+  }
+
+  @Test
+  void strangersThatRejectAndLeave_areForgotten() {
+    add("vets", 2).forEach(it -> it.identity = "user:vets");
+    begin(Mode.STAGED, Stages.parse("1").withApproval().countOnly(List.of("user:vets")));
+    runTo(Phase.WAITING);
+    Peer stranger = add("other", 1).get(0);
+    stranger.verdict = Verdict.rejected(TTL, "is wrong");
+    stranger.hear(machine.position());
+    see();
+    fleet.remove(stranger.session);
+    see();
+
+    assertThat(status().processes()).hasSize(2);
+  }
+
   /** fluxcd/flagger#1578: a canary that never becomes ready has no timeout. */
   @Test
   void processThatNeverApplies_failsTheStage() {
@@ -491,7 +563,7 @@ class RolloutMachineTest {
   void applicationThatIsCutOff_blocks_unlessItIsExcused(boolean hasLostItsSessions) {
     add("visits", 1);
     for (Phase end : List.of(Phase.ENDED, Phase.STORING)) {
-      Process cutOff = add("vets", 1).get(0);
+      Peer cutOff = add("vets", 1).get(0);
       cutOff.isSilent = true;
       begin("1");
       fleet.keySet().removeIf(it -> hasLostItsSessions && it == cutOff.session);
@@ -531,8 +603,8 @@ class RolloutMachineTest {
 
   // ---- restarts
 
-  private Process claim() {
-    Process next = add("vets", 1).get(0);
+  private Peer claim() {
+    Peer next = add("vets", 1).get(0);
     next.verdict = AT_START;
     next.standing = Standing.CLAIMING;
     next.ticket = next.session;
@@ -552,7 +624,7 @@ class RolloutMachineTest {
   @Test
   void oneGoodStart_isEnough_andOnlyTheFirstOneGetsTheTicket() {
     beginRestart();
-    Process first = claim();
+    Peer first = claim();
     claim().standing = Standing.WAITING;
     assertThat(machine.position().starts().tickets()).containsExactly(first.session);
     assertThat(machine.position().starts().applications()).isEmpty();
@@ -569,13 +641,15 @@ class RolloutMachineTest {
   @ValueSource(booleans = {false, true})
   void failedStart_isRestartedAgain_withoutAnotherTicket(boolean crashes) {
     beginRestart();
-    Process first = claim();
+    Peer first = claim();
     first.standing = Standing.FAILED;
     first.failure = "db: DOWN";
     fleet.keySet().removeIf(it -> crashes && it == first.session);
     see();
     assertThat(machine.takeRestarts()).map(Member::session).containsExactly(first.session);
     assertThat(machine.position().starts().applications()).isEmpty();
+    stop(first.session);
+    machine.restarted(first.toMember());
     add("vets", 1);
     see();
 
@@ -599,7 +673,7 @@ class RolloutMachineTest {
     restartable = Set.of("user:vets");
     restartsOnlyInstance = !why.equals("only instance");
     neighbours.put("db-0", Set.of(new Group("db", "user:db")));
-    Process only = add("vets", 1).get(0);
+    Peer only = add("vets", 1).get(0);
     only.verdict = AT_START;
     only.host = host;
     only.identity = identity;
