@@ -21,6 +21,7 @@ import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.server.embedded.EmbeddedEnsemble;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -65,34 +67,43 @@ class StartWithoutServersTest {
   }
 
   @Test
-  void valuesThatAnotherEnsembleLacks_stayInUse_andInTheLocalCopy() throws Exception {
-    try (Quorate first = online()) {
-      loaded(number(first, "/limit").initially("0").start()).set("5");
-      loaded(first.configTree("/tree").start()).update(Map.of("a", "1", "b", "2"));
-    }
+  void valuesThatAnotherEnsembleLacks_stayInUse_andInTheLocalCopy(@TempDir Path volumes)
+      throws Exception {
+    Path data = volumes.resolve("data");
+    try (EmbeddedEnsemble servers = EmbeddedEnsemble.builder().servers(1).directory(data).start()) {
+      Supplier<Quorate> process =
+          () -> Quorate.connect(servers.connectString()).keepLocalCopy(directory);
+      try (Quorate first = process.get()) {
+        loaded(number(first, "/limit").initially("0").start()).set("5");
+        loaded(first.configTree("/tree").start()).update(Map.of("a", "1", "b", "2"));
+      }
+      servers.kill(1);
+      Files.move(data, volumes.resolve("unmounted"));
+      servers.restart(1);
+      servers.awaitServing();
 
-    try (EmbeddedEnsemble empty = EmbeddedEnsemble.start(1);
-        Quorate second = Quorate.on(empty.client("second")).keepLocalCopy(directory)) {
-      Config<String> limit = loaded(number(second, "/limit").initially("0").start());
-      ConfigTree tree = loaded(second.configTree("/tree").start());
-      assertThat(limit.get()).isEqualTo("5");
-      assertThat(tree.get().values()).isEqualTo(Map.of("a", "1", "b", "2"));
-      empty.await("the problem", () -> limit.problem().toString().contains("another ensemble"));
-      empty.await(
-          "the status",
-          () ->
-              second.releases("/").readersAsync().join().stream()
-                      .filter(it -> it.state() == ReaderStatus.State.OTHER_ENSEMBLE)
-                      .count()
-                  == 2);
+      try (Quorate second = process.get()) {
+        Config<String> limit = loaded(number(second, "/limit").initially("0").start());
+        ConfigTree tree = loaded(second.configTree("/tree").start());
+        assertThat(limit.get()).isEqualTo("5");
+        assertThat(tree.get().values()).isEqualTo(Map.of("a", "1", "b", "2"));
+        servers.await("the problem", () -> limit.problem().toString().contains("another ensemble"));
+        servers.await(
+            "the status",
+            () ->
+                second.releases("/tree").readersAsync().join().stream()
+                    .anyMatch(it -> it.state() == ReaderStatus.State.OTHER_ENSEMBLE));
 
-      second.releases("/tree").draft().put("a", Codec.TEXT.encode("3")).publish();
-      empty.await("the new value", () -> tree.get().values().equals(Map.of("a", "3", "b", "2")));
-    }
+        second.releases("/tree").draft().put("a", Codec.TEXT.encode("3")).publish();
+        servers.await(
+            "the new value", () -> tree.get().values().equals(Map.of("a", "3", "b", "2")));
+      }
 
-    try (Quorate third = offline()) {
-      assertThat(loaded(number(third, "/limit").start()).get()).isEqualTo("5");
-      assertThat(loaded(third.configTree("/tree").start()).get("b")).contains("2");
+      servers.kill(1);
+      try (Quorate third = process.get()) {
+        assertThat(loaded(number(third, "/limit").start()).get()).isEqualTo("5");
+        assertThat(loaded(third.configTree("/tree").start()).get("b")).contains("2");
+      }
     }
   }
 

@@ -22,7 +22,7 @@ final class MemoryCeilingHolds extends Checker {
    */
   private static final long OPERATION_BYTES_MAX = 1 << 10;
 
-  /** The first release of a value also creates its folders in the history. */
+  /** The first recorded change of a value also creates its folders in the history. */
   private static final long HIDDEN_OPERATIONS = 3;
 
   private final Simulation simulation;
@@ -76,7 +76,9 @@ final class MemoryCeilingHolds extends Checker {
                 op ->
                     op instanceof WriteOp.KeepHistory || Attachments.contains(op.path())
                         ? HIDDEN_OPERATIONS
-                        : 1L + op.parents())
+                        : 1L
+                            + op.parents()
+                            + (oracle.model().hasHistory(op.path()) ? HIDDEN_OPERATIONS : 0))
             .sum();
     long growthMax = oracle.model().withheld().bytes() + OPERATION_BYTES_MAX * operations;
     require(

@@ -456,7 +456,7 @@ final class ReferenceModel {
     return znode != null && znode.owner() == 0 && znode.data() != null;
   }
 
-  private boolean hasHistory(String path) {
+  boolean hasHistory(String path) {
     return (keep != null && isWithin(path, keep.path()))
         || marks.containsKey(path)
         || marks.entrySet().stream().anyMatch(it -> it.getValue() && isWithin(path, it.getKey()));

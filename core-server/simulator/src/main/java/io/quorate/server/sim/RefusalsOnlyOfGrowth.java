@@ -48,7 +48,11 @@ final class RefusalsOnlyOfGrowth extends Checker {
             && failure.found() < failure.expected() * SCARCE_UNTIL;
     boolean onlyReads = Zxid.epoch(call.session) == 0;
     require(
-        call.write != null && (scarce || onlyReads || grows(call.write)),
+        call.write != null
+            && (scarce
+                || onlyReads
+                || grows(call.write)
+                || isUndoneRelease(call, call.write, failure)),
         client.id(),
         "%s was answered %s",
         call,
@@ -68,6 +72,14 @@ final class RefusalsOnlyOfGrowth extends Checker {
         failure,
         call.zxid,
         command);
+  }
+
+  /** A release copies its label into the history of each value, even of one that it deletes. */
+  private boolean isUndoneRelease(ClientCall call, WriteOp write, OpResult.Failure failure) {
+    return write.ops().stream()
+            .anyMatch(op -> op instanceof WriteOp.Label || op instanceof WriteOp.KeepHistory)
+        && call.zxid != 0
+        && isUndone(call, failure);
   }
 
   /** Whether the log has the write itself, and the model has undone it at the memory ceiling. */

@@ -78,6 +78,14 @@ class SimulatorTest {
     assertThat(run(0x5b8e8b).violation()).isNull();
   }
 
+  /**
+   * In this run, a plain write and a deleting release each add to the history above the ceiling.
+   */
+  @Test
+  void historyOfAValue_countsAgainstTheMemoryCeiling() {
+    assertThat(run(0x90a958).violation()).isNull();
+  }
+
   @Test
   void fixedSeeds_passAndReachEveryMark() throws InterruptedException {
     Totals totals = new Totals();

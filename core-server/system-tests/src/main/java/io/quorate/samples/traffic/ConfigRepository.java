@@ -56,7 +56,7 @@ final class ConfigRepository {
     command.addAll(options);
     Path output = directory.resolve("apply.out");
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-    builder.environment().put("GIT_CEILING_DIRECTORIES", directory.toString());
+
     int exitCode =
         builder.redirectErrorStream(true).redirectOutput(output.toFile()).start().waitFor();
     Run run = new Run(exitCode, Cluster.read(output));

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -34,7 +35,7 @@ final class JavaLedger {
         .start();
   }
 
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) throws IOException, InterruptedException {
     String host = System.getenv("HOST");
     QuorateClient client =
         QuorateClient.builder(System.getenv("QUORATE_CONNECT"))
@@ -51,6 +52,8 @@ final class JavaLedger {
                   quorate.close();
                   client.close();
                 }));
+    ledger.own.await(Duration.ofMinutes(1));
+    ledger.shared.await(Duration.ofMinutes(1));
     String[] database = ledger.own.get("database").orElseThrow().split(":", -1);
     new Socket(database[0], Integer.parseInt(database[1])).close();
     HttpServer server =

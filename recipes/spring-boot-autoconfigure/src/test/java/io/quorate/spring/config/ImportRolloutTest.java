@@ -25,6 +25,7 @@ import io.quorate.spring.config.ConfigImportTest.Shop;
 import jakarta.validation.constraints.Min;
 import jakarta.validation.constraints.NotNull;
 import java.net.URL;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -439,16 +440,22 @@ class ImportRolloutTest {
   static class WithLink {}
 
   @Test
-  void documentThatAnotherEnsembleLacks_comesFromTheLocalCopy() {
-    start("quorate.local-copy=" + directory);
-    shop.close();
+  void documentThatAnotherEnsembleLacks_comesFromTheLocalCopy(@TempDir Path volumes)
+      throws Exception {
+    Path data = volumes.resolve("data");
+    try (EmbeddedEnsemble own = EmbeddedEnsemble.builder().servers(1).directory(data).start()) {
+      connect(own, own.client("operator"));
+      start("quorate.local-copy=" + directory);
+      shop.close();
+      own.kill(1);
+      Files.move(data, volumes.resolve("unmounted"));
+      own.restart(1);
+      own.awaitServing();
+      releases = Quorate.on(own.client("later")).releases(releases.root());
 
-    try (EmbeddedEnsemble empty = EmbeddedEnsemble.start(1)) {
-      ensemble = empty;
-      releases = Quorate.on(empty.client("operator")).releases(releases.root());
       for (int i = 0; i < 2; i++) {
         start("quorate.local-copy=" + directory);
-        empty.await(
+        own.await(
             "the status",
             () ->
                 readers().stream().anyMatch(it -> it.state() == ReaderStatus.State.OTHER_ENSEMBLE));
