@@ -2,6 +2,7 @@ package io.quorate.samples.traffic;
 
 import static io.quorate.samples.traffic.ConfigRepository.REMOVED;
 
+import com.sun.net.httpserver.HttpServer;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Codec;
@@ -14,6 +15,7 @@ import io.quorate.server.process.ServerProcesses;
 import io.quorate.server.process.Signal;
 import io.quorate.server.security.Users;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,6 +56,7 @@ public final class EvidenceMain {
   private final ConfigRepository repository;
   private final Cluster cluster;
   private final int databasePort = FreePorts.find(1).get(0);
+  private final int backendPort = FreePorts.find(1).get(0);
   private final List<String> summary = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
 
@@ -150,7 +153,15 @@ public final class EvidenceMain {
       files.putAll(database(application, "127.0.0.1"));
       files.putAll(Map.of(application + "/limit", "100", application + "/export", "csv"));
     }
-    files.putAll(route(servers.adminPort(1)));
+    HttpServer backend = HttpServer.create(new InetSocketAddress("127.0.0.1", backendPort), 0);
+    backend.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, -1);
+          exchange.close();
+        });
+    backend.start();
+    files.putAll(route("127.0.0.1:" + backendPort));
     files.putAll(Map.of(SHARED, "greeting=hello", "spring/cache.size", "1"));
     // The default of 30 s would only delay the verdict on a wrong address.
     files.put("spring/spring.datasource.hikari.connection-timeout", "2000");
@@ -179,7 +190,7 @@ public final class EvidenceMain {
     }
     awaitReaders(application, hosts -> hosts.size() == INSTANCES);
     cluster.heal();
-    refused(application + ", cut off", run, "no running process reads");
+    refused(application + ", cut off", run, "No running process reads");
     count(
         application + ", cut off: processes that used the value",
         usersOf(application, "limit=-1 "),
@@ -275,7 +286,7 @@ public final class EvidenceMain {
     int before = cluster.restarts().size();
     for (String host : List.of("--all", cluster.podsOf("spring").get(0).host)) {
       Quorate thief = neighbour("thief", host);
-      var unused = thief.config("/config/thief/url", Codec.TEXT).start().get();
+      thief.config("/config/thief/url", Codec.TEXT).start();
       awaitReaders("thief", hosts -> hosts.contains(host));
       Run run =
           repository.apply(
@@ -290,9 +301,9 @@ public final class EvidenceMain {
   // ---- failed requests
 
   private void failedRequests() throws IOException, InterruptedException {
-    refused("broken route", repository.apply(route(1), STAGES), "requests");
+    refused("broken route", repository.apply(route("127.0.0.1:1"), STAGES), "requests");
     expect(
-        repository.apply(route(servers.adminPort(2)), STAGES).exitCode() == 0,
+        repository.apply(route("localhost:" + backendPort), STAGES).exitCode() == 0,
         "A good route was refused.");
     Pod gunicorn = cluster.podsOf("gunicorn").get(0);
     for (int limit = -1; limit >= -4; limit--) {
@@ -441,14 +452,14 @@ public final class EvidenceMain {
         "spring/spring.datasource.username", user, "spring/spring.datasource.password", password);
   }
 
-  private static Map<String, String> route(int port) {
+  private static Map<String, String> route(String address) {
     return Map.of(
         "gateway.yml",
         """
         spring.cloud.gateway.server.webflux.routes:
-          - {id: call, uri: "http://127.0.0.1:%d", predicates: [Path=/call], filters: [SetPath=/live]}
+          - {id: call, uri: "http://%s", predicates: [Path=/call]}
         """
-            .formatted(port));
+            .formatted(address));
   }
 
   private static List<String> with(List<String> options, String... more) {
