@@ -17,10 +17,12 @@ import io.quorate.recipes.internal.EnsembleFixture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,8 @@ class RestartTest extends EnsembleFixture {
 
   @BeforeEach
   void startTwoProcesses() throws InterruptedException {
+    starts.clear();
+    hosts.clear();
     writer = client("writer");
     releases = Quorate.on(writer).releases(path);
     releases.draft().put("url", "db-1".getBytes(UTF_8)).publish();
@@ -99,6 +103,35 @@ class RestartTest extends EnsembleFixture {
   }
 
   @Test
+  void keyThatAStartReadsOnlyWhenItIsReady_isProven() throws InterruptedException {
+    ConfigTree old =
+        Quorate.on(client("old")).identify("export", Map.of()).configTree(path).start();
+    old.await(LONG);
+    assertThat(old.get("format")).isEmpty();
+    await("the report", () -> releases.readers().size() == 3);
+    AtomicReference<ConfigTree> next = new AtomicReference<>();
+    Rollout rollout =
+        releases
+            .draft()
+            .put("format", "csv".getBytes(UTF_8))
+            .rollout()
+            .stages(QUICK)
+            .deadline(LONG)
+            .check(
+                status ->
+                    CompletableFuture.completedFuture(
+                        Optional.ofNullable(next.get()).map(it -> it.get("format"))))
+            .start();
+    await("the wait", () -> rollout.status().phase() == RolloutStatus.Phase.RESTARTING);
+
+    ConfigTree started = Quorate.on(client("next")).identify("export", Map.of()).configTree(path);
+    next.set(started);
+    started.start();
+
+    ended(rollout, Outcome.RELEASED);
+  }
+
+  @Test
   void singleStage_doesNotMindTheStopThatItHasCaused() {
     Stages all = Stages.parse("100%").observe(Duration.ZERO);
 
@@ -110,13 +143,12 @@ class RestartTest extends EnsembleFixture {
     for (String host : List.of("a", "b")) {
       Quorate.on(client("billing-" + host))
           .identify("billing", Map.of("host", host))
-          .config(path + "-billing/url", Codec.TEXT)
+          .config("/billing/url", Codec.TEXT)
           .initially("")
           .start()
           .await(LONG);
     }
-    await(
-        "the reports", () -> Quorate.on(writer).releases(path + "-billing").readers().size() == 2);
+    await("the reports", () -> Quorate.on(writer).releases("/billing").readers().size() == 2);
 
     assertThat(ended(withCommand(url("db-2")).start(), Outcome.ROLLED_BACK).reason())
         .contains("billing also runs on its host");

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -16,8 +17,11 @@ final class AskedKeys implements Consumer<String> {
   /** An application can build keys from its input. */
   private static final int KEYS_MAX = 50_000;
 
+  private static final int BINDER_FRAMES_MAX = 20;
+
   private final Set<String> all = ConcurrentHashMap.newKeySet();
   private final Set<String> atStart = ConcurrentHashMap.newKeySet();
+  private final Set<String> unbound = ConcurrentHashMap.newKeySet();
   private final Set<String> required = ConcurrentHashMap.newKeySet();
   private final PlaceholderCalls placeholders = new PlaceholderCalls();
   private volatile @Nullable Predicate<String> watched;
@@ -43,6 +47,9 @@ final class AskedKeys implements Consumer<String> {
     }
     if (Thread.currentThread().equals(starter)) {
       atStart.add(key);
+      if (!unbound.contains(key) && !StackWalker.getInstance().walk(AskedKeys::isBinding)) {
+        unbound.add(key);
+      }
     }
     Reads reads = sinceChange;
     if (reads != null
@@ -55,6 +62,12 @@ final class AskedKeys implements Consumer<String> {
     if (now != null && placeholders.hasNoDefault(key, now)) {
       required.add(key);
     }
+  }
+
+  private static boolean isBinding(Stream<StackWalker.StackFrame> stack) {
+    return stack
+        .limit(BINDER_FRAMES_MAX)
+        .anyMatch(it -> it.getClassName().startsWith(Binder.class.getPackageName()));
   }
 
   /** Begins to find the {@link #required} keys among some. That is too slow for each request. */
@@ -80,6 +93,11 @@ final class AskedKeys implements Consumer<String> {
 
   Predicate<String> atStart() {
     return among(atStart);
+  }
+
+  /** Returns a test for the keys that the start has read, other than for a properties object. */
+  Predicate<String> atStartWithoutBinding() {
+    return among(unbound);
   }
 
   Predicate<String> sinceChange() {

@@ -97,7 +97,9 @@ final class Check {
       Set<String> keys = bind(bean);
       validated.addAll(keys);
       (live.follows(bean) ? used : copied).addAll(keys);
-      copied.addAll(beans.getDependentBeans(bean.name()).length > 0 ? keys : Set.of());
+      boolean isInjected = beans.getDependentBeans(bean.name()).length > 0;
+      copied.addAll(
+          isInjected ? keys : keys.stream().filter(asked.atStartWithoutBinding()).toList());
     }
     if (beans instanceof DefaultListableBeanFactory factory
         && factory.getAutowireCandidateResolver() instanceof ValueResolver resolver) {
@@ -230,7 +232,7 @@ final class Check {
   private void convert(ValueResolver.Injection value) {
     String text = resolve(value.template());
     Set<String> keys = trial.keysIn(value.template());
-    copied.addAll(keys);
+
     keys.stream()
         .filter(key -> value.template().contains(key + ":" + text + "}"))
         .forEach(key -> defaults.put(key, text));

@@ -84,11 +84,13 @@ final class KeyUses {
    * @param effective the keys whose values change in this process
    * @param written the keys that the release changes
    * @param isAsAtStart whether a key returns to the value with which the process has started
+   * @param isTrial whether the process has started with a candidate, which may have failed
    */
   Verdict verdict(
       Set<String> effective,
       SortedMap<Key, Written> written,
       Predicate<String> isAsAtStart,
+      boolean isTrial,
       @Nullable ClassLoader libraries) {
     Map<Key, Use> uses = new TreeMap<>();
     Predicate<String> isReferenced = AskedKeys.among(trial.referencedKeys());
@@ -109,8 +111,15 @@ final class KeyUses {
     effective.stream()
         .filter(name -> !direct.contains(name) && of(name).needsEvidence())
         .forEach(name -> uses.put(new Key(cause, name), of(name)));
+    if (isTrial && uses.containsValue(Use.START)) {
+      // The release can turn off the code that has read a removed key.
+      written.forEach(
+          (key, change) ->
+              uses.replace(key, Use.UNREAD, change.isRemoved() ? Use.SAME : Use.UNREAD));
+    }
     uses.replaceAll(
-        (key, use) -> use == Use.START && isAsAtStart.test(key.field()) ? Use.LIVE : use);
+        (key, use) ->
+            use == Use.START && !isTrial && isAsAtStart.test(key.field()) ? Use.LIVE : use);
     judgeNewKeys(uses, effective, libraries);
 
     Map<Use, Set<Key>> keys = new HashMap<>();

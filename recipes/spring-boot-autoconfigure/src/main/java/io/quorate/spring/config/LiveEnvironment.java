@@ -95,8 +95,8 @@ final class LiveEnvironment {
         .verdict(
             keys,
             KeyUses.written(values, List.of(stored, next)),
-            // The values of a trial may have failed.
-            key -> imported.trial == null && trial.newValue(key).equals(unproven.get(key)),
+            key -> trial.newValue(key).equals(unproven.get(key)),
+            imported.trial != null,
             beans.getBeanClassLoader());
   }
 

@@ -368,8 +368,12 @@ class ImportRolloutTest {
     CopiesBean(Limits limits) {}
   }
 
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnProperty(name = "limits.max", havingValue = "1")
+  static class HasCondition {}
+
   @ParameterizedTest
-  @ValueSource(classes = {CopiesValue.class, CopiesBean.class})
+  @ValueSource(classes = {CopiesValue.class, CopiesBean.class, HasCondition.class})
   void keyThatABeanCopiesBesideLive_needsAStart(Class<?> bean) throws Exception {
     start(bean);
 
@@ -438,6 +442,27 @@ class ImportRolloutTest {
   @Configuration(proxyBeanMethods = false)
   @EnableConfigurationProperties(Link.class)
   static class WithLink {}
+
+  @Configuration(proxyBeanMethods = false)
+  static class Feature {
+    @Bean
+    @ConditionalOnProperty("feature.on")
+    Object feature(@Value("${feature.url:}") String url) {
+      return url;
+    }
+  }
+
+  @Test
+  void keyThatIsRemovedWithItsFeature_isProvenByAStartThatNoLongerReadsIt() throws Exception {
+    document("feature: {'on': true, url: a}").publish();
+    start(Feature.class);
+    Rollout rollout = rollout(document("feature: {'on': false}")).stages(ONE).start();
+    ensemble.await("the wait", () -> rollout.status().phase() == Phase.RESTARTING);
+    shop.close();
+    start(Feature.class);
+
+    assertThat(rollout.await().reason()).isEmpty();
+  }
 
   @Test
   void documentThatAnotherEnsembleLacks_comesFromTheLocalCopy(@TempDir Path volumes)

@@ -93,6 +93,7 @@ final class ReaderMachine {
   private @Nullable Verdict verdict;
   private @Nullable Verdict storedVerdict;
   private long checkedGeneration = -1;
+  private int checkedRound;
   private long appliedGeneration = -1;
 
   // ---- the health
@@ -135,6 +136,7 @@ final class ReaderMachine {
   void checked(long generation, Verdict result) {
     if (needsCheck()) {
       checkedGeneration = generation;
+      checkedRound = order().round();
       verdict = result;
     }
   }
@@ -294,8 +296,10 @@ final class ReaderMachine {
     return mayCheck && !facts.isOver() && facts.isComplete() && isOutdated();
   }
 
+  /** A process that has just started can have read further keys in each round. */
   private boolean isOutdated() {
     return verdict == null
+        || (standing == Standing.STARTED && checkedRound != order().round())
         || (checkedGeneration != facts.generation() && takenIn == 0 && !verdict.rejects());
   }
 

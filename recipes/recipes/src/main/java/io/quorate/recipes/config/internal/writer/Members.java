@@ -28,6 +28,7 @@ final class Members {
   private final Set<Long> first = new TreeSet<>();
 
   private final Set<Long> stopped = new HashSet<>();
+  private final Set<Long> pardoned = new HashSet<>();
 
   /** The sessions that a restart command may end in any way. */
   private final Set<Long> restarted = new HashSet<>();
@@ -50,7 +51,9 @@ final class Members {
         boolean matters = old.fault().isPresent() || (!hasStopped && old.isTrusted());
         if (isChosen(old)
             || first.contains(old.session())
-            || (matters && options.counts(old) && all.size() < REMEMBERED_MAX)) {
+            || (matters
+                && (options.counts(old) || options.overrules(old))
+                && all.size() < REMEMBERED_MAX)) {
           all.put(old.session(), old.gone());
           stopped.addAll(hasStopped ? Set.of(old.session()) : Set.of());
         } else {
@@ -87,9 +90,16 @@ final class Members {
     return where(it -> isChosen(it) && !hasStopped(it) && !isRestarted(it));
   }
 
-  /** Returns the chosen processes that have stopped without the restart command. */
+  /** Returns the chosen processes that have stopped for an unknown reason. */
   List<Member> stoppedCanaries() {
-    return where(it -> isChosen(it) && hasStopped(it) && !isRestarted(it));
+    return where(
+        it ->
+            isChosen(it) && hasStopped(it) && !isRestarted(it) && !pardoned.contains(it.session()));
+  }
+
+  /** The stops so far say nothing about the next observation. */
+  void pardonStops() {
+    pardoned.addAll(stopped);
   }
 
   List<Member> first() {

@@ -63,6 +63,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -439,10 +440,9 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
     switch (at.phase()) {
       case PREPARING ->
           watchAfter(() -> chooseHome().thenComposeAsync(done -> prepare(), executor));
-      case CALLING, ASKING_FIRST, RESTARTING, APPLYING, OBSERVING ->
-          watchAfter(() -> proposal.announce(at));
-      // The machine decides on restarts at the end of these phases.
-      case ASKING, CONFIRMING ->
+      case CALLING, ASKING_FIRST, APPLYING, OBSERVING -> watchAfter(() -> proposal.announce(at));
+      // These phases end with a restart, or meet the process that a later one replaces.
+      case ASKING, CONFIRMING, RESTARTING ->
           watchAfter(() -> CompletableFuture.allOf(proposal.announce(at), findHosts()));
       // After an abort there are no orders, but the restarts must still happen.
       case WITHDRAWING -> watchAfter(() -> proposal.announce(at).handle((done, failure) -> true));
@@ -482,7 +482,8 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
             path -> true,
             executor,
             tree ->
-                subjects.keySet().stream()
+                // A folder that this client may not read hides those below it.
+                Stream.concat(Stream.of(ZnodePath.ROOT), subjects.keySet().stream())
                     .flatMap(it -> ReaderReport.ALL.readBelow(tree, it).stream())
                     .collect(
                         groupingBy(

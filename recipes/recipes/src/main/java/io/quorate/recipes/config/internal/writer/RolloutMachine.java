@@ -213,6 +213,7 @@ final class RolloutMachine {
   /** The approval can come hours later, so the stage must pass once more. */
   void approved() {
     isApproved = true;
+    members.pardonStops();
     note("Stage " + stage + ": approved.");
     if (members.hasChosen()) {
       enter(Phase.CHECKING);
@@ -652,7 +653,9 @@ final class RolloutMachine {
     for (List<Member> stopped : Members.byGroup(members.stoppedCanaries()).values()) {
       Group group = stopped.get(0).group();
       long running = members.canaries().stream().filter(it -> it.group().equals(group)).count();
-      if (stopped.size() >= STOPS_MAX && stopped.size() > running) {
+      boolean isExtinct = members.running().stream().noneMatch(it -> it.group().equals(group));
+      if (!options.excuses(group)
+          && (isExtinct || (stopped.size() >= STOPS_MAX && stopped.size() > running))) {
         fail(namesOf(stopped) + " stopped while they used the values");
         return;
       }
@@ -670,6 +673,7 @@ final class RolloutMachine {
       enter(Phase.WAITING);
     } else {
       stage++;
+      members.pardonStops();
       beginStage();
     }
   }

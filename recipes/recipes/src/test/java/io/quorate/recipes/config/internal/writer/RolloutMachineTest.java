@@ -446,6 +446,42 @@ class RolloutMachineTest {
   }
 
   @Test
+  void applicationThatStopsAltogetherInTheLastStage_outweighsAGoodStart() {
+    add("vets", 1).forEach(it -> it.verdict = AT_START);
+    begin("1");
+    startWithCandidate(AT_START);
+    runTo(Phase.CONFIRMING);
+    assertThat(runTo(Phase.APPLYING).stage()).isEqualTo(2);
+    List.of(1L, 2L).forEach(this::stop);
+
+    assertThat(runTo(Phase.WITHDRAWING).reason()).contains("stopped while they used");
+  }
+
+  @Test
+  void deploymentWhileAStageWaitsForApproval_failsNothing() {
+    add("vets", 12);
+    begin(Mode.STAGED, Stages.parse("25%").withApproval());
+    runTo(Phase.WAITING);
+    chosen().forEach(this::stop);
+    add("vets", 3);
+    see();
+    machine.approved();
+
+    assertThat(runTo(Phase.WAITING).reason()).isEmpty();
+  }
+
+  @Test
+  void overruledProcessThatRejectsAndLeaves_keepsTheReleaseUnproven() {
+    add("vets", 3).get(0).verdict = Verdict.rejected(TTL, "is wrong");
+    overruled.add("vets-1");
+    begin("1");
+    runTo(Phase.OBSERVING);
+    stop(1);
+
+    assertThat(runTo(Phase.STORING).withoutEvidence()).containsExactly("vets-1");
+  }
+
+  @Test
   void startThatNeverReadsTheKey_provesNothing() {
     add("vets", 2).forEach(it -> it.verdict = AT_START);
     begin("1");
