@@ -30,7 +30,7 @@ class ArchitectureTest extends ArchitectureContract {
         new ClassFileImporter().importPath("target/classes/io/quorate/recipes/config/internal");
     slices().matching("..config.internal.(*)").should().beFreeOfCycles().check(classes);
     slices()
-        .matching("..config.internal.([reader|writer])")
+        .matching("..config.internal.(reader|writer)")
         .should()
         .notDependOnEachOther()
         .check(classes);

@@ -214,7 +214,7 @@ abstract class ConsoleFixture {
     String status = "rollout?id=" + started.json().path("data").asText();
     Await.until(
         "an outcome",
-        () -> !request(status, null).json().at("/data/outcome").asText().equals("RUNNING"));
+        () -> !request(status, null).json().at("/data/outcome").asText().equals("running"));
     return request(status, null);
   }
 

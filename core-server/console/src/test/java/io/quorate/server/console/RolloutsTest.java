@@ -203,7 +203,7 @@ class RolloutsTest extends ConsoleFixture {
               .stages(APPROVED.observe(Duration.ofHours(1)))
               .start()
               .id();
-      await("rollouts?", "/running/0/phase", "OBSERVING");
+      await("rollouts?", "/running/0/phase", "observing");
       assertThat(each(view("rollout?id=" + id).path("processes"), "/state"))
           .containsExactlyInAnyOrder("chosen", "accepted", "accepted");
       assertThat(each(view("proposed?id=" + id).at("/0/difference"), "")).contains("-10", "+20");

@@ -156,7 +156,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "hasFault() || isWithdrawn()"),
           ofRollouts(
               "crash-counts-as-a-stop",
-              "internal/writer/Members.java",
+              "internal/writer/ReaderProcesses.java",
               "farewells.containsAll(old.reports())",
               "true"),
           ofRollouts(

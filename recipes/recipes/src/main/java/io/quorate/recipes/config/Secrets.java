@@ -128,7 +128,7 @@ public final class Secrets {
    * @param client the client whose configurations use these keys
    */
   public void useFor(QuorateClient client) {
-    Decryption.of(client).secrets = this;
+    Decryption.of(client).use(this);
   }
 
   /**

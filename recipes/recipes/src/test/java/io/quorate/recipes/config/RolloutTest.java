@@ -20,8 +20,8 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
-import io.quorate.recipes.config.internal.protocol.Answer;
 import io.quorate.recipes.config.internal.protocol.ReaderReport;
+import io.quorate.recipes.config.internal.protocol.RoundAnswer;
 import io.quorate.recipes.config.internal.protocol.Standing;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import io.quorate.recipes.config.internal.writer.Proposal;
@@ -530,8 +530,8 @@ class RolloutTest extends EnsembleFixture {
     tree.close();
     awaitReport("writer", 0);
 
-    Answer guess =
-        new Answer(
+    RoundAnswer guess =
+        new RoundAnswer(
             "guess",
             0,
             9,

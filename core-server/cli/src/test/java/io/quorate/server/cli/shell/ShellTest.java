@@ -80,8 +80,9 @@ class ShellTest {
             "1",
             "1",
             "/cd/a/b/0000000000",
+            "Unchecked: nobody has checked /cd/limit.",
             "Stored release 1.",
-            "Unchecked: no running process reports that it uses this change.",
+            "No running process reports that it uses this change.",
             "5",
             "/");
     assertThat(run.err()).isEqualTo("quorate cd: znode /missing does not exist\n");

@@ -34,7 +34,7 @@ public record ReaderReport(
     boolean deep,
     Condition condition,
     String rollout,
-    List<Answer> answers) {
+    List<RoundAnswer> answers) {
   private static final Codec<ReaderReport> JSON = Places.json(ReaderReport.class);
 
   public static final Reports<ReaderReport> ALL =
@@ -69,7 +69,7 @@ public record ReaderReport(
     if (data.length <= Topics.READERS.permission().dataBytesMax() || answers.isEmpty()) {
       return data;
     }
-    List<Answer> fewer = answers.subList(0, answers.size() * 3 / 4);
+    List<RoundAnswer> fewer = answers.subList(0, answers.size() * 3 / 4);
     return new ReaderReport(name, application, host, labels, keys, deep, condition, rollout, fewer)
         .encode();
   }

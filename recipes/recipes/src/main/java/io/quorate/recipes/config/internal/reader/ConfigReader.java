@@ -48,7 +48,7 @@ public final class ConfigReader implements AutoCloseable {
 
   /** A start with a candidate, which another reader of the same process can continue. */
   public static final class Start {
-    private final Candidate candidate;
+    private final ConfigCandidate candidate;
     private final long ticket;
 
     private Start(Trial trial) {
@@ -431,7 +431,7 @@ public final class ConfigReader implements AutoCloseable {
 
     private void findTrials(Map<String, Znode> znodes) {
       // No event tells of the end of a candidate that this client may no longer read.
-      Map<String, Candidate> found = Candidate.allIn(znodes, refusedCandidates, places);
+      Map<String, ConfigCandidate> found = ConfigCandidate.allIn(znodes, refusedCandidates, places);
       trials.forEach((key, trial) -> trial.see(found.get(key), loaded == this));
       found.forEach((key, now) -> trials.computeIfAbsent(key, any -> new Trial(context, now, 0)));
     }

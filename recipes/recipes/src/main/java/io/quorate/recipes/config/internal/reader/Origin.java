@@ -28,7 +28,7 @@ public record Origin(long clusterId, SortedMap<String, Znode> kept) {
   /** Returns the origin of a local copy, as if all its values were kept. */
   public static Origin ofCopy(Map<String, String> entries, Map<String, byte[]> values) {
     SortedMap<String, Znode> all = new TreeMap<>();
-    values.forEach((path, data) -> all.put(path, Candidate.valueOf(data, 0, 0)));
+    values.forEach((path, data) -> all.put(path, ConfigCandidate.valueOf(data, 0, 0)));
     return new Origin(Long.parseLong(entries.getOrDefault(ENTRY, "0")), all);
   }
 

@@ -1,13 +1,13 @@
 package io.quorate.recipes.config.internal.reader;
 
 import io.quorate.recipes.RequestCounts;
-import io.quorate.recipes.config.internal.protocol.Answer;
 import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Order.Step;
+import io.quorate.recipes.config.internal.protocol.RequestTotals;
+import io.quorate.recipes.config.internal.protocol.RoundAnswer;
 import io.quorate.recipes.config.internal.protocol.Standing;
 import io.quorate.recipes.config.internal.protocol.Texts;
-import io.quorate.recipes.config.internal.protocol.Traffic;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import java.util.HashSet;
@@ -397,7 +397,7 @@ final class ReaderMachine {
    *
    * @param isPreceded whether another release is about to be stored before this one
    */
-  Optional<Answer> answer(boolean isMonitored, boolean isPreceded) {
+  Optional<RoundAnswer> answer(boolean isMonitored, boolean isPreceded) {
     if (facts.isOver() || (answeredRound == 0 && !hasFault() && ticket == 0)) {
       return Optional.empty();
     }
@@ -407,7 +407,7 @@ final class ReaderMachine {
                 || (verdict != null && isOutdated())
                 || (standing.usesCandidate() && !isInEffect()));
     return Optional.of(
-        new Answer(
+        new RoundAnswer(
             Order.proof(order().nonce(), facts.session()),
             order().index(),
             answeredRound,
@@ -426,12 +426,12 @@ final class ReaderMachine {
     return verdict != null && !verdict.rejects() && !verdict.reads();
   }
 
-  private @Nullable Traffic traffic() {
+  private @Nullable RequestTotals traffic() {
     if (last == null || last.requests() == null) {
       return null;
     }
     RequestCounts split = takenIn == 0 ? requests() : taken;
-    return new Traffic(first, between(first, split), between(split, requests()));
+    return new RequestTotals(first, between(first, split), between(split, requests()));
   }
 
   private RequestCounts requests() {

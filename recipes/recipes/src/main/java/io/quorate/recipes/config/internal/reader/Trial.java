@@ -1,11 +1,11 @@
 package io.quorate.recipes.config.internal.reader;
 
 import io.quorate.client.Subscription;
-import io.quorate.recipes.config.internal.protocol.Answer;
 import io.quorate.recipes.config.internal.protocol.Fault;
 import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Order.Step;
+import io.quorate.recipes.config.internal.protocol.RoundAnswer;
 import io.quorate.recipes.config.internal.protocol.Standing;
 import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.config.internal.protocol.Use;
@@ -41,10 +41,10 @@ final class Trial {
 
   private final ReaderContext context;
   private final ReaderMachine machine;
-  private Candidate candidate;
+  private ConfigCandidate candidate;
 
   /** The newest candidate that had all its data. */
-  private Candidate whole;
+  private ConfigCandidate whole;
 
   private boolean isOver;
   private boolean hasLostData;
@@ -59,7 +59,7 @@ final class Trial {
   /**
    * @param ticket the granted claim with which the process has started; otherwise 0
    */
-  Trial(ReaderContext context, Candidate candidate, long ticket) {
+  Trial(ReaderContext context, ConfigCandidate candidate, long ticket) {
     this.context = context;
     this.candidate = candidate;
     this.whole = candidate;
@@ -67,7 +67,7 @@ final class Trial {
     followStart();
   }
 
-  Candidate candidate() {
+  ConfigCandidate candidate() {
     return whole;
   }
 
@@ -90,7 +90,7 @@ final class Trial {
   /**
    * @param now null if the order has disappeared
    */
-  void see(@Nullable Candidate now, boolean hasSameRoots) {
+  void see(@Nullable ConfigCandidate now, boolean hasSameRoots) {
     isOver |= now == null;
     if (now != null) {
       // Half a release must not stay in use.
@@ -206,7 +206,7 @@ final class Trial {
         });
   }
 
-  Optional<Answer> answer(Collection<Trial> all) {
+  Optional<RoundAnswer> answer(Collection<Trial> all) {
     boolean isPreceded =
         all.stream().anyMatch(it -> !it.isOver && it.candidate.precedes(candidate));
     return machine

@@ -13,13 +13,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of a client, and the rules that keep its decrypted values in memory. Thread-safe. */
 public final class Decryption {
-  public volatile Secrets secrets = Secrets.read(List.of());
+  private volatile Secrets secrets = Secrets.read(List.of());
 
   /** The application can hold a secret from each of these paths, also an outdated one. */
   private final Set<String> decrypted = ConcurrentHashMap.newKeySet();
 
   public static Decryption of(QuorateClient client) {
     return client.spi().shared(Decryption.class, Decryption::new);
+  }
+
+  public void use(Secrets keys) {
+    secrets = keys;
   }
 
   /**

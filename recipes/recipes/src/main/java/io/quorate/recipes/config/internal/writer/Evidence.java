@@ -1,7 +1,7 @@
 package io.quorate.recipes.config.internal.writer;
 
-import io.quorate.recipes.config.internal.protocol.Answer;
 import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.RoundAnswer;
 import io.quorate.recipes.config.internal.protocol.Standing;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
@@ -22,40 +22,43 @@ import java.util.stream.Stream;
  */
 final class Evidence {
   /** A key for which a group owes evidence. */
-  record Gap(Group group, Key key, Use use) {}
+  record Gap(ReaderGroup group, Key key, Use use) {}
 
   private final Options options;
-  private final Members members;
+  private final ReaderProcesses members;
   private final List<String> paths;
   private final Set<Gap> proven = new HashSet<>();
 
   /**
    * @param paths the changed values
    */
-  Evidence(Options options, Members members, List<String> paths) {
+  Evidence(Options options, ReaderProcesses members, List<String> paths) {
     this.options = options;
     this.members = members;
     this.paths = paths;
   }
 
   /** Returns the processes whose verdicts describe a running application. */
-  private List<Member> witnesses() {
+  private List<ReaderProcess> witnesses() {
     return members.where(it -> !members.hasStopped(it) || members.isChosen(it));
   }
 
   /** Returns the keys that the processes name, and each value that none of them knows. */
   private SortedSet<Key> keys() {
     SortedSet<Key> keys = new TreeSet<>();
-    witnesses().stream().flatMap(Member::verdicts).flatMap(Verdict::allKeys).forEach(keys::add);
+    witnesses().stream()
+        .flatMap(ReaderProcess::verdicts)
+        .flatMap(Verdict::allKeys)
+        .forEach(keys::add);
     Set<String> known = keys.stream().map(Key::path).collect(Collectors.toSet());
     paths.stream().filter(path -> !known.contains(path)).map(Key::of).forEach(keys::add);
     return keys;
   }
 
   /** Notes what these processes have shown in a stage that has passed. */
-  void add(List<Member> canaries) {
+  void add(List<ReaderProcess> canaries) {
     for (Key key : keys()) {
-      for (Member it : canaries) {
+      for (ReaderProcess it : canaries) {
         Use use = it.useOf(key).orElse(Use.OVERRIDDEN);
         if (!use.reads()) {
           continue;
@@ -72,7 +75,7 @@ final class Evidence {
     }
   }
 
-  private static boolean hasUsed(Answer answer, Key key) {
+  private static boolean hasUsed(RoundAnswer answer, Key key) {
     Verdict verdict = answer.verdict();
     if (verdict == null || verdict.useOf(key).filter(Use::needsEvidence).isEmpty()) {
       return true; // another reader of the process has this key
@@ -82,11 +85,11 @@ final class Evidence {
   }
 
   /** Requires that a running process of the group uses the live keys once more. */
-  void doubt(Group group) {
+  void doubt(ReaderGroup group) {
     proven.removeIf(it -> it.group.equals(group) && it.use == Use.LIVE);
   }
 
-  boolean hasAny(Group group) {
+  boolean hasAny(ReaderGroup group) {
     return proven.stream().anyMatch(it -> it.group.equals(group));
   }
 
@@ -96,14 +99,14 @@ final class Evidence {
   }
 
   private Stream<Gap> allGaps() {
-    List<Member> all = witnesses();
+    List<ReaderProcess> all = witnesses();
     return keys().stream()
         .flatMap(key -> all.stream().flatMap(it -> gapOf(it, key).stream()))
         .distinct()
         .filter(gap -> !proven.contains(gap));
   }
 
-  private static Optional<Gap> gapOf(Member member, Key key) {
+  private static Optional<Gap> gapOf(ReaderProcess member, Key key) {
     return member
         .useOf(key)
         .filter(Use::needsEvidence)
@@ -112,7 +115,7 @@ final class Evidence {
 
   /** Returns the keys that no process reads. */
   List<Key> unread() {
-    List<Member> all = witnesses();
+    List<ReaderProcess> all = witnesses();
     return keys().stream()
         .filter(key -> all.stream().noneMatch(it -> it.useOf(key).filter(Use::reads).isPresent()))
         .toList();
@@ -120,7 +123,7 @@ final class Evidence {
 
   /** Returns the new keys that all their readers take for misspelled. */
   List<Key> unknown() {
-    List<Member> all = witnesses();
+    List<ReaderProcess> all = witnesses();
     return keys().stream()
         .filter(
             key ->
@@ -133,7 +136,7 @@ final class Evidence {
 
   /** Returns the keys that some processes read, but none validates. */
   List<Key> unchecked() {
-    List<Verdict> all = witnesses().stream().flatMap(Member::verdicts).toList();
+    List<Verdict> all = witnesses().stream().flatMap(ReaderProcess::verdicts).toList();
     return all.stream()
         .flatMap(it -> it.unchecked().stream())
         .distinct()
@@ -148,10 +151,10 @@ final class Evidence {
   }
 
   /** Returns the groups that can certainly read a changed value, and have given no verdict. */
-  List<Group> silent() {
-    return Members.byGroup(witnesses()).entrySet().stream()
-        .filter(it -> it.getValue().stream().anyMatch(Member::isTrusted))
-        .filter(it -> it.getValue().stream().noneMatch(Member::hasVerdict))
+  List<ReaderGroup> silent() {
+    return ReaderProcesses.byGroup(witnesses()).entrySet().stream()
+        .filter(it -> it.getValue().stream().anyMatch(ReaderProcess::isTrusted))
+        .filter(it -> it.getValue().stream().noneMatch(ReaderProcess::hasVerdict))
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -161,7 +164,7 @@ final class Evidence {
     return Stream.of(
             allGaps().map(it -> options.excuses(it.key) ? it.key.name() : it.group.application()),
             unread().stream().map(Key::name),
-            silent().stream().map(Group::application))
+            silent().stream().map(ReaderGroup::application))
         .flatMap(names -> names)
         .toList();
   }

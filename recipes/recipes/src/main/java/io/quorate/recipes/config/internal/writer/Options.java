@@ -38,16 +38,16 @@ public record Options(
     STAGED
   }
 
-  boolean counts(Member member) {
+  boolean counts(ReaderProcess member) {
     List<String> named = stages.identities();
     return (named.isEmpty() || named.contains(member.group().identity())) && !overrules(member);
   }
 
-  boolean overrules(Member member) {
+  boolean overrules(ReaderProcess member) {
     return overruled.stream().anyMatch(member::hasName);
   }
 
-  boolean excuses(Group group) {
+  boolean excuses(ReaderGroup group) {
     return withoutEvidence.contains(group.application());
   }
 

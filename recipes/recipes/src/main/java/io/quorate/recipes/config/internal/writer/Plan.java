@@ -38,7 +38,7 @@ public record Plan(
   }
 
   /** Parses the documents, so it must not run on an event loop. */
-  Changes describe() {
+  ChangedValues describe() {
     List<String> created = new ArrayList<>();
     List<String> deleted = new ArrayList<>();
     Map<Key, String> values = new HashMap<>();
@@ -56,6 +56,6 @@ public record Plan(
         fields.forEach((field, text) -> values.put(new Key(path, field), text));
       }
     }
-    return new Changes(paths, created, deleted, values);
+    return new ChangedValues(paths, created, deleted, values);
   }
 }

@@ -56,7 +56,7 @@ public final class Proposal {
   final String id;
   final String message;
   final Plan plan;
-  final Changes changes;
+  final ChangedValues changes;
   final Options options;
   final Places places;
   final String nonce;
@@ -130,7 +130,10 @@ public final class Proposal {
     for (String entry : entries(Places.ORDER)) {
       int index = ops.size();
       List<Long> sessions =
-          at.listed().stream().filter(it -> isListedAt(it, index)).map(Member::session).toList();
+          at.listed().stream()
+              .filter(it -> isListedAt(it, index))
+              .map(ReaderProcess::session)
+              .toList();
       byte[] data =
           Order.CODEC.encode(
               new Order(
@@ -149,7 +152,7 @@ public final class Proposal {
   }
 
   /** A reader that has answered is listed at one value only, so that the orders stay small. */
-  private static boolean isListedAt(Member it, int index) {
+  private static boolean isListedAt(ReaderProcess it, int index) {
     return it.hasAnswered(1)
         ? it.answers().stream().anyMatch(answer -> answer.via() == index)
         : it.values().contains(index);
@@ -203,7 +206,7 @@ public final class Proposal {
    * @return empty if the values are stored already
    */
   CompletableFuture<Optional<Release>> store(
-      Position at, List<Member> canaries, List<String> withoutEvidence) {
+      Position at, List<ReaderProcess> canaries, List<String> withoutEvidence) {
     if (!isAnnounced()) {
       return draft.store(List.of(), withoutEvidence);
     }

@@ -33,13 +33,13 @@ final class Restarts {
 
   /** The one start of a group. */
   static final class Start {
-    final Group group;
+    final ReaderGroup group;
 
     /** The session that has claimed it; 0 until then. */
     long ticket;
 
     /** The process as it was seen last. Its session can change once while it starts. */
-    @Nullable Member process;
+    @Nullable ReaderProcess process;
 
     boolean isReady;
     boolean isRevoked;
@@ -50,29 +50,29 @@ final class Restarts {
     /** After a failure, a session above this one has replaced the process; 0 without a command. */
     long replacedAbove;
 
-    Start(Group group) {
+    Start(ReaderGroup group) {
       this.group = group;
     }
   }
 
   private final Options options;
-  private final Members members;
-  private final SortedMap<Group, Start> starts = new TreeMap<>();
-  private final List<Member> due = new ArrayList<>();
+  private final ReaderProcesses members;
+  private final SortedMap<ReaderGroup, Start> starts = new TreeMap<>();
+  private final List<ReaderProcess> due = new ArrayList<>();
 
   /** The groups on each host, including those that read no changed value. */
-  private Map<String, Set<Group>> hosts = Map.of();
+  private Map<String, Set<ReaderGroup>> hosts = Map.of();
 
-  Restarts(Options options, Members members) {
+  Restarts(Options options, ReaderProcesses members) {
     this.options = options;
     this.members = members;
   }
 
-  void see(Map<String, Set<Group>> groupsByHost) {
+  void see(Map<String, Set<ReaderGroup>> groupsByHost) {
     hosts = groupsByHost;
   }
 
-  boolean has(Group group) {
+  boolean has(ReaderGroup group) {
     return starts.containsKey(group);
   }
 
@@ -80,13 +80,13 @@ final class Restarts {
     return starts.values();
   }
 
-  void offer(Group group) {
+  void offer(ReaderGroup group) {
     starts.put(group, new Start(group));
   }
 
   /** Grants the ticket to a process that claims it. Returns whether there is one. */
   boolean grant(Start start) {
-    Optional<Member> claimant =
+    Optional<ReaderProcess> claimant =
         members.all().stream()
             .filter(it -> it.group().equals(start.group) && options.counts(it) && !it.isGone())
             .filter(it -> it.is(Standing.CLAIMING) && it.answers().size() == it.reports().size())
@@ -101,21 +101,21 @@ final class Restarts {
   }
 
   /** Returns the running process with the ticket. */
-  Optional<Member> bearerOf(Start start) {
-    Optional<Member> bearer =
+  Optional<ReaderProcess> bearerOf(Start start) {
+    Optional<ReaderProcess> bearer =
         members.all().stream()
             .filter(it -> it.group().equals(start.group) && !it.isGone())
             .filter(it -> it.answers().stream().anyMatch(one -> one.ticket() == start.ticket))
-            .max(Comparator.comparingLong(Member::session));
+            .max(Comparator.comparingLong(ReaderProcess::session));
     start.process = bearer.orElse(start.process);
     return bearer;
   }
 
   /** Returns the process to restart for a group. It may have an {@link #obstacle}. */
-  Optional<Member> targetIn(Group group) {
+  Optional<ReaderProcess> targetIn(ReaderGroup group) {
     return members.where(it -> it.group().equals(group) && !it.isGone()).stream()
         .min(
-            Comparator.<Member, Boolean>comparing(it -> obstacle(it, true).isPresent())
+            Comparator.<ReaderProcess, Boolean>comparing(it -> obstacle(it, true).isPresent())
                 .thenComparing(it -> it.keys(Use.START).isEmpty())
                 .thenComparing(members::isChosen));
   }
@@ -125,7 +125,7 @@ final class Restarts {
    *
    * @param needsPeer whether another instance must exist
    */
-  Optional<String> obstacle(Member it, boolean needsPeer) {
+  Optional<String> obstacle(ReaderProcess it, boolean needsPeer) {
     Set<String> named = Objects.requireNonNullElse(options.restartable(), Set.of());
     String identity = it.group().identity();
     if (!named.contains(identity) && !options.stages().identities().contains(identity)) {
@@ -137,7 +137,7 @@ final class Restarts {
     if (!APPLICATION.matcher(it.group().application()).matches()) {
       return Optional.of("the name of its application has special characters");
     }
-    Set<Group> others = new TreeSet<>(hosts.getOrDefault(hostKey(it.host()), Set.of()));
+    Set<ReaderGroup> others = new TreeSet<>(hosts.getOrDefault(hostKey(it.host()), Set.of()));
     others.remove(it.group());
     if (!others.isEmpty()) {
       return Optional.of(others.iterator().next() + " also runs on its host " + it.host());
@@ -155,20 +155,20 @@ final class Restarts {
     return host.matches("[\\d.]+") ? host : host.toLowerCase(Locale.ROOT).split("\\.", 2)[0];
   }
 
-  void run(Member target) {
+  void run(ReaderProcess target) {
     members.restarting(target);
     due.add(target);
   }
 
   /** Returns the processes for which the command must run now, each only once. */
-  List<Member> takeDue() {
-    List<Member> taken = List.copyOf(due);
+  List<ReaderProcess> takeDue() {
+    List<ReaderProcess> taken = List.copyOf(due);
     due.clear();
     return taken;
   }
 
   /** Returns the process that runs with the stored values in place of a withdrawn start. */
-  Optional<Member> replacementOf(Start start) {
+  Optional<ReaderProcess> replacementOf(Start start) {
     return members.running().stream()
         .filter(it -> !start.isRestarting && bearerOf(start).isEmpty())
         .filter(it -> it.group().equals(start.group) && it.isRunning())

@@ -26,12 +26,12 @@ import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.RolloutStatus.Mark;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
-import io.quorate.recipes.config.internal.protocol.Answer;
 import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Places;
 import io.quorate.recipes.config.internal.protocol.ReaderReport;
+import io.quorate.recipes.config.internal.protocol.RoundAnswer;
 import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.config.internal.writer.Options.Mode;
 import io.quorate.recipes.config.internal.writer.RolloutMachine.Position;
@@ -100,10 +100,10 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
   private final Set<String> hidden = new TreeSet<>();
 
   /** The readers of the changed values, by the path of their report. */
-  private final Map<String, Member> readers = new TreeMap<>();
+  private final Map<String, ReaderProcess> readers = new TreeMap<>();
 
   /** The groups of all visible readers by their host, as of the beginning of this phase. */
-  private volatile Map<String, Set<Group>> hosts = Map.of();
+  private volatile Map<String, Set<ReaderGroup>> hosts = Map.of();
 
   /** The reports whose readers have stopped in order. */
   private final Set<String> farewells = new HashSet<>();
@@ -243,7 +243,7 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
     }
   }
 
-  private @Nullable Member readerOf(String path, @Nullable Znode znode) {
+  private @Nullable ReaderProcess readerOf(String path, @Nullable Znode znode) {
     Filed<ReaderReport> filed = ReaderReport.ALL.decode(path, znode).orElse(null);
     if (filed == null) {
       return null;
@@ -259,7 +259,7 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
       return null;
     }
     String proof = Order.proof(proposal.nonce, filed.session());
-    List<Answer> proven =
+    List<RoundAnswer> proven =
         report.answers().stream()
             .filter(it -> it.proof().equals(proof))
             .limit(1)
@@ -268,7 +268,7 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
     if (!proven.isEmpty()) {
       quoted.add(subject);
     }
-    return new Member(
+    return new ReaderProcess(
         filed.session(),
         Texts.name(filed.signed(report.name())),
         groupOf(filed),
@@ -284,8 +284,8 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
         report.condition().state() != ReaderStatus.State.PENDING);
   }
 
-  private static Group groupOf(Filed<ReaderReport> filed) {
-    return new Group(filed.value().application(), ReaderReport.identityOf(filed.author()));
+  private static ReaderGroup groupOf(Filed<ReaderReport> filed) {
+    return new ReaderGroup(filed.value().application(), ReaderReport.identityOf(filed.author()));
   }
 
   /** A report names a value by its index. */
@@ -421,8 +421,8 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
               + Texts.list(tooMany)
               + ". The command line has no such limit.");
     }
-    Map<Long, Member> processes = new TreeMap<>();
-    readers.values().forEach(it -> processes.merge(it.session(), it, Member::and));
+    Map<Long, ReaderProcess> processes = new TreeMap<>();
+    readers.values().forEach(it -> processes.merge(it.session(), it, ReaderProcess::and));
 
     machine.see(
         new RolloutMachine.Sight(processes.values(), farewells, hosts, client.spi().nanoTime()));
@@ -552,7 +552,7 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
   }
 
   /** The order exists by now, so that the next start of the process finds it. */
-  private void runCommand(Member target) {
+  private void runCommand(ReaderProcess target) {
     CompletableFuture<?> command =
         Futures.call(() -> restart.apply(machine.markOf(target)).thenApply(done -> true));
     boolean isWithdrawal = at.phase() == Phase.WITHDRAWING;
@@ -616,9 +616,10 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
       machine.giveUp("the writer lost its session");
     } else if (at.phase() == Phase.WITHDRAWING) {
       machine.giveUp(Texts.of(failure));
+    } else if (at.phase() == Phase.STORING && Topics.READERS.has(missing)) {
+      machine.canaryLeftBeforeCommit();
     } else if (Attachments.contains(missing)) {
-      machine.fail(
-          Topics.READERS.has(missing) ? "a chosen process has stopped" : "the rollout was aborted");
+      machine.fail("the rollout was aborted");
     } else if (machine.isStored() && proposal.options.mode() == Mode.FORCED) {
       machine.end(
           Outcome.RELEASED, "Unchecked: the processes could not be asked for their results.");

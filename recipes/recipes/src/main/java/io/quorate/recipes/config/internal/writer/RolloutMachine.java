@@ -78,7 +78,7 @@ final class RolloutMachine {
       int stage,
       Step step,
       int round,
-      List<Member> listed,
+      List<ReaderProcess> listed,
       long upTo,
       Order.Starts starts) {}
 
@@ -90,14 +90,14 @@ final class RolloutMachine {
    * @param hosts the groups of all visible readers, by {@link Restarts#hostKey}
    */
   record Sight(
-      Collection<Member> running,
+      Collection<ReaderProcess> running,
       Set<String> farewells,
-      Map<String, Set<Group>> hosts,
+      Map<String, Set<ReaderGroup>> hosts,
       long nanos) {}
 
   private final Options options;
-  private final Changes changes;
-  private final Members members;
+  private final ChangedValues changes;
+  private final ReaderProcesses members;
   private final Evidence evidence;
   private final Restarts restarts;
   private final Sentences sentences;
@@ -105,7 +105,7 @@ final class RolloutMachine {
   // ---- the position
   private Phase phase = Phase.PREPARING;
   private Step step = Step.CALL;
-  private List<Member> listed = List.of();
+  private List<ReaderProcess> listed = List.of();
 
   /** All sessions up to this one are in the audience too, so that a large one needs no list. */
   private long upTo;
@@ -147,10 +147,10 @@ final class RolloutMachine {
   private long release;
   private boolean isStored;
 
-  RolloutMachine(Options options, Changes changes) {
+  RolloutMachine(Options options, ChangedValues changes) {
     this.options = options;
     this.changes = changes;
-    this.members = new Members(options);
+    this.members = new ReaderProcesses(options);
     this.evidence = new Evidence(options, members, changes.paths());
     this.restarts = new Restarts(options, members);
     this.sentences = new Sentences(changes.values());
@@ -193,8 +193,8 @@ final class RolloutMachine {
       case RESTARTING -> failForLateStart();
       case WITHDRAWING -> followWithdrawal(true);
       default -> {
-        List<Member> late = awaited();
-        if (!isOvertime && late.stream().anyMatch(Member::isProvisional)) {
+        List<ReaderProcess> late = awaited();
+        if (!isOvertime && late.stream().anyMatch(ReaderProcess::isProvisional)) {
           isOvertime = true; // another release came first, so the readers check again
           enter(phase);
         } else {
@@ -223,14 +223,14 @@ final class RolloutMachine {
   }
 
   /** The command for a withdrawn start has succeeded. */
-  void restarted(Member target) {
+  void restarted(ReaderProcess target) {
     restarts.all().stream()
         .filter(it -> it.group.equals(target.group()))
         .forEach(it -> it.isRestarting = false);
   }
 
   /** The restart command has failed. That does not matter if the start has begun. */
-  void restartFailed(Member target, String why) {
+  void restartFailed(ReaderProcess target, String why) {
     String text = "the restart of " + target.name() + " failed (" + why + ")";
     for (Start start : restarts.all()) {
       if (start.group.equals(target.group()) && phase == Phase.WITHDRAWING) {
@@ -241,6 +241,11 @@ final class RolloutMachine {
         return;
       }
     }
+  }
+
+  /** Nothing was stored. One more round shows whether that process has crashed. */
+  void canaryLeftBeforeCommit() {
+    ask(Phase.CONFIRMING);
   }
 
   void stored(long number) {
@@ -285,8 +290,8 @@ final class RolloutMachine {
   // ---- rounds
 
   /** Returns the processes whose answers to this round are still to come. */
-  private List<Member> awaited() {
-    List<Member> asked =
+  private List<ReaderProcess> awaited() {
+    List<ReaderProcess> asked =
         switch (phase) {
           case CALLING -> uncalledOrSilent().stream().filter(this::isInAudience).toList();
           case ASKING_FIRST -> listedNow();
@@ -303,7 +308,7 @@ final class RolloutMachine {
   }
 
   private void endRound() {
-    List<Member> silent = members.canaries().stream().filter(it -> !hasDecided(it)).toList();
+    List<ReaderProcess> silent = members.canaries().stream().filter(it -> !hasDecided(it)).toList();
     if (!silent.isEmpty() && phase != Phase.SETTLING) {
       fail(namesOf(silent) + " did not answer within " + time(timeout().orElseThrow()));
       return;
@@ -319,16 +324,16 @@ final class RolloutMachine {
     }
   }
 
-  private boolean hasDecided(Member it) {
+  private boolean hasDecided(ReaderProcess it) {
     return it.hasAnswered(round) && (!it.isProvisional() || phase == Phase.APPLYING);
   }
 
-  private boolean isInAudience(Member member) {
+  private boolean isInAudience(ReaderProcess member) {
     return member.session() <= upTo
         || listed.stream().anyMatch(it -> it.session() == member.session());
   }
 
-  private List<Member> listedNow() {
+  private List<ReaderProcess> listedNow() {
     return members.where(this::isInAudience);
   }
 
@@ -343,8 +348,8 @@ final class RolloutMachine {
     } else if (isEmergency()) {
       ask(Phase.ASKING);
     } else {
-      List<Member> some =
-          Members.byGroup(Members.bestFirst(members.running())).values().stream()
+      List<ReaderProcess> some =
+          ReaderProcesses.byGroup(ReaderProcesses.bestFirst(members.running())).values().stream()
               .flatMap(group -> group.stream().limit(CALLED_FIRST))
               .toList();
       order(Step.CALL, Phase.CALLING, some);
@@ -357,8 +362,8 @@ final class RolloutMachine {
   }
 
   /** Returns the running processes of the groups in which none has answered. */
-  private List<Member> uncalledOrSilent() {
-    return Members.byGroup(members.running()).values().stream()
+  private List<ReaderProcess> uncalledOrSilent() {
+    return ReaderProcesses.byGroup(members.running()).values().stream()
         .filter(group -> group.stream().noneMatch(it -> it.hasAnswered(ROLL_CALL)))
         .flatMap(List::stream)
         .toList();
@@ -372,8 +377,9 @@ final class RolloutMachine {
       return;
     }
     upTo = 0;
-    List<Member> first =
-        Members.byGroup(Members.bestFirst(members.where(it -> it.hasAnswered(ROLL_CALL))))
+    List<ReaderProcess> first =
+        ReaderProcesses.byGroup(
+                ReaderProcesses.bestFirst(members.where(it -> it.hasAnswered(ROLL_CALL))))
             .values()
             .stream()
             .map(group -> group.get(0))
@@ -385,7 +391,7 @@ final class RolloutMachine {
     }
   }
 
-  private void askFirst(List<Member> some) {
+  private void askFirst(List<ReaderProcess> some) {
     some.forEach(members::askFirst);
     if (some.isEmpty()) {
       ask(Phase.ASKING);
@@ -396,16 +402,16 @@ final class RolloutMachine {
 
   /** A check can end its process, so one process of each group takes that risk for the others. */
   private void afterFirstAnswers() {
-    List<Member> further = new ArrayList<>();
-    for (Member it : listedNow()) {
+    List<ReaderProcess> further = new ArrayList<>();
+    for (ReaderProcess it : listedNow()) {
       if (it.hasAnswered(round)) {
         continue;
       } else if (it.fault().isPresent()) {
         refuseRejection(); // It refuses without a check, so the check is still untested.
         return;
       }
-      List<Member> peers = members.where(peer -> peer.group().equals(it.group()));
-      Optional<Member> next =
+      List<ReaderProcess> peers = members.where(peer -> peer.group().equals(it.group()));
+      Optional<ReaderProcess> next =
           peers.stream()
               .filter(peer -> !peer.isGone() && !missed.contains(peer.session()))
               .min(Comparator.comparing(peer -> !peer.hasAnswered(ROLL_CALL)));
@@ -433,9 +439,9 @@ final class RolloutMachine {
   }
 
   private void afterAsking() {
-    List<Member> readers = readers();
+    List<ReaderProcess> readers = readers();
     boolean isSilence =
-        readers.stream().anyMatch(Member::isTrusted)
+        readers.stream().anyMatch(ReaderProcess::isTrusted)
             && members.running().stream().noneMatch(it -> it.hasAnswered(round));
     if (readers.stream().anyMatch(it -> it.fault().isPresent())) {
       refuseRejection();
@@ -459,7 +465,7 @@ final class RolloutMachine {
   }
 
   /** Returns the counted processes that may read a changed key. */
-  private List<Member> readers() {
+  private List<ReaderProcess> readers() {
     return members.where(it -> it.mayRead() && (!members.hasStopped(it) || it.fault().isPresent()));
   }
 
@@ -505,9 +511,9 @@ final class RolloutMachine {
   }
 
   private void describeAnswers() {
-    List<Member> readers = readers();
-    List<Member> silent = readers.stream().filter(it -> !hasDecided(it)).toList();
-    List<Member> ignored = members.all().stream().filter(it -> !options.counts(it)).toList();
+    List<ReaderProcess> readers = readers();
+    List<ReaderProcess> silent = readers.stream().filter(it -> !hasDecided(it)).toList();
+    List<ReaderProcess> ignored = members.all().stream().filter(it -> !options.counts(it)).toList();
     boolean isStaged = options.mode() == Mode.STAGED;
     if (!readers.isEmpty()) {
       note(Sentences.accepted(readers, silent) + (isStaged ? "" : Sentences.needRestart(readers)));
@@ -566,7 +572,8 @@ final class RolloutMachine {
 
   /** Fails and returns true if a key, an application or a label has no process that answers. */
   private boolean lacksReaders() {
-    List<Group> silent = evidence.silent().stream().filter(it -> !options.excuses(it)).toList();
+    List<ReaderGroup> silent =
+        evidence.silent().stream().filter(it -> !options.excuses(it)).toList();
     List<Key> unread = evidence.unread().stream().filter(it -> !options.excuses(it)).toList();
     Optional<String> unmatched =
         options.stages().steps().stream()
@@ -577,9 +584,9 @@ final class RolloutMachine {
     if (!silent.isEmpty()) {
       refuse(
           "no process of "
-              + Texts.list(silent.stream().map(Group::toString).toList())
+              + Texts.list(silent.stream().map(ReaderGroup::toString).toList())
               + " has answered",
-          silent.stream().map(Group::application).toList());
+          silent.stream().map(ReaderGroup::application).toList());
     } else if (!unread.isEmpty()) {
       refuse("no running process reads " + keys(unread), Sentences.names(unread));
     } else {
@@ -588,11 +595,11 @@ final class RolloutMachine {
     return !silent.isEmpty() || !unread.isEmpty() || unmatched.isPresent();
   }
 
-  private void choose(List<Member> more) {
+  private void choose(List<ReaderProcess> more) {
     isObserved &= !members.choose(more);
   }
 
-  private Optional<String> faultOf(Member it) {
+  private Optional<String> faultOf(ReaderProcess it) {
     String after = " after " + time(Duration.ofNanos(nowNanos - stageNanos));
     if (it.fault().isPresent()) {
       return it.fault()
@@ -624,14 +631,14 @@ final class RolloutMachine {
   }
 
   private void afterConfirming() {
-    List<Comparison> requests = Comparison.of(members);
-    Optional<Comparison> worse = requests.stream().filter(Comparison::isWorse).findFirst();
+    List<FailureShares> requests = FailureShares.of(members);
+    Optional<FailureShares> worse = requests.stream().filter(FailureShares::isWorse).findFirst();
     if (worse.isPresent()) {
       restarts.all().forEach(it -> it.isRevoked = it.group.equals(worse.get().group()));
       fail(worse.get().toString());
       return;
     }
-    List<Member> canaries = members.canaries();
+    List<ReaderProcess> canaries = members.canaries();
     if (!isObserved && !canaries.isEmpty()) {
       note(Sentences.passed(stage, canaries, options.stages().observation()));
       requests.forEach(it -> note("Stage " + stage + ": " + it + "."));
@@ -646,12 +653,14 @@ final class RolloutMachine {
     if (lacksReaders()) {
       return;
     }
-    Set<Group> deserted = new HashSet<>(Members.byGroup(members.where(members::isChosen)).keySet());
+    Set<ReaderGroup> deserted =
+        new HashSet<>(ReaderProcesses.byGroup(members.where(members::isChosen)).keySet());
     members.canaries().forEach(it -> deserted.remove(it.group()));
     // The values may have caused the stops.
     deserted.forEach(evidence::doubt);
-    for (List<Member> stopped : Members.byGroup(members.stoppedCanaries()).values()) {
-      Group group = stopped.get(0).group();
+    for (List<ReaderProcess> stopped :
+        ReaderProcesses.byGroup(members.stoppedCanaries()).values()) {
+      ReaderGroup group = stopped.get(0).group();
       long running = members.canaries().stream().filter(it -> it.group().equals(group)).count();
       boolean isExtinct = members.running().stream().noneMatch(it -> it.group().equals(group));
       if (!options.excuses(group)
@@ -682,11 +691,11 @@ final class RolloutMachine {
   private void close(List<Gap> gaps) {
     List<Gap> forStarts = new ArrayList<>();
     for (Gap gap : gaps) {
-      Predicate<Member> isPeer = it -> it.group().equals(gap.group());
-      Predicate<Member> hasKey =
+      Predicate<ReaderProcess> isPeer = it -> it.group().equals(gap.group());
+      Predicate<ReaderProcess> hasKey =
           isPeer.and(it -> it.useOf(gap.key()).equals(Optional.of(Use.LIVE)));
       long stopped = members.stoppedCanaries().stream().filter(isPeer).count();
-      List<Member> able = members.able(askedRound).stream().filter(hasKey).toList();
+      List<ReaderProcess> able = members.able(askedRound).stream().filter(hasKey).toList();
       boolean wasTried = members.canaries().stream().anyMatch(hasKey);
       if (gap.use() == Use.LIVE && !wasTried && !able.isEmpty()) {
         // If the newest process has stopped, the next one comes from the other end.
@@ -715,11 +724,11 @@ final class RolloutMachine {
 
   /** Offers one start to each group. It restarts nothing unless it may restart all of them. */
   private void restart(List<Gap> gaps) {
-    SortedMap<Group, List<Key>> keys = new TreeMap<>();
+    SortedMap<ReaderGroup, List<Key>> keys = new TreeMap<>();
     gaps.forEach(it -> keys.computeIfAbsent(it.group(), any -> new ArrayList<>()).add(it.key()));
     List<String> news = new ArrayList<>();
-    List<Member> targets = new ArrayList<>();
-    for (Map.Entry<Group, List<Key>> each : keys.entrySet()) {
+    List<ReaderProcess> targets = new ArrayList<>();
+    for (Map.Entry<ReaderGroup, List<Key>> each : keys.entrySet()) {
       boolean isUnread =
           gaps.stream().noneMatch(it -> it.group().equals(each.getKey()) && it.use() == Use.START);
       String need =
@@ -727,7 +736,7 @@ final class RolloutMachine {
                   ? "%s has not read %s in the stage, so that needs a restart"
                   : "%s needs a restart to use %s")
               .formatted(each.getKey(), keys(each.getValue()));
-      Member target = restarts.targetIn(each.getKey()).orElse(null);
+      ReaderProcess target = restarts.targetIn(each.getKey()).orElse(null);
       if (options.restartable() == null || target == null) {
         news.add(
             "Stage %d: %s. Waiting %s for somebody to restart one of its processes."
@@ -757,7 +766,7 @@ final class RolloutMachine {
       if (start.ticket == 0) {
         hasGranted |= restarts.grant(start);
       } else if (!start.isReady) {
-        Member bearer = restarts.bearerOf(start).orElse(null);
+        ReaderProcess bearer = restarts.bearerOf(start).orElse(null);
         if (bearer == null || !(bearer.isStarting() || bearer.is(Standing.STARTED))) {
           fail(
               Objects.requireNonNull(start.process).name()
@@ -782,7 +791,7 @@ final class RolloutMachine {
   private void failForLateStart() {
     Start late = restarts.all().stream().filter(it -> !it.isReady).findFirst().orElseThrow();
     String within = " within " + time(options.restartTimeout());
-    Member process = late.process;
+    ReaderProcess process = late.process;
     if (process == null) {
       List<Key> keys =
           evidence.gaps().stream()
@@ -802,7 +811,7 @@ final class RolloutMachine {
   private void withdrawStarts() {
     var unused = restarts.takeDue();
     for (Start start : restarts.all()) {
-      Member process = start.process;
+      ReaderProcess process = start.process;
       if (process != null
           && options.restartable() != null
           && restarts.obstacle(process, false).isEmpty()) {
@@ -820,7 +829,7 @@ final class RolloutMachine {
     boolean isDone = true;
     for (Start start : restarts.all()) {
       if (start.replacedAbove != 0) {
-        Optional<Member> next = restarts.replacementOf(start);
+        Optional<ReaderProcess> next = restarts.replacementOf(start);
         next.ifPresent(it -> note(it.name() + " runs with the stored values."));
         start.replacedAbove = next.isPresent() ? 0 : start.replacedAbove;
         start.process = next.isPresent() ? null : start.process;
@@ -847,7 +856,7 @@ final class RolloutMachine {
   }
 
   private void finish() {
-    List<Member> readers =
+    List<ReaderProcess> readers =
         members.where(it -> settling.contains(it.session()) && !members.hasStopped(it));
     if (readers.stream().anyMatch(it -> it.fault().isPresent())) {
       fail("Rejected by " + sentences.rejections(readers));
@@ -909,10 +918,10 @@ final class RolloutMachine {
   }
 
   /** Begins a round, in which no earlier answer counts. */
-  private void order(Step next, Phase nextPhase, List<Member> audience) {
+  private void order(Step next, Phase nextPhase, List<ReaderProcess> audience) {
     step = next;
     listed = audience.stream().filter(it -> it.session() > upTo).toList();
-    addressed = audience.stream().map(Member::session).collect(Collectors.toSet());
+    addressed = audience.stream().map(ReaderProcess::session).collect(Collectors.toSet());
     round++;
     isOvertime = false;
     enter(nextPhase);
@@ -956,12 +965,12 @@ final class RolloutMachine {
   }
 
   /** Returns the processes that must still run when the release is stored. */
-  List<Member> canaries() {
+  List<ReaderProcess> canaries() {
     return members.canaries();
   }
 
   /** Returns the processes for which the restart command must run now, each only once. */
-  List<Member> takeRestarts() {
+  List<ReaderProcess> takeRestarts() {
     return restarts.takeDue();
   }
 
@@ -990,7 +999,7 @@ final class RolloutMachine {
   }
 
   /** Spring Boot claims a start with one session, and continues it with another. */
-  private boolean isReplaced(Member member) {
+  private boolean isReplaced(ReaderProcess member) {
     return restarts.all().stream()
         .anyMatch(
             it ->
@@ -999,7 +1008,7 @@ final class RolloutMachine {
                     && it.process.session() != it.ticket);
   }
 
-  Mark markOf(Member it) {
+  Mark markOf(ReaderProcess it) {
     return new Mark(
         Zxid.format(it.session()),
         it.name(),
@@ -1010,7 +1019,7 @@ final class RolloutMachine {
         it.fault().map(sentences::describe).or(it::failure).orElse(""));
   }
 
-  private State stateOf(Member it) {
+  private State stateOf(ReaderProcess it) {
     if (!options.counts(it)) {
       return State.IGNORED;
     } else if (it.fault().isPresent()) {

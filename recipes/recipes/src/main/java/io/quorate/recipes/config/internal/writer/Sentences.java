@@ -22,8 +22,8 @@ final class Sentences {
     this.values = values;
   }
 
-  static String namesOf(List<Member> members) {
-    return Texts.list(members.stream().map(Member::name).toList());
+  static String namesOf(List<ReaderProcess> members) {
+    return Texts.list(members.stream().map(ReaderProcess::name).toList());
   }
 
   static List<String> names(Collection<Key> keys) {
@@ -44,12 +44,13 @@ final class Sentences {
   }
 
   /** Returns one reason for each application, such as "shop (2 of 3): too small". */
-  String rejections(List<Member> readers) {
+  String rejections(List<ReaderProcess> readers) {
     List<String> parts = new ArrayList<>();
-    Members.byGroup(readers)
+    ReaderProcesses.byGroup(readers)
         .forEach(
             (group, all) -> {
-              List<Member> against = all.stream().filter(it -> it.fault().isPresent()).toList();
+              List<ReaderProcess> against =
+                  all.stream().filter(it -> it.fault().isPresent()).toList();
               if (!against.isEmpty() && parts.size() < APPLICATIONS_MAX) {
                 boolean isAll = against.size() == all.size() && !group.application().isEmpty();
                 parts.add(
@@ -66,16 +67,16 @@ final class Sentences {
   }
 
   /** Returns "Accepted by 2 of 3 processes." and names the silent ones. */
-  static String accepted(List<Member> readers, List<Member> silent) {
+  static String accepted(List<ReaderProcess> readers, List<ReaderProcess> silent) {
     return "Accepted by "
         + share(readers.size() - silent.size(), readers.size())
         + (silent.isEmpty() ? "" : " Unchecked: " + namesOf(silent) + " did not answer.");
   }
 
   /** Lists the applications that the release passes by, and what replaces a removed key. */
-  static List<String> remarks(List<Member> counted) {
+  static List<String> remarks(List<ReaderProcess> counted) {
     List<String> lines = new ArrayList<>();
-    Members.byGroup(counted)
+    ReaderProcesses.byGroup(counted)
         .forEach(
             (group, all) -> {
               List<Key> overridden = unusedKeys(all, Use.OVERRIDDEN);
@@ -89,7 +90,7 @@ final class Sentences {
                     "No effect in %s, which has never read %s.".formatted(group, keys(unread)));
               }
               all.stream()
-                  .flatMap(Member::verdicts)
+                  .flatMap(ReaderProcess::verdicts)
                   .flatMap(it -> it.fallbacks().stream())
                   .distinct()
                   .limit(Texts.KEYS_MAX)
@@ -99,7 +100,7 @@ final class Sentences {
     return lines;
   }
 
-  private static List<Key> unusedKeys(List<Member> group, Use... uses) {
+  private static List<Key> unusedKeys(List<ReaderProcess> group, Use... uses) {
     return group.stream()
         .flatMap(it -> Stream.of(uses).flatMap(use -> it.keys(use).stream()))
         .distinct()
@@ -107,18 +108,18 @@ final class Sentences {
         .toList();
   }
 
-  static String passed(int stage, List<Member> canaries, Duration observation) {
-    List<Member> blind = canaries.stream().filter(it -> !it.isMonitored()).toList();
+  static String passed(int stage, List<ReaderProcess> canaries, Duration observation) {
+    List<ReaderProcess> blind = canaries.stream().filter(it -> !it.isMonitored()).toList();
     return "Stage %d: %s had it for %s without a fault."
             .formatted(stage, namesOf(canaries), Texts.time(observation))
         + (blind.isEmpty() ? "" : " No health check covers " + namesOf(blind) + ".");
   }
 
-  static String applied(List<Member> readers, List<Member> silent) {
+  static String applied(List<ReaderProcess> readers, List<ReaderProcess> silent) {
     if (readers.isEmpty()) {
       return "No running process reports that it uses this change.";
     }
-    List<Member> answered = readers.stream().filter(it -> !silent.contains(it)).toList();
+    List<ReaderProcess> answered = readers.stream().filter(it -> !silent.contains(it)).toList();
     long proven = answered.stream().filter(it -> it.keys(Use.START).isEmpty()).count();
     return "Applied by "
         + share(proven, readers.size())
@@ -127,8 +128,8 @@ final class Sentences {
   }
 
   /** Names the keys with which these processes have not started. It is empty if there are none. */
-  static String needRestart(List<Member> members) {
-    List<Member> old = members.stream().filter(it -> !it.keys(Use.START).isEmpty()).toList();
+  static String needRestart(List<ReaderProcess> members) {
+    List<ReaderProcess> old = members.stream().filter(it -> !it.keys(Use.START).isEmpty()).toList();
     List<Key> keys = old.stream().flatMap(it -> it.keys(Use.START).stream()).toList();
     return old.isEmpty()
         ? ""

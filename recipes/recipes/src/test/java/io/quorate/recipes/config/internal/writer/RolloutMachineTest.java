@@ -9,12 +9,12 @@ import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
 import io.quorate.recipes.config.Stages;
-import io.quorate.recipes.config.internal.protocol.Answer;
 import io.quorate.recipes.config.internal.protocol.Fault;
 import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.Order.Step;
+import io.quorate.recipes.config.internal.protocol.RequestTotals;
+import io.quorate.recipes.config.internal.protocol.RoundAnswer;
 import io.quorate.recipes.config.internal.protocol.Standing;
-import io.quorate.recipes.config.internal.protocol.Traffic;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import io.quorate.recipes.config.internal.writer.Options.Mode;
@@ -51,7 +51,7 @@ class RolloutMachineTest {
     Verdict verdict = LIVE;
     Standing standing = Standing.WAITING;
     Set<Key> unused = Set.of();
-    Traffic traffic;
+    RequestTotals traffic;
     String failure = "";
     boolean isTrusted = true;
     boolean isSilent;
@@ -77,9 +77,9 @@ class RolloutMachineTest {
       }
     }
 
-    Member toMember() {
-      Answer answer =
-          new Answer(
+    ReaderProcess toMember() {
+      RoundAnswer answer =
+          new RoundAnswer(
               "",
               0,
               round,
@@ -91,10 +91,10 @@ class RolloutMachineTest {
               true,
               unused,
               traffic);
-      return new Member(
+      return new ReaderProcess(
           session,
           application + "-" + session,
-          new Group(application, identity),
+          new ReaderGroup(application, identity),
           host,
           Map.of("zone", session % 2 == 0 ? "a" : "b"),
           List.of("report-" + session),
@@ -107,10 +107,11 @@ class RolloutMachineTest {
 
   private final Map<Long, Peer> fleet = new TreeMap<>();
   private final Set<String> farewells = new HashSet<>();
-  private final Map<String, Set<Group>> neighbours = new HashMap<>();
+  private final Map<String, Set<ReaderGroup>> neighbours = new HashMap<>();
   private final Set<String> withoutEvidence = new HashSet<>();
   private final Set<String> overruled = new HashSet<>();
-  private Changes changes = new Changes(List.of(PATH), List.of(), List.of(), Map.of(TTL, "sixty"));
+  private ChangedValues changes =
+      new ChangedValues(List.of(PATH), List.of(), List.of(), Map.of(TTL, "sixty"));
   private Set<String> restartable;
   private boolean restartsOnlyInstance;
   private boolean isRollback;
@@ -155,7 +156,7 @@ class RolloutMachineTest {
   }
 
   private void see() {
-    List<Member> running = fleet.values().stream().map(Peer::toMember).toList();
+    List<ReaderProcess> running = fleet.values().stream().map(Peer::toMember).toList();
     machine.see(new RolloutMachine.Sight(running, farewells, neighbours, 0));
   }
 
@@ -186,7 +187,7 @@ class RolloutMachineTest {
   }
 
   private List<Long> chosen() {
-    return machine.canaries().stream().map(Member::session).toList();
+    return machine.canaries().stream().map(ReaderProcess::session).toList();
   }
 
   private List<Long> checkers() {
@@ -303,7 +304,8 @@ class RolloutMachineTest {
   @Test
   void renameToAnUnreadName_isRefused() {
     changes =
-        new Changes(List.of(PATH, "/vest.yml"), List.of("/vest.yml"), List.of(PATH), Map.of());
+        new ChangedValues(
+            List.of(PATH, "/vest.yml"), List.of("/vest.yml"), List.of(PATH), Map.of());
     add("vets", 1);
     begin(Mode.DRY_RUN, Stages.parse("1"));
 
@@ -481,6 +483,19 @@ class RolloutMachineTest {
     assertThat(runTo(Phase.STORING).withoutEvidence()).containsExactly("vets-1");
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, STORING", "false, ENDED"})
+  void processThatLeavesJustBeforeTheCommit_failsItOnlyByACrash(boolean isInOrder, Phase expected) {
+    add("vets", 3);
+    begin("1");
+    runTo(Phase.STORING);
+    stop(1);
+    farewells.removeIf(it -> !isInOrder);
+    machine.canaryLeftBeforeCommit();
+
+    runTo(expected);
+  }
+
   @Test
   void startThatNeverReadsTheKey_provesNothing() {
     add("vets", 2).forEach(it -> it.verdict = AT_START);
@@ -653,7 +668,7 @@ class RolloutMachineTest {
     add("vets", 3).forEach(it -> it.verdict = AT_START);
     begin("1,50%");
     runTo(Phase.RESTARTING);
-    assertThat(machine.takeRestarts()).map(Member::host).containsExactly("host-1");
+    assertThat(machine.takeRestarts()).map(ReaderProcess::host).containsExactly("host-1");
     stop(1);
   }
 
@@ -682,7 +697,7 @@ class RolloutMachineTest {
     first.failure = "db: DOWN";
     fleet.keySet().removeIf(it -> crashes && it == first.session);
     see();
-    assertThat(machine.takeRestarts()).map(Member::session).containsExactly(first.session);
+    assertThat(machine.takeRestarts()).map(ReaderProcess::session).containsExactly(first.session);
     assertThat(machine.position().starts().applications()).isEmpty();
     stop(first.session);
     machine.restarted(first.toMember());
@@ -708,7 +723,7 @@ class RolloutMachineTest {
       String host, String identity, String why) {
     restartable = Set.of("user:vets");
     restartsOnlyInstance = !why.equals("only instance");
-    neighbours.put("db-0", Set.of(new Group("db", "user:db")));
+    neighbours.put("db-0", Set.of(new ReaderGroup("db", "user:db")));
     Peer only = add("vets", 1).get(0);
     only.verdict = AT_START;
     only.host = host;
@@ -721,8 +736,9 @@ class RolloutMachineTest {
 
   // ---- requests
 
-  private static Traffic traffic(long earlier, RequestCounts unchanged, RequestCounts changed) {
-    return new Traffic(new RequestCounts(earlier, 0), unchanged, changed);
+  private static RequestTotals traffic(
+      long earlier, RequestCounts unchanged, RequestCounts changed) {
+    return new RequestTotals(new RequestCounts(earlier, 0), unchanged, changed);
   }
 
   @ParameterizedTest

@@ -1,7 +1,7 @@
 package io.quorate.recipes.config.internal.writer;
 
 import io.quorate.recipes.RequestCounts;
-import io.quorate.recipes.config.internal.protocol.Traffic;
+import io.quorate.recipes.config.internal.protocol.RequestTotals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.function.Function;
  * @param unchanged the requests with the stored values during this rollout. If there were too few,
  *     it includes those before the rollout
  */
-record Comparison(Group group, RequestCounts changed, RequestCounts unchanged) {
+record FailureShares(ReaderGroup group, RequestCounts changed, RequestCounts unchanged) {
   /** Fewer requests say nothing either way. */
   private static final int REQUESTS_MIN = 20;
 
@@ -26,30 +26,31 @@ record Comparison(Group group, RequestCounts changed, RequestCounts unchanged) {
   private static final int STANDARD_ERRORS = 3;
 
   /** Returns a comparison for each group whose processes in the stage count their requests. */
-  static List<Comparison> of(Members members) {
-    Map<Group, List<Member>> all = Members.byGroup(members.counted());
-    List<Comparison> found = new ArrayList<>();
-    Members.byGroup(members.canaries())
+  static List<FailureShares> of(ReaderProcesses members) {
+    Map<ReaderGroup, List<ReaderProcess>> all = ReaderProcesses.byGroup(members.counted());
+    List<FailureShares> found = new ArrayList<>();
+    ReaderProcesses.byGroup(members.canaries())
         .forEach(
             (group, canaries) -> {
-              List<Member> peers = all.getOrDefault(group, canaries);
-              RequestCounts during = sum(peers, Traffic::unchanged);
-              RequestCounts earlier = sum(peers, Traffic::earlier);
+              List<ReaderProcess> peers = all.getOrDefault(group, canaries);
+              RequestCounts during = sum(peers, RequestTotals::unchanged);
+              RequestCounts earlier = sum(peers, RequestTotals::earlier);
               if (canaries.stream().anyMatch(it -> it.traffic().isPresent())) {
                 found.add(
-                    new Comparison(
+                    new FailureShares(
                         group,
-                        sum(canaries, Traffic::changed),
+                        sum(canaries, RequestTotals::changed),
                         during.served() >= REQUESTS_MIN ? during : plus(during, earlier)));
               }
             });
     return found;
   }
 
-  private static RequestCounts sum(List<Member> members, Function<Traffic, RequestCounts> part) {
+  private static RequestCounts sum(
+      List<ReaderProcess> members, Function<RequestTotals, RequestCounts> part) {
     return members.stream()
         .flatMap(it -> it.traffic().map(part).stream())
-        .reduce(new RequestCounts(0, 0), Comparison::plus);
+        .reduce(new RequestCounts(0, 0), FailureShares::plus);
   }
 
   private static RequestCounts plus(RequestCounts one, RequestCounts other) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param isComplete whether each order still has its data
  * @param isIntact whether it is complete, and nobody has written one of its values
  */
-record Candidate(
+record ConfigCandidate(
     String id,
     Order order,
     ZnodeStat stat,
@@ -46,7 +46,7 @@ record Candidate(
    *
    * @param znodes values and the entries about them
    */
-  static Map<String, Candidate> allIn(
+  static Map<String, ConfigCandidate> allIn(
       Map<String, Znode> znodes, Set<String> ignored, Places places) {
     Map<String, SortedMap<String, Znode>> orders = new TreeMap<>();
     znodes.forEach(
@@ -59,12 +59,12 @@ record Candidate(
             orders.computeIfAbsent(key, any -> new TreeMap<>()).put(path, znode);
           }
         });
-    Map<String, Candidate> all = new TreeMap<>();
+    Map<String, ConfigCandidate> all = new TreeMap<>();
     orders.forEach((key, own) -> of(own, znodes, places).ifPresent(found -> all.put(key, found)));
     return all;
   }
 
-  private static Optional<Candidate> of(
+  private static Optional<ConfigCandidate> of(
       SortedMap<String, Znode> orders, Map<String, Znode> znodes, Places places) {
     String id = Places.idOf(orders.firstKey());
     List<Order> decoded = new ArrayList<>();
@@ -91,7 +91,7 @@ record Candidate(
     boolean isComplete = changes.size() == orders.size();
     ZnodeStat stat = orders.values().iterator().next().stat();
     return Optional.of(
-        new Candidate(
+        new ConfigCandidate(
             id,
             decoded.get(0),
             stat,
@@ -111,7 +111,7 @@ record Candidate(
   }
 
   /** Returns whether both are about to be stored, and this one has asked first. */
-  boolean precedes(Candidate other) {
+  boolean precedes(ConfigCandidate other) {
     return order.step() == Order.Step.DECIDE
         && other.order.step() == Order.Step.DECIDE
         && stat.mzxid() < other.stat.mzxid();

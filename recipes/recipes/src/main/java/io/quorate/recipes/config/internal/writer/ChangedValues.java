@@ -10,5 +10,5 @@ import java.util.Map;
  * @param paths all changed values
  * @param values the short new values by key, with which the writer completes a reader's fault
  */
-record Changes(
+record ChangedValues(
     List<String> paths, List<String> created, List<String> deleted, Map<Key, String> values) {}

@@ -10,8 +10,8 @@ import java.util.Objects;
  * @param unchanged those during the rollout, with the stored values
  * @param changed those with the candidate
  */
-public record Traffic(RequestCounts earlier, RequestCounts unchanged, RequestCounts changed) {
-  public Traffic {
+public record RequestTotals(RequestCounts earlier, RequestCounts unchanged, RequestCounts changed) {
+  public RequestTotals {
     Objects.requireNonNull(earlier, "earlier");
     Objects.requireNonNull(unchanged, "unchanged");
     Objects.requireNonNull(changed, "changed");

@@ -1,11 +1,11 @@
 package io.quorate.recipes.config.internal.writer;
 
 import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.config.internal.protocol.Answer;
 import io.quorate.recipes.config.internal.protocol.Fault;
 import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.RequestTotals;
+import io.quorate.recipes.config.internal.protocol.RoundAnswer;
 import io.quorate.recipes.config.internal.protocol.Standing;
-import io.quorate.recipes.config.internal.protocol.Traffic;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import java.util.Comparator;
@@ -23,21 +23,21 @@ import java.util.stream.Stream;
  * @param isTrusted whether it can certainly read a changed value, even if it has not answered
  * @param isRunning whether it has applied stored values
  */
-record Member(
+record ReaderProcess(
     long session,
     String name,
-    Group group,
+    ReaderGroup group,
     String host,
     Map<String, String> labels,
     List<String> reports,
     List<Integer> values,
-    List<Answer> answers,
+    List<RoundAnswer> answers,
     boolean isTrusted,
     boolean isRunning) {
 
   /** Joins the readers of one session. */
-  Member and(Member other) {
-    return new Member(
+  ReaderProcess and(ReaderProcess other) {
+    return new ReaderProcess(
         session,
         name,
         group,
@@ -50,8 +50,8 @@ record Member(
         isRunning && other.isRunning);
   }
 
-  Member gone() {
-    return new Member(
+  ReaderProcess gone() {
+    return new ReaderProcess(
         session, name, group, host, labels, List.of(), values, answers, isTrusted, false);
   }
 
@@ -77,7 +77,7 @@ record Member(
   }
 
   boolean isProvisional() {
-    return answers.stream().anyMatch(Answer::provisional);
+    return answers.stream().anyMatch(RoundAnswer::provisional);
   }
 
   /** Returns whether one of its readers is in a state. */
@@ -120,15 +120,15 @@ record Member(
   }
 
   Optional<String> failure() {
-    return answers.stream().map(Answer::failure).filter(it -> !it.isEmpty()).findFirst();
+    return answers.stream().map(RoundAnswer::failure).filter(it -> !it.isEmpty()).findFirst();
   }
 
   boolean isMonitored() {
-    return answers.stream().anyMatch(Answer::monitored);
+    return answers.stream().anyMatch(RoundAnswer::monitored);
   }
 
   /** All readers of a process count the same requests. */
-  Optional<Traffic> traffic() {
+  Optional<RequestTotals> traffic() {
     return answers.stream()
         .flatMap(it -> Stream.ofNullable(it.traffic()))
         .max(Comparator.comparingLong(it -> it.changed().served()));

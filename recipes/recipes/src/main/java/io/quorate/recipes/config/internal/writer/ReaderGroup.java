@@ -7,11 +7,11 @@ import java.util.Comparator;
  * The processes that must give their own evidence. Each client can claim any application, so the
  * verified identity belongs to the name.
  */
-record Group(String application, String identity) implements Comparable<Group> {
+record ReaderGroup(String application, String identity) implements Comparable<ReaderGroup> {
   @Override
-  public int compareTo(Group other) {
-    return Comparator.comparing(Group::application)
-        .thenComparing(Group::identity)
+  public int compareTo(ReaderGroup other) {
+    return Comparator.comparing(ReaderGroup::application)
+        .thenComparing(ReaderGroup::identity)
         .compare(this, other);
   }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param unused the {@link Use#LIVE} keys whose new values it has not read
  * @param traffic null if it counts no requests
  */
-public record Answer(
+public record RoundAnswer(
     String proof,
     int via,
     int round,
@@ -32,16 +32,16 @@ public record Answer(
     boolean provisional,
     boolean monitored,
     Set<Key> unused,
-    @Nullable Traffic traffic) {
-  public Answer {
+    @Nullable RequestTotals traffic) {
+  public RoundAnswer {
     Objects.requireNonNull(proof, "proof");
     Objects.requireNonNull(standing, "standing");
     failure = Texts.reason(failure);
     unused = new TreeSet<>(unused);
   }
 
-  public Answer with(Verdict other) {
-    return new Answer(
+  public RoundAnswer with(Verdict other) {
+    return new RoundAnswer(
         proof,
         via,
         round,
@@ -56,8 +56,8 @@ public record Answer(
   }
 
   /** Returns a copy with other names for the keys. */
-  public Answer map(UnaryOperator<Key> rename) {
-    return new Answer(
+  public RoundAnswer map(UnaryOperator<Key> rename) {
+    return new RoundAnswer(
         proof,
         via,
         round,

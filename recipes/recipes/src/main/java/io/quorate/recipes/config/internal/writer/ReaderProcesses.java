@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The processes that a rollout has seen, and those that it has chosen. Pure. */
-final class Members {
+final class ReaderProcesses {
   /** A neighbour that opens and drops sessions must not fill the heap. */
   private static final int REMEMBERED_MAX = 10_000;
 
   private final Options options;
-  private final SortedMap<Long, Member> all = new TreeMap<>();
+  private final SortedMap<Long, ReaderProcess> all = new TreeMap<>();
 
   /** The sessions that use the candidate, or have used it. */
   private final Set<Long> chosen = new TreeSet<>();
@@ -33,7 +33,7 @@ final class Members {
   /** The sessions that a restart command may end in any way. */
   private final Set<Long> restarted = new HashSet<>();
 
-  Members(Options options) {
+  ReaderProcesses(Options options) {
     this.options = options;
   }
 
@@ -43,9 +43,9 @@ final class Members {
    *
    * @param farewells the reports whose readers have stopped in order
    */
-  void update(Collection<Member> running, Set<String> farewells) {
-    Set<Long> live = running.stream().map(Member::session).collect(Collectors.toSet());
-    for (Member old : List.copyOf(all.values())) {
+  void update(Collection<ReaderProcess> running, Set<String> farewells) {
+    Set<Long> live = running.stream().map(ReaderProcess::session).collect(Collectors.toSet());
+    for (ReaderProcess old : List.copyOf(all.values())) {
       if (!old.isGone() && !live.contains(old.session())) {
         boolean hasStopped = farewells.containsAll(old.reports()) || isRestarted(old);
         boolean matters = old.fault().isPresent() || (!hasStopped && old.isTrusted());
@@ -65,33 +65,33 @@ final class Members {
     stopped.removeAll(live);
   }
 
-  List<Member> all() {
+  List<ReaderProcess> all() {
     return List.copyOf(all.values());
   }
 
   /** Returns the processes whose answers count, also those that have gone. */
-  List<Member> counted() {
+  List<ReaderProcess> counted() {
     return where(it -> true);
   }
 
   /** Returns the counted processes that run and have finished their start. */
-  List<Member> running() {
+  List<ReaderProcess> running() {
     return where(it -> !it.isGone());
   }
 
-  List<Member> where(Predicate<Member> filter) {
+  List<ReaderProcess> where(Predicate<ReaderProcess> filter) {
     return all.values().stream()
         .filter(it -> options.counts(it) && !it.isStarting() && filter.test(it))
         .toList();
   }
 
   /** Returns the chosen processes that must answer each round of a stage. */
-  List<Member> canaries() {
+  List<ReaderProcess> canaries() {
     return where(it -> isChosen(it) && !hasStopped(it) && !isRestarted(it));
   }
 
   /** Returns the chosen processes that have stopped for an unknown reason. */
-  List<Member> stoppedCanaries() {
+  List<ReaderProcess> stoppedCanaries() {
     return where(
         it ->
             isChosen(it) && hasStopped(it) && !isRestarted(it) && !pardoned.contains(it.session()));
@@ -102,7 +102,7 @@ final class Members {
     pardoned.addAll(stopped);
   }
 
-  List<Member> first() {
+  List<ReaderProcess> first() {
     return where(it -> first.contains(it.session()));
   }
 
@@ -110,29 +110,29 @@ final class Members {
     return !chosen.isEmpty();
   }
 
-  boolean isChosen(Member member) {
+  boolean isChosen(ReaderProcess member) {
     return chosen.contains(member.session());
   }
 
-  boolean hasStopped(Member member) {
+  boolean hasStopped(ReaderProcess member) {
     return stopped.contains(member.session());
   }
 
-  private boolean isRestarted(Member member) {
+  private boolean isRestarted(ReaderProcess member) {
     return restarted.contains(member.session());
   }
 
   /** Returns whether any of them is new. */
-  boolean choose(Collection<Member> more) {
-    return chosen.addAll(more.stream().map(Member::session).toList());
+  boolean choose(Collection<ReaderProcess> more) {
+    return chosen.addAll(more.stream().map(ReaderProcess::session).toList());
   }
 
-  void askFirst(Member member) {
+  void askFirst(ReaderProcess member) {
     first.add(member.session());
   }
 
   /** Notes that all processes of this group on this host may stop now. */
-  void restarting(Member target) {
+  void restarting(ReaderProcess target) {
     where(it -> it.group().equals(target.group()) && it.host().equals(target.host()))
         .forEach(it -> restarted.add(it.session()));
   }
@@ -141,19 +141,19 @@ final class Members {
     return all.isEmpty() ? 0 : all.lastKey();
   }
 
-  static SortedMap<Group, List<Member>> byGroup(List<Member> members) {
+  static SortedMap<ReaderGroup, List<ReaderProcess>> byGroup(List<ReaderProcess> members) {
     return members.stream()
-        .collect(Collectors.groupingBy(Member::group, TreeMap::new, Collectors.toList()));
+        .collect(Collectors.groupingBy(ReaderProcess::group, TreeMap::new, Collectors.toList()));
   }
 
   /**
    * Sorts the processes in which a stage proves most to the front. Among equals the newest comes
    * first, because a deployment stops the oldest, and because a parent is older than its workers.
    */
-  static List<Member> bestFirst(List<Member> members) {
+  static List<ReaderProcess> bestFirst(List<ReaderProcess> members) {
     return members.stream()
         .sorted(
-            Comparator.<Member>comparingInt(
+            Comparator.<ReaderProcess>comparingInt(
                     it -> it.traffic().map(t -> t.serves() ? 0 : 2).orElse(1))
                 .thenComparingInt(it -> -it.keys(Use.LIVE).size())
                 .thenComparing(it -> !it.isMonitored())
@@ -162,17 +162,17 @@ final class Members {
   }
 
   /** Returns the processes that have answered a round and can try the candidate, the best first. */
-  List<Member> able(int round) {
+  List<ReaderProcess> able(int round) {
     return bestFirst(where(it -> it.hasAnswered(round) && it.canTry() && !isRestarted(it)));
   }
 
   /** Returns the processes of a stage. A number or a percentage applies to each group. */
-  List<Member> select(String step, int round) {
+  List<ReaderProcess> select(String step, int round) {
     if (step.contains("=")) {
       return able(round).stream().filter(it -> it.hasLabel(step)).toList();
     }
     long number = Long.parseLong(step.replace("%", ""));
-    List<Member> pool =
+    List<ReaderProcess> pool =
         Stream.concat(canaries().stream(), able(round).stream()).distinct().toList();
     return byGroup(pool).values().stream()
         .flatMap(
