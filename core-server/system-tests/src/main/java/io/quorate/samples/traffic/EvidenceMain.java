@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -408,7 +407,6 @@ public final class EvidenceMain {
     cluster.heal();
     cluster.pods().forEach(it -> it.answers.clear());
     long failures = cluster.failures.get();
-    long epoch = Objects.requireNonNull(servers.status(1)).epoch();
     for (int id : servers.members()) {
       servers.kill(id);
     }
@@ -417,13 +415,6 @@ public final class EvidenceMain {
       servers.start(id);
     }
     servers.awaitAllServing();
-    // Java's client refuses a server that is behind it. Each election raises the zxids.
-    while (Objects.requireNonNull(servers.status(1)).epoch() <= epoch) {
-      int leader = servers.leader();
-      servers.kill(leader);
-      servers.start(leader);
-      servers.awaitAllServing();
-    }
     for (String language : LANGUAGES) {
       heal(language);
     }

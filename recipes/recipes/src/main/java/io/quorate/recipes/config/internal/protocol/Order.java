@@ -1,6 +1,7 @@
 package io.quorate.recipes.config.internal.protocol;
 
 import io.quorate.client.Znode;
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
@@ -56,6 +57,11 @@ public record Order(
   public record Audience(List<Long> sessions, long upTo) {
     public Audience {
       sessions = List.copyOf(sessions);
+    }
+
+    /** A read-only session, as during a full disk, has a small id and cannot report. */
+    public boolean covers(long session) {
+      return session <= upTo && Zxid.epoch(session) != 0;
     }
   }
 

@@ -129,7 +129,7 @@ final class Trial {
         order,
         isOver,
         session,
-        session != 0 && (candidate.named().contains(session) || session <= order.audience().upTo()),
+        (session != 0 && candidate.named().contains(session)) || order.audience().covers(session),
         candidate.isComplete(),
         candidate.isIntact() && !hasLostData,
         generation,

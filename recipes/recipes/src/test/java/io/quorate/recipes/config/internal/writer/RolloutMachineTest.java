@@ -3,6 +3,7 @@ package io.quorate.recipes.config.internal.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.RequestCounts;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.RolloutStatus;
@@ -11,6 +12,7 @@ import io.quorate.recipes.config.RolloutStatus.Phase;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.internal.protocol.Fault;
 import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Order.Step;
 import io.quorate.recipes.config.internal.protocol.RequestTotals;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer;
@@ -494,6 +496,14 @@ class RolloutMachineTest {
     machine.canaryLeftBeforeCommit();
 
     runTo(expected);
+  }
+
+  @Test
+  void lastStage_coversNeitherALaterSession_norAReadOnlyOne() {
+    Order.Audience all = new Order.Audience(List.of(), Zxid.of(7, 5));
+
+    assertThat(LongStream.of(0, Zxid.of(0, 3), Zxid.of(7, 5), Zxid.of(7, 6)).filter(all::covers))
+        .containsExactly(Zxid.of(7, 5));
   }
 
   @Test
