@@ -580,10 +580,21 @@ class RolloutTest extends EnsembleFixture {
         .start();
     awaitReport("writer", 1);
     // This reader keeps the question open.
-    App slow = app("slow");
+    CompletableFuture<Void> checked = new CompletableFuture<>();
+    Quorate.on(client("slow"))
+        .identify("slow", Map.of())
+        .config(path + "/pool", Codec.TEXT)
+        .validate(
+            text -> {
+              if (text.equals("2")) {
+                checked.join();
+              }
+            })
+        .start();
+    awaitReport("slow", 1);
     Releases stranger = Quorate.on(client("stranger")).releases(path + "/pool");
 
-    try (Subscription frozen = ensemble.freeze(slow.client)) {
+    try (Subscription answer = () -> checked.complete(null)) {
       Rollout rollout = pool("2").start();
       await("the rejection", () -> stranger.rollouts().toString().contains("REJECTED"));
       assertThat(stranger.rollouts().toString()).doesNotContain("hunter2");
