@@ -193,7 +193,7 @@ class RolloutsTest extends ConsoleFixture {
   void rolloutOfAnotherWriter_canBeAborted_andItsEndStaysVisible() throws InterruptedException {
     startFleet();
     Quorate writer = connect(QuorateClient.builder(addressOf(1) + "/team"));
-    for (String end : List.of("rolled-back", "UNKNOWN")) {
+    for (String end : List.of("rolled-back", "unknown")) {
       String id =
           writer
               .releases("/config")
@@ -207,7 +207,7 @@ class RolloutsTest extends ConsoleFixture {
       assertThat(each(view("rollout?id=" + id).path("processes"), "/state"))
           .containsExactlyInAnyOrder("chosen", "accepted", "accepted");
       assertThat(each(view("proposed?id=" + id).at("/0/difference"), "")).contains("-10", "+20");
-      if (end.equals("UNKNOWN")) {
+      if (end.equals("unknown")) {
         writer.client().close();
       } else {
         assertThat(request("abort", Map.of("root", ROOT, "id", id)).problem())

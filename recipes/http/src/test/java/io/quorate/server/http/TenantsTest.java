@@ -187,6 +187,7 @@ class TenantsTest extends HttpFixture {
     Await.until("her report", () -> !new Releases(admin, "/bob").readersAsync().join().isEmpty());
 
     usual.put("ticket", ask(BOB, "publish", "waitMillis", 0).json().path("ticket"));
+    ask(ANN, "answerTask", "task", nextTask()).text("counted"); // the roll call
     usual.put("task", nextTask());
     assertThat(ask(BOB, "answerTask").code()).isEqualTo("lease-ended");
     ask(ANN, "answerTask", "problem", "too new").text("counted");
@@ -290,7 +291,7 @@ class TenantsTest extends HttpFixture {
 
     for (Operation operation : ALL) {
       boolean adds =
-          operation.takes("value") || operation.takes("owner") || operation.takes("host");
+          operation.takes("value") || operation.takes("owner") || operation.takes("port");
       if (adds) {
         newLease();
         String path = operation.id().equals("setZnode") ? "/bob/a" : "/bob/b";

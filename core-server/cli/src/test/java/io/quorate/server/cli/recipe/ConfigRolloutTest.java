@@ -308,7 +308,7 @@ class ConfigRolloutTest extends ProgramFixture {
 
     assertThat(lines("a.log")).containsExactly("old", "new", "old");
     run(0, "approve @");
-    assertThat(exitCode(writer)).as("the value has passed its stage").isZero();
+    assertThat(exitCode(writer)).as("no process is left for the last stage").isEqualTo(4);
   }
 
   @Test

@@ -257,7 +257,7 @@ class AttachmentAccessTest {
 
     assertThat(Quorate.on(owner).releases("/config").list())
         .map(Release::isForced)
-        .startsWith(false, true, false);
+        .startsWith(true, false, true, false);
     ensemble.await("the audit line", () -> audited().contains("\"detail\":\"forced-release\""));
   }
 
