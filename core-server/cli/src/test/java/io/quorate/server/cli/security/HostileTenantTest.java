@@ -143,7 +143,7 @@ class HostileTenantTest {
     follow(shop, "/shop/limit");
 
     CommandRun refused = run("config set /shop/limit 0");
-    assertThat(refused.out() + refused.err()).contains("shop [user:shop]", "the limit");
+    assertThat(refused.out() + refused.err()).contains("shop [user:shop]", "is invalid");
   }
 
   @ParameterizedTest
@@ -162,8 +162,8 @@ class HostileTenantTest {
     HttpResponse<String> answer =
         post("admin", "config/set", "{'path':'%s','value':'0','ask':true}".formatted(LIMIT)).join();
 
-    assertThat(refused.out() + refused.err()).contains("billing-1 [user:billing]", "the limit");
-    assertThat(answer.body()).contains("billing-1 [user:billing]", "the limit");
+    assertThat(refused.out() + refused.err()).contains("billing-1 [user:billing]", "is invalid");
+    assertThat(answer.body()).contains("billing-1 [user:billing]", "is invalid");
     assertThat(run("config get " + LIMIT).out()).isEqualTo("1\n");
   }
 
