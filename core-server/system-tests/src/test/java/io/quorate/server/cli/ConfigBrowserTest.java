@@ -79,7 +79,7 @@ class ConfigBrowserTest {
       browser.click("Releases");
       check(
           browser,
-          "Release 5\\s+Roll back to release 1\\s+user:ada",
+          "Release 5\\s+Roll back to release 1 rollback\\s+user:ada",
           "Change 4\\s+outside a release\\s+user:bob",
           "Release 3\\s+Larger pool\\s+user:ada",
           "Release 2\\s+user:bob",

@@ -482,10 +482,12 @@ class AccessMatrixTest {
         Set.of(
             "client",
             "close",
+            "countRequests",
             "decryptWith",
             "grants",
             "health",
             "identify",
+            "isReady",
             "keepLocalCopy",
             "onGrantLost");
     assertThat(recipes())
@@ -806,6 +808,8 @@ class AccessMatrixTest {
                     0,
                     "approval",
                     true,
+                    "withoutEvidence",
+                    List.of(path),
                     "waitMillis",
                     0));
     var run = ask(Actor.OWNER, set).json();

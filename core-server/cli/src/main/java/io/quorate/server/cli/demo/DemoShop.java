@@ -10,6 +10,7 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.ConfigBindException;
 import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Secrets;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -221,15 +223,13 @@ final class DemoShop implements AutoCloseable {
   private void serveCatalog(Quorate quorate, String name) throws InterruptedException {
     quorate.identify("catalog", Map.of());
     Config<String> pool = quorate.config(POOL, Codec.TEXT).initially(POOL_TEXT);
-    pool.validate(DemoShop::poolSize)
-        .health(
-            () -> {
-              if (poolSize(pool.get()) < POOL_NEEDED) {
-                throw new IllegalStateException("db: no connection available");
-              }
-              return true;
-            })
-        .start();
+    quorate.health(
+        () ->
+            CompletableFuture.completedFuture(
+                poolSize(pool.get()) < POOL_NEEDED
+                    ? Map.of("db", "no connection available")
+                    : Map.of()));
+    pool.validate(DemoShop::poolSize).start();
     new CountDownLatch(1).await(); // until the demo ends
   }
 
@@ -239,9 +239,8 @@ final class DemoShop implements AutoCloseable {
       properties.load(new StringReader(text));
       return Integer.parseInt(properties.getProperty("pool-size", "").strip());
     } catch (IOException | NumberFormatException e) {
-      throw new IllegalArgumentException(
-          "pool-size: \"%s\" is not a number".formatted(properties.getProperty("pool-size", "")),
-          e);
+      throw new ConfigBindException(
+          "pool-size", "a number", properties.getProperty("pool-size", ""), e);
     }
   }
 
