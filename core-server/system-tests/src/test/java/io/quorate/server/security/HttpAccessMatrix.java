@@ -76,8 +76,8 @@ final class HttpAccessMatrix {
         fields.putAll(Map.of("id", "one", "reason", "test", "weight", 1));
       }
       fields.putAll(Map.of("release", 2, "values", Map.of("", Map.of("value", "published"))));
-      // Without readers, a rollout waits only before its last stage.
-      fields.putAll(Map.of("paths", List.of("/billing/leaked"), "task", 1, "stage", 2));
+
+      fields.putAll(Map.of("paths", List.of("/billing/leaked"), "task", 1, "stage", 1));
       Call plain = operation.with(fields);
       List<Call> calls = new ArrayList<>(List.of(plain));
       if (operation.isFollowable()) {

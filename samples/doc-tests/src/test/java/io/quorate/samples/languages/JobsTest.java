@@ -250,7 +250,7 @@ class JobsTest {
 
     assertThat(rollOut("sixty", quick).await().processes())
         .hasSize(3)
-        .allMatch(it -> it.reason().equals("the limit is not a number"));
+        .allMatch(it -> it.reason().startsWith("/staged/limit: \"sixty\" is invalid"));
 
     for (Language language : Language.values()) {
       Program reader = readers.get(language.ordinal());
