@@ -222,10 +222,10 @@ abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCo
       nextOverlay = candidate;
       isOverlayNew = overlay != null || candidate != null;
       isCommit = candidate == null && overlay != null && haveSameData(tried, values.stored());
-      tried = candidate == null ? Map.of() : values.znodes();
-      if (overlay == null) {
+      if (overlay == null || !haveSameData(tried, values.znodes())) {
         used.clear();
       }
+      tried = candidate == null ? Map.of() : values.znodes();
       origin = values.origin();
       checked("ensemble", origin.problem().map(UnavailableException::new).orElse(null));
       znodes = values.stored();

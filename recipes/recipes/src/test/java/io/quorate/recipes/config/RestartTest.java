@@ -132,6 +132,27 @@ class RestartTest extends EnsembleFixture {
   }
 
   @Test
+  void useOfAnEarlierCandidate_isNoEvidenceForTheNext() throws InterruptedException {
+    QuorateClient dying = client("dying");
+    Rollout first =
+        Quorate.on(dying)
+            .releases(path)
+            .draft()
+            .put("url", "db-cold".getBytes(UTF_8))
+            .rollout()
+            .stages(QUICK)
+            .deadline(LONG)
+            .start();
+    await("the wait", () -> first.status().phase() == RolloutStatus.Phase.RESTARTING);
+    restart("b");
+    dying.close();
+
+    Rollout second = url("typo").restartTimeout(Duration.ofMillis(1)).start();
+
+    assertThat(get(second.awaitAsync()).missingEvidence()).containsExactly(path + "/url");
+  }
+
+  @Test
   void singleStage_doesNotMindTheStopThatItHasCaused() {
     Stages all = Stages.parse("100%").observe(Duration.ZERO);
 

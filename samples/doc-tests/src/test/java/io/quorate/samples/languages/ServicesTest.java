@@ -27,6 +27,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -147,8 +148,18 @@ class ServicesTest {
         .rollout()
         .stages(Stages.parse("1,2,100%").observe(Duration.ofMillis(200)))
         .deadline(TIMEOUT)
+        .check(stage -> CompletableFuture.runAsync(ServicesTest::callBilling))
         .start()
         .await();
+  }
+
+  /** The services read their values only for a request, and a stage needs that evidence. */
+  private static void callBilling() {
+    try (Discovery service = awaitInstance("billing")) {
+      post(service.instances().list().get(0).uri());
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /** Returns the answer to a call that was picked before SIGTERM, and is sent after it. */

@@ -176,8 +176,8 @@ final class Trial {
           verdict -> {
             checking = null;
             if (hasSameRoots.getAsBoolean()) {
-              // A process whose start has failed gets no requests.
-              boolean isUnready = context.process.failedStart().isDone();
+              // A process that is unready since another rollout gets no requests.
+              boolean isUnready = !context.process.isReady() && standing() != Standing.STARTED;
               machine.checked(generation, isUnready ? verdict.withoutTrial() : verdict);
             }
           });
