@@ -85,7 +85,11 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
     const starting = !this.#inUse;
     const own = { ...this.identity, name, host: hostname(), starting, validates: true, checksHealth };
     type Opened = ({ reader: string } | { values: Values; warning: string }) & { ensemble: string };
-    const opened = await http.call<Opened>('POST config/readers/open', { ...own, paths, ttlMillis: ttlMs }, this.limits);
+    const opened = await http.call<Opened>(
+      'POST config/readers/open',
+      { ...own, paths, ttlMillis: ttlMs },
+      this.limits,
+    );
     if (opened.ensemble !== this.#ensemble) this.#kept = { ...this.#lastValid?.source };
     this.#ensemble = opened.ensemble;
     if ('reader' in opened) return this.#serve({ ...opened, isStart: starting });
@@ -118,7 +122,8 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
           reader.newest = task.values;
           void this.#updates.run(async () => {
             // A start with a candidate needs a value to return to.
-            if (task.stored && !this.#inUse) this.#lastValid = await this.#read(task.stored).catch(() => this.#lastValid);
+            if (task.stored && !this.#inUse)
+              this.#lastValid = await this.#read(task.stored).catch(() => this.#lastValid);
             await this.#apply(task.values, task.stored && reader);
             this.#answer(reader, task, this.#fault);
           });

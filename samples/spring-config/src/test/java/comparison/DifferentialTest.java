@@ -295,7 +295,8 @@ class DifferentialTest {
   private Rollout firstStage(Map<String, String> documents) throws Exception {
     return draft(documents)
         .rollout()
-        .withoutEvidence("shop")
+        .withoutEvidence("shop", "p.a", "p.text", "p.local", "p.empty")
+        .withoutEvidence(documents.keySet().toArray(String[]::new))
         .deadline(Duration.ofSeconds(30))
         .stages(Stages.parse("1"))
         .start();
@@ -469,7 +470,7 @@ class DifferentialTest {
       assertThat(firstStage(Map.of("shop.yml", "size: 1")).await().reason())
           .contains("livenessState: DOWN");
       assertThat(firstStage(Map.of("shop.yml", "size: 2")).await().reason())
-          .contains("cache: IllegalStateException");
+          .contains("cache: threw IllegalStateException");
       ensemble.await("the old pool", () -> application.getBean(Pool.class).size() == 5);
     }
   }

@@ -201,8 +201,9 @@ export function ReleaseDialog({ title, request, next, onClose }) {
         ${answer && html`<${Notice} tone=${answer.reason ? 'bad' : ''}>${answer.lines.join(' ')}<//>`}
       </div>
       ${[...new Set([...withoutEvidence, ...(answer?.missingEvidence ?? [])])].sort().map(
-        (name) => html`<label key=${name} class="choice"><input type="checkbox" checked=${withoutEvidence.includes(name)}
-          onChange=${() => toggle(name)} /> Let ${name} pass without evidence.</label>`,
+        (name) => html`<label key=${name} class="choice">
+          <input type="checkbox" checked=${withoutEvidence.includes(name)} onChange=${() => toggle(name)} />
+          Let ${name} pass without evidence.</label>`,
       )}
     </form>
     <p class="buttons">
