@@ -222,14 +222,17 @@ final class DemoShop implements AutoCloseable {
 
   private void serveCatalog(Quorate quorate, String name) throws InterruptedException {
     quorate.identify("catalog", Map.of());
-    Config<String> pool = quorate.config(POOL, Codec.TEXT).initially(POOL_TEXT);
+    AtomicInteger size = new AtomicInteger(POOL_NEEDED);
     quorate.health(
         () ->
             CompletableFuture.completedFuture(
-                poolSize(pool.get()) < POOL_NEEDED
-                    ? Map.of("db", "no connection available")
-                    : Map.of()));
-    pool.validate(DemoShop::poolSize).start();
+                size.get() < POOL_NEEDED ? Map.of("db", "no connection available") : Map.of()));
+    quorate
+        .config(POOL, Codec.TEXT)
+        .initially(POOL_TEXT)
+        .validate(DemoShop::poolSize)
+        .onChange(text -> size.set(poolSize(text)))
+        .start();
     new CountDownLatch(1).await(); // until the demo ends
   }
 
