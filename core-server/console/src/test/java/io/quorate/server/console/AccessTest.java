@@ -90,7 +90,7 @@ class AccessTest extends ConsoleFixture {
     Quorate ada = Quorate.on(admin());
     ada.client().create("/pool", bytes("1"), acl(CreateMode.PERSISTENT, "user:otto:r"));
     ada.client().setAcl("/", AclText.parse("user:ada:cdrwa"), -1);
-    var unused = ada.config("/pool", Codec.TEXT).start();
+    var unused = ada.config("/pool", Codec.TEXT).onChange(value -> {}).start();
     useTokenOf("otto");
     Await.until("a reader", () -> get("processes?root=/pool").path("counts").has("applied"));
     assertThat(previewed("SET", "/pool", "2").get().status()).isEqualTo(403);

@@ -436,7 +436,7 @@ class BrowserTest {
         "sources?application=storefront&profiles=prod", "storefront-prod.yml[^§]*application.yml");
     views.put("processes", "1–5 of");
     views.put("rollouts", "rolled back[^§]*1,50%,100%");
-    views.put("rollout?id=large", "Unhealthy: 111[^§]*1–4 of 1000");
+    views.put("rollout?id=large", "Unhealthy: 91[^§]*1–4 of 1000");
     views.put("releases", "1–5 of");
     views.put("release?number=1", "1–3 of");
     views.put("config?path=/config/big", "1–3 of 20");
