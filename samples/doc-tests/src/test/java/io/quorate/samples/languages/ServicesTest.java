@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Rollout;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.discovery.Discovery;
@@ -27,7 +28,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -138,28 +138,24 @@ class ServicesTest {
     return releases;
   }
 
-  private static RolloutStatus release(String max, String fee, String rate)
-      throws InterruptedException {
-    return awaitReaders("/config")
-        .draft()
-        .put("billing/limits", "{\"max\": %s}".formatted(max).getBytes(UTF_8))
-        .put("pay/fee", fee.getBytes(UTF_8))
-        .put("bank.yml", ("bank.rate: " + rate).getBytes(UTF_8))
-        .rollout()
-        .stages(Stages.parse("1,2,100%").observe(Duration.ofMillis(200)))
-        .deadline(TIMEOUT)
-        .check(stage -> CompletableFuture.runAsync(ServicesTest::callBilling))
-        .start()
-        .await();
-  }
-
-  /** The services read their values only for a request, and a stage needs that evidence. */
-  private static void callBilling() {
-    try (Discovery service = awaitInstance("billing")) {
-      post(service.instances().list().get(0).uri());
-    } catch (Exception e) {
-      throw new IllegalStateException(e);
+  private static RolloutStatus release(Discovery billing, String max, String fee, String rate)
+      throws Exception {
+    Rollout rollout =
+        awaitReaders("/config")
+            .draft()
+            .put("billing/limits", "{\"max\": %s}".formatted(max).getBytes(UTF_8))
+            .put("pay/fee", fee.getBytes(UTF_8))
+            .put("bank.yml", ("bank.rate: " + rate).getBytes(UTF_8))
+            .rollout()
+            .stages(Stages.parse("1,2,100%").observe(Duration.ofSeconds(5)))
+            .deadline(TIMEOUT)
+            .restartTimeout(Duration.ofMillis(1))
+            .start();
+    // The services read their values only for a request, and a stage needs that evidence.
+    while (!rollout.awaitAsync().isDone()) {
+      post(billing.instances().list().get(0).uri());
     }
+    return rollout.await();
   }
 
   /** Returns the answer to a call that was picked before SIGTERM, and is sent after it. */
@@ -197,18 +193,25 @@ class ServicesTest {
     billing.awaitLine("exporting with token");
 
     try (Discovery service = awaitInstance("billing")) {
-      assertThat(List.of(release("-1", "2", "3"), release("5", "x", "3"), release("5", "2", "x")))
+      assertThat(
+              List.of(
+                  release(service, "-1", "2", "3"),
+                  release(service, "5", "x", "3"),
+                  release(service, "5", "2", "x")))
           .allMatch(it -> it.outcome() == RolloutStatus.Outcome.REFUSED)
           .flatMap(RolloutStatus::processes)
           .filteredOn(it -> it.state() == RolloutStatus.State.REJECTED)
           .map(it -> it.application())
           .containsExactly("billing", "pay", "bank");
       // By default, pydantic reads this as 1.
-      assertThat(release("true", "2", "3").outcome()).isEqualTo(RolloutStatus.Outcome.REFUSED);
+      assertThat(release(service, "true", "2", "3").outcome())
+          .isEqualTo(RolloutStatus.Outcome.REFUSED);
       assertThat(post(service.instances().list().get(0).uri()))
           .isEqualTo("{\"max\":100,\"pay\":{\"fee\":1,\"bank\":\"rate 1\"}}");
 
-      assertThat(release("5", "2", "3").processes())
+      RolloutStatus good = release(service, "5", "2", "3");
+      assertThat(good.processes())
+          .as("%s", good.lines())
           .hasSize(3)
           .allMatch(it -> it.state() == RolloutStatus.State.APPLIED);
       assertThat(callDuringShutdown(billing, service))
