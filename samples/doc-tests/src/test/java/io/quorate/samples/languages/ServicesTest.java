@@ -217,9 +217,11 @@ class ServicesTest {
       assertThat(callDuringShutdown(billing, service))
           .isEqualTo("{\"max\":5,\"pay\":{\"fee\":2,\"bank\":\"rate 3\"}}");
     }
-    assertThat(billing.awaitEnd()).allMatch(line -> line.matches("INFO.*|exporting.*"));
+    // Each process logs its refusals. The message of pydantic has further lines.
+    String refusal = "|.* refuses a proposed value: .*|max| .*";
+    assertThat(billing.awaitEnd()).allMatch(line -> line.matches("INFO.*|exporting.*" + refusal));
     Signal.TERM.send(pay.pid());
-    assertThat(Examples.awaitSuccess(pay)).allMatch(line -> line.startsWith("settling"));
+    assertThat(Examples.awaitSuccess(pay)).allMatch(line -> line.matches("settling.*" + refusal));
   }
 
   @Test
