@@ -74,7 +74,7 @@ public record ReaderReport(
         .encode();
   }
 
-  /** Returns the login of an author. An address is none, and differs in each process. */
+  /** Returns the login of an author. An address is no login, and differs by process. */
   public static String identityOf(String author) {
     return author.startsWith(Identity.IP + ":") || author.equals(Identity.ANYONE.text())
         ? ReaderStatus.UNAUTHENTICATED

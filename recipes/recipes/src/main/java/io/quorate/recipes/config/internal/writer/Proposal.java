@@ -153,7 +153,7 @@ public final class Proposal {
 
   /** A reader that has answered is listed at one value only, so that the orders stay small. */
   private static boolean isListedAt(ReaderProcess it, int index) {
-    return it.hasAnswered(1)
+    return it.hasAnswered(RolloutMachine.ROLL_CALL)
         ? it.answers().stream().anyMatch(answer -> answer.via() == index)
         : it.values().contains(index);
   }

@@ -55,7 +55,7 @@ import java.util.stream.Stream;
  */
 final class RolloutMachine {
   /** The first round. Any answer shows that its process was alive in this rollout. */
-  private static final int ROLL_CALL = 1;
+  static final int ROLL_CALL = 1;
 
   /** The roll call begins with so many processes of each group. */
   private static final int CALLED_FIRST = 3;
