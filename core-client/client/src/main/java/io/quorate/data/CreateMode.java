@@ -28,7 +28,7 @@ public enum CreateMode {
   /**
    * Ephemeral, for the instances of a service. If the session expires, the ensemble moves the znode
    * into the folder {@link ZnodePath#MISSING} beside it. It stays there for at most its time to
-   * live. ZooKeeper does not have this mode.
+   * live, and no client can create such a znode there. ZooKeeper does not have this mode.
    */
   EPHEMERAL_TTL(7, true, false);
 

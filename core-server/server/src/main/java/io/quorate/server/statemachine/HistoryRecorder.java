@@ -5,6 +5,7 @@ import static io.quorate.server.session.Refusal.unless;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.OpResult;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects the values that one transaction replaces, and stores them when it has succeeded. */
 final class HistoryRecorder {
 
-  /** The replaced data of one transaction. A larger multi fails, and a sweep loses the rest. */
+  /** The replaced data of one transaction. A larger multi fails, and a sweep stops before it. */
   private static final int OLD_BYTES_MAX = 8 << 20;
 
   /** The memory of a version without its label and its data. */
@@ -228,6 +229,11 @@ final class HistoryRecorder {
   private static String topOf(String path) {
     int end = path.indexOf('/', 1);
     return end < 0 ? path : path.substring(0, end);
+  }
+
+  /** Whether one more large value might lose its old data. */
+  boolean isFull() {
+    return oldBytes > OLD_BYTES_MAX - DataLimits.DATA_BYTES_MAX;
   }
 
   /** Estimates the memory that {@link #commit} adds. */

@@ -28,6 +28,14 @@ final class MissingZnodes {
 
   private MissingZnodes() {}
 
+  /**
+   * Returns whether a znode without an owner is a missing one. Only the servers create those, so no
+   * protection has to keep them.
+   */
+  static boolean isOne(String parent, long ttlMillis) {
+    return ttlMillis != 0 && parent.endsWith("/" + ZnodePath.MISSING);
+  }
+
   /** Removes an ephemeral znode whose session has expired or was closed. */
   static void endWithSession(ApplyContext context, String path, boolean hasExpired) {
     FoundZnode found = context.existing(path);

@@ -143,7 +143,8 @@ final class Operations {
   }
 
   /**
-   * Refuses a change of data that a protection does not accept, or that a history cannot record.
+   * Refuses a change of data that a protection does not accept, or that a history cannot record. A
+   * deletion needs no record, or else a value that is older than its history could stay for ever.
    */
   private static void checkChange(ApplyContext context, String path) {
     Protections.check(context, path);
@@ -177,6 +178,9 @@ final class Operations {
     FoundZnode parentFound = context.require(parent, op);
     String path = op.mode().isSequential() ? given + sequence(parentFound.creations()) : given;
     unless(TreeLimits.isPathPossible(path), ErrorCode.BAD_ARGUMENTS);
+    unless(
+        op.mode().isEphemeral() || !MissingZnodes.isOne(parent, op.ttlMillis()),
+        ErrorCode.BAD_ARGUMENTS);
     boolean exists = path.equals(ZnodePath.ROOT) || parentFound.hasChild(path.substring(slash + 1));
     unless(!exists, ErrorCode.NODE_EXISTS);
     unless(parentFound.owner() == 0, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
@@ -267,10 +271,11 @@ final class Operations {
     FoundZnode found = context.require(path);
     unless(context.mayLimit(path, null), ErrorCode.NO_AUTH);
     requireVersion(op.expectedVersion(), found.stat().version());
-    if (HistoryReads.isValue(found)) {
-      checkChange(context, path);
-    } else if (found.childCount() > 0 || context.recorder().beginsAt(path)) {
-      Protections.check(context, path); // it would take hidden data or a history along
+    // A folder would take hidden data or a history along.
+    if (HistoryReads.isValue(found)
+        || found.childCount() > 0
+        || context.recorder().beginsAt(path)) {
+      Protections.check(context, path);
     }
     if (found.childCount() > 0) {
       HiddenFolders.deleteBelow(context, path, found);
@@ -351,6 +356,9 @@ final class Operations {
    */
   static void sweep(ApplyContext context, List<Command.Sweep.Target> targets) {
     for (Command.Sweep.Target target : targets) {
+      if (context.recorder().isFull()) {
+        return; // The others stay due for the next sweep.
+      }
       FoundZnode found = context.tree().at(target.path());
       if (found == null || !found.hasLifetime() || found.childCount() > 0) {
         continue;
@@ -370,7 +378,8 @@ final class Operations {
   /** A sweep has no label. If a protection refuses its deletion, the znode stays for good. */
   private static void expire(ApplyContext context, String path, FoundZnode found) {
     boolean hasContent = HistoryReads.isValue(found) || context.recorder().beginsAt(path);
-    if (hasContent && Protections.refuse(context, path)) {
+    boolean isMissing = MissingZnodes.isOne(ZnodePath.parent(path), found.terms().ttlMillis());
+    if (hasContent && !isMissing && Protections.refuse(context, path)) {
       ZnodeTerms lasting = new ZnodeTerms(found.acl(), found.terms().aversion(), 0, 0, 0, false);
       context.setTerms(new WriteOp.SetExpiry(path, 0), lasting);
     } else {

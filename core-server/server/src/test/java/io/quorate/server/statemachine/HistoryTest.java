@@ -299,6 +299,36 @@ class HistoryTest {
   }
 
   @Test
+  void olderValue_whosePathNoHistoryCanRecord_canOnlyBeDeleted() {
+    String path = "/a/" + "n".repeat(DataLimits.HISTORY_PATH_CHARS_MAX);
+    subject.write(write(path, 1));
+    subject.write(new WriteOp.StartHistory("/a"));
+
+    assertThat(Subject.code(subject.write(write(path, 2)))).isEqualTo(ErrorCode.BAD_ARGUMENTS);
+    assertThat(subject.write(new WriteOp.Delete(path, -1))).isInstanceOf(OpResult.Deleted.class);
+  }
+
+  @Test
+  void largeValuesOfANeighbour_costNoOldDataInASweep() {
+    List<String> paths = new ArrayList<>();
+    IntStream.range(0, 9).forEach(i -> paths.add("/large/" + i));
+    paths.add("/small/value");
+    for (String path : paths) {
+      publish(path, path.startsWith("/large") ? 1_000_000 : 1);
+      subject.write(new WriteOp.SetExpiry(path, 1));
+    }
+    subject.laterMillis += 10_000;
+
+    for (int i = 0; i < 2; i++) {
+      subject.entry(new Command.Sweep(subject.machine.dueAt(Long.MAX_VALUE, 100)));
+    }
+
+    assertThat(paths).map(subject::stat).containsOnlyNulls();
+    assertThat(subject.machine.read(new ReadOp.ValueAt("/small/value", 1)))
+        .isInstanceOf(OpResult.Data.class);
+  }
+
+  @Test
   void znodesThatEndWithASession_keepNoMark() {
     String hidden = "/a/" + ZnodePath.MISSING;
     subject.create("/a", CreateMode.PERSISTENT);

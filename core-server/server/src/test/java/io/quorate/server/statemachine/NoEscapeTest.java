@@ -147,6 +147,36 @@ class NoEscapeTest {
     assertThat(subject.machine.tree.at(ROOT)).isNotNull();
   }
 
+  @Test
+  void missingZnode_staysEphemeral_andNoClientCanForgeOne() {
+    start(0);
+    Protection rule = new Protection(true, List.of("good"), "");
+    subject.write(
+        new WriteOp.Create(Protection.pathOf(ROOT), rule.encode(), CreateMode.PERSISTENT));
+    long session = subject.open();
+    String folder = ROOT + "/" + ZnodePath.MISSING;
+    WriteOp.Label label = new WriteOp.Label(ROOT, "good", "");
+
+    subject.writeAs(
+        session,
+        1,
+        new WriteOp.Multi(List.of(label, withTtl(ROOT + "/a", CreateMode.EPHEMERAL_TTL))));
+    subject.entry(new Command.ExpireSession(session, session));
+    assertThat(subject.children(folder)).containsExactly("a");
+
+    assertThat(
+            Subject.code(subject.multi(label, withTtl(folder + "/b", CreateMode.PERSISTENT_TTL))))
+        .isEqualTo(ErrorCode.BAD_ARGUMENTS);
+    assertThat(Subject.code(subject.write(withTtl("/", CreateMode.PERSISTENT_TTL))))
+        .isEqualTo(ErrorCode.NODE_EXISTS);
+    sweep();
+    assertThat(subject.stat(folder + "/a")).isNull();
+  }
+
+  private static WriteOp withTtl(String path, CreateMode mode) {
+    return new WriteOp.Create(path, new byte[1], mode, Acl.OPEN, 9_000, 0);
+  }
+
   /** A writer learns from the version 0 that it has to save the znode from a sweep. */
   @Test
   void emptyContainer_keepsItsVersion() {

@@ -291,7 +291,10 @@ final class ReferenceModel {
 
   /** A protected value, or a protected folder with a history, loses its lifetime instead. */
   private void expire(String path, Znode znode) {
-    if ((isValue(znode) || marks.getOrDefault(path, false)) && isProtected(path, null)) {
+    boolean wasEphemeral = path.matches(".*/\\.quorate-missing/[^/]+") && isMissing(path);
+    if ((isValue(znode) || marks.getOrDefault(path, false))
+        && !wasEphemeral
+        && isProtected(path, null)) {
       Terms terms = znode.terms();
       tree.put(path, znode.withTerms(new Terms(terms.acl(), terms.aversion(), 0, 0, false)));
     } else {
@@ -817,6 +820,9 @@ final class ReferenceModel {
         mode.isSequential()
             ? create.path() + String.format(Locale.ROOT, "%010d", parent.created())
             : create.path();
+    refuseUnless(
+        mode.isEphemeral() || !mode.hasTtl() || !parentPath.endsWith("/.quorate-missing"),
+        ErrorCode.BAD_ARGUMENTS);
     refuseUnless(!tree.containsKey(path), ErrorCode.NODE_EXISTS);
     refuseUnless(parent.owner() == 0, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
     requireKind(path, create.data() != null && !(mode.isEphemeral() && mode.isSequential()));
