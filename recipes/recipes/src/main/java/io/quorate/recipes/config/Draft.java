@@ -485,7 +485,7 @@ public final class Draft {
   }
 
   private static List<Op> write(String path, @Nullable Znode found, byte @Nullable [] data) {
-    ValueWrites.requireLasting(path, found);
+    ValueWrites.requireLasting(path, found, data);
     Op set = Op.set(path, data);
     if (found == null) {
       return ValueWrites.create(path, data);

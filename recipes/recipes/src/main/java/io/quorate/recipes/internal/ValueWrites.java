@@ -46,7 +46,7 @@ public final class ValueWrites {
       @Nullable Znode read,
       byte[] data,
       List<Op> guards) {
-    requireLasting(path, read);
+    requireLasting(path, read, data);
     List<Op> ops = new ArrayList<>(label.begin(path, -1, -1));
     int firstWrite = ops.size();
     ops.addAll(read == null ? create(path, data) : Parents.replace(path, read, data));
@@ -55,11 +55,19 @@ public final class ValueWrites {
     return send(client, ops).thenApply(done -> new Znode(data, done.stat(lastWrite), done.zxid()));
   }
 
-  /** Refuses an ephemeral znode, which has no history. */
-  public static void requireLasting(String path, @Nullable Znode found) {
-    if (found != null && found.stat().ephemeralOwner() != 0) {
+  /**
+   * Refuses an ephemeral znode, which has no history, and data that a sweep would delete.
+   *
+   * @param data null for a deletion
+   */
+  public static void requireLasting(String path, @Nullable Znode found, byte @Nullable [] data) {
+    if (found != null
+        && (found.stat().ephemeralOwner() != 0
+            || (data != null && found.stat().expiresAtMillis() != 0))) {
       throw new BadArgumentsException(
-          path + " is ephemeral, so it cannot hold configuration. Delete it first.", path, 0);
+          path + " is ephemeral or expires, so it cannot hold configuration. Delete it first.",
+          path,
+          0);
     }
   }
 

@@ -11,11 +11,13 @@ import io.quorate.client.NoAuthException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.Futures;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -213,6 +215,26 @@ class ReleasesTest extends EnsembleFixture {
     }
     publish(releases.undo(second));
     assertThat(texts()).isEqualTo(Map.of("a", "1", "busy", "x"));
+  }
+
+  @Test
+  void znodeThatEndsByItself_takesNoValue() throws InterruptedException {
+    Duration day = Duration.ofDays(1);
+    Releases own = Quorate.on(client("writer")).releases(path);
+    own.draft().put("lasting", new byte[1]).publish();
+    Map<String, CreateOptions> kinds =
+        Map.of(
+            "ephemeral", CreateOptions.of(CreateMode.EPHEMERAL),
+            "ttl", CreateOptions.timeToLive(day),
+            "expiry", CreateOptions.DEFAULT.withExpiry(day));
+
+    for (String key : kinds.keySet()) {
+      client(key).create(path + "/" + key, new byte[2], kinds.get(key));
+
+      assertThatThrownBy(() -> own.draft().put(key, new byte[1]).publish())
+          .hasMessageContaining("cannot hold configuration");
+    }
+    own.draft().delete("ttl").delete("expiry").publish();
   }
 
   @Test
