@@ -217,6 +217,12 @@ final class ConfigChange {
     monitor.markIf(
         result == Outcome.REFUSED && effect == Effect.INVALID && way == Way.ASKED,
         Mark.INVALID_VALUE_REFUSED);
+    monitor.markIf(
+        result == Outcome.REFUSED
+            && way == Way.ASKED
+            && checkers.isEmpty()
+            && phases.contains(Phase.CALLING),
+        Mark.SILENCE_REFUSED);
     monitor.markIf(result == Outcome.RELEASED && canaries.size() > 1, Mark.RELEASED_IN_STAGES);
     monitor.markIf(result == Outcome.RELEASED && approvedStage > 0, Mark.RELEASED_AFTER_APPROVAL);
     if (result == Outcome.ROLLED_BACK && !wasStored()) {

@@ -55,6 +55,8 @@ final class RolloutChecker implements AutoCloseable {
 
   private static final long TICK_NANOS = 50 * MILLI;
 
+  private static final long RESTART_NANOS = 3_000 * MILLI;
+
   /** Allows for timers and callbacks that run late. */
   private static final long RETURN_NANOS = 500 * MILLI;
 
@@ -345,6 +347,23 @@ final class RolloutChecker implements AutoCloseable {
         .filter(it -> it.host().equals(host) && !it.context.process().isDead())
         .toList()
         .forEach(it -> it.context.crash());
+  }
+
+  /** Restarts a host while the rollout runs, so that each renewed offer would find a start. */
+  void restartInALoop(String host, ConfigChange change) {
+    environment.after(
+        RESTART_NANOS,
+        () -> {
+          if (isBusy() && !change.isOver()) {
+            restart(host);
+            restartInALoop(host, change);
+          }
+        });
+  }
+
+  /** Lets all readers fall silent at once. Their sessions last for one more timeout. */
+  void freezeReaders() {
+    readers().map(it -> it.process.context).distinct().forEach(ClientContext::freeze);
   }
 
   /** Returns the directory of a local copy, which survives a restart. */

@@ -185,6 +185,9 @@ final class RolloutJob implements Job {
       long nanos = random.between(0, change.stages.observation().toNanos());
       if (change.effect == Effect.FATAL) {
         strike(random.oneIn(2) ? 0 : nanos, context::crash);
+        if (change.hasStarted(this)) {
+          checker.restartInALoop(host(), change);
+        }
       } else if (!change.wasStored() && random.oneIn(10)) {
         strike(2 * nanos, random.oneIn(2) ? context::freeze : context::isolate);
       }
@@ -212,6 +215,10 @@ final class RolloutJob implements Job {
     }
     isWriting = true;
     Way way = context.program() == 0 && !random.oneIn(5) ? Way.STAGED : any(List.of(Way.values()));
+    if (context.program() == 0 && random.oneIn(20)) {
+      way = Way.ASKED;
+      checker.freezeReaders();
+    }
     Effect effect =
         switch (way) {
           case PLAIN, FORCED -> Effect.NONE;
@@ -267,7 +274,7 @@ final class RolloutJob implements Job {
               .restart(
                   process -> restart(change, rollout, process.host()), ReaderStatus.UNAUTHENTICATED)
               .restartOnlyInstance()
-              .restartTimeout(random.millis(3_000, 15_000));
+              .restartTimeout(random.millis(3_000, 20_000));
       default -> {}
     }
     change.drivenBy(rollout);
