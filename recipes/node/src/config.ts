@@ -56,6 +56,8 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
   #trial?: Reader;
   #fault?: string;
   #wasRead = false;
+  /** The candidate with which the process has started, until it is stored. */
+  #unstored: Values | undefined;
   #ensemble = '';
   /** The values of an earlier ensemble, which the present one lacks. */
   #kept: Values = {};
@@ -160,7 +162,8 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
   /** Ignores a failure, because the next poll fails too. */
   #answer(reader: Reader, task: Task, problem: string | undefined): void {
     const used = this.#wasRead || Boolean(this.options.onChange);
-    const fields = { task: task.id, problem, used, ...this.#countRequests() };
+    const needsRestart = Boolean(this.#unstored) || this.context.unready.has(this);
+    const fields = { task: task.id, problem, used, needsRestart, ...this.#countRequests() };
     void this.context.track(this.#send(reader, 'answer', fields, this.limits));
   }
 
@@ -202,6 +205,8 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
     try {
       const parsed = await this.#read(values);
       if (trial && !allows(trial, values)) return;
+      if (trial && !this.#inUse) this.#unstored = values;
+      else if (!trial && isDeepStrictEqual(values, this.#unstored)) this.#unstored = undefined;
       await this.#switch(parsed, trial);
       this.problem = undefined;
       this.#fault = undefined;

@@ -94,6 +94,8 @@ class Config(Job, Generic[T]):
         self._fault: str | None = None
         self._requests = requests
         self._was_read = False
+        # The candidate with which the process has started, until it is stored.
+        self._unstored: Json | None = None
         # The values of an earlier ensemble, which the present one lacks.
         self._ensemble, self._kept = "", dict[str, Any]()
         self._secrets = secrets
@@ -221,6 +223,7 @@ class Config(Job, Generic[T]):
 
     def _activity_so_far(self) -> Json:
         fields: Json = {"used": self._was_read or self._on_change is not None}
+        fields["needsRestart"] = self._unstored is not None or self in self._runtime.unready
         try:
             if self._requests:
                 fields["served"], fields["failed"] = (int(count) % 2**31 for count in self._requests())
@@ -268,6 +271,10 @@ class Config(Job, Generic[T]):
             parsed = await self._read(values)
             if trial and not trial.allows(values):
                 return
+            if trial and not self._in_use[0]:
+                self._unstored = values
+            elif not trial and values == self._unstored:
+                self._unstored = None
             await self._switch(parsed, trial)
             self.problem = self._fault = None
             if trial is None:

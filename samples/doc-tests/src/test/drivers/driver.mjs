@@ -128,6 +128,10 @@ class Command {
     return this.keep(quorate.config(path, Number, { onChange }));
   }
 
+  once(path) {
+    return this.keep(quorate.config(path, Number));
+  }
+
   tree(path) {
     const properties = (text) => ({ a: JSON.parse(`"${text.split('a=')[1]}"`) });
     const parsers = { json: JSON.parse, yml: parseYaml, txt: (a) => ({ a }), properties, int: BigInt };

@@ -237,6 +237,9 @@ class Command:
 
         await self.keep(quorate.config(path, int, on_change=listen))
 
+    async def once(self, path):
+        await self.keep(quorate.config(path, int))
+
     async def tree(self, path):
         def parse(texts):
             parsers = {"json": json.loads, "yml": yaml.safe_load, "txt": lambda text: {"a": text},

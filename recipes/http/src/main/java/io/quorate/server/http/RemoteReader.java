@@ -59,6 +59,7 @@ final class RemoteReader implements Application {
   private final ConfigReader reader;
   private final boolean isStarting;
   private boolean hasUsed;
+  private boolean needsRestart;
   private @Nullable RequestCounts requests;
 
   /** Whether the client has accepted stored values, to which it can return. */
@@ -105,8 +106,13 @@ final class RemoteReader implements Application {
     session.close();
   }
 
-  private Map<String, String> healthOf(Parameters in) {
+  private void noteActivity(Parameters in) {
     hasUsed = in.flag("used");
+    needsRestart = !isStarting && in.flag("needsRestart"); // The reader of a start knows more.
+  }
+
+  private Map<String, String> healthOf(Parameters in) {
+    noteActivity(in);
     if (in.has("served")) {
       requests = new RequestCounts(in.number("served"), in.has("failed") ? in.number("failed") : 0);
     }
@@ -121,6 +127,11 @@ final class RemoteReader implements Application {
   @Override
   public boolean hasUsed(Key key) {
     return hasUsed;
+  }
+
+  @Override
+  public boolean needsRestart() {
+    return needsRestart;
   }
 
   @Override
@@ -153,7 +164,7 @@ final class RemoteReader implements Application {
         values,
         in -> {
           canReturn |= !in.has("problem");
-          hasUsed = in.flag("used");
+          noteActivity(in);
           return unlessRejected(in, values, Verdict.VALID);
         });
   }

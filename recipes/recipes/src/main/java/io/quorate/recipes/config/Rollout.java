@@ -276,28 +276,27 @@ public final class Rollout {
     return this;
   }
 
-  private CompletableFuture<List<Stages>> policiesOf(Plan plan) {
+  /** Returns the different policies of the changed values. Empty stands for values without one. */
+  private CompletableFuture<List<Optional<Stages>>> policiesOf(Plan plan) {
     List<String> paths = forced ? List.of() : plan.paths();
     return RemoteTree.read(
         client,
-        tree ->
-            paths.stream()
-                .flatMap(path -> new Fleet(tree).policy(path).stream())
-                .distinct()
-                .toList());
+        tree -> paths.stream().map(path -> new Fleet(tree).policy(path)).distinct().toList());
   }
 
-  private Proposal propose(Plan plan, List<Stages> policies) {
+  private Proposal propose(Plan plan, List<Optional<Stages>> policies) {
     // No policy holds up a rollback, but its identities still say whose answers count.
-    boolean hasPolicy = !policies.isEmpty() && !plan.isRollback();
+    boolean hasPolicy = policies.stream().anyMatch(Optional::isPresent) && !plan.isRollback();
     boolean isStaged = !forced && !dryRun && (hasPolicy || stages != null || check != null);
     List<Stages> required =
         isStaged && hasPolicy
             ? policies.stream()
+                .map(it -> it.orElse(AT_ONCE.observe(Duration.ZERO)))
                 .sorted(Comparator.comparingInt(it -> it.identities().size()))
                 .toList()
             : policies.stream()
                 .filter(any -> policies.size() == 1)
+                .flatMap(Optional::stream)
                 .map(it -> AT_ONCE.observe(Duration.ZERO).countOnly(it.identities()))
                 .toList();
     Stages wanted = stages != null || hasPolicy ? stages : AT_ONCE;

@@ -132,6 +132,34 @@ class RestartTest extends EnsembleFixture {
   }
 
   @Test
+  void keyThatAnApplicationFirstReadsDuringTheStages_needsItsEvidence()
+      throws InterruptedException {
+    Quorate.on(client("other"))
+        .config(path + "/format", Codec.TEXT)
+        .initially("")
+        .onChange(now -> {})
+        .start();
+    ConfigTree late =
+        Quorate.on(client("late")).identify("export", Map.of()).configTree(path).start();
+    late.await(LONG);
+    assertThat(late.get("url")).isPresent();
+    await("the reports", () -> releases.readers().size() == 4);
+
+    Rollout rollout =
+        releases
+            .draft()
+            .put("format", "csv".getBytes(UTF_8))
+            .rollout()
+            .stages(QUICK)
+            .deadline(LONG)
+            .check(status -> CompletableFuture.completedFuture(late.get("format")))
+            .start();
+
+    assertThat(ended(rollout, Outcome.RELEASED).lines())
+        .anyMatch(it -> it.matches("Stage 1.*late.*"));
+  }
+
+  @Test
   void useOfAnEarlierCandidate_isNoEvidenceForTheNext() throws InterruptedException {
     QuorateClient dying = client("dying");
     Rollout first =

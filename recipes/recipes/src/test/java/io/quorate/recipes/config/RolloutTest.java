@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -362,6 +363,18 @@ class RolloutTest extends EnsembleFixture {
     end(pool("3").force(), Outcome.RELEASED);
     assertThat(releases.removePolicy("")).isTrue();
     assertThat(releases.policy("pool")).isEmpty();
+  }
+
+  @Test
+  void identitiesOfAPolicy_silenceNoReaderOfAnotherValue() throws InterruptedException {
+    app("a");
+    put("production/size", "1").publish();
+    releases.setPolicy("production", QUICK.countOnly(List.of("user:production")));
+    Supplier<Rollout> both =
+        () -> put("production/size", "2").put("pool", "sixty".getBytes(UTF_8)).rollout();
+
+    assertThatThrownBy(() -> both.get().start().await()).hasMessageContaining("separately");
+    end(both.get().dryRun(), Outcome.REFUSED);
   }
 
   private ConfigTree range(QuorateClient client) throws InterruptedException {

@@ -232,7 +232,7 @@ final class Check {
   private void convert(ValueResolver.Injection value) {
     String text = resolve(value.template());
     Set<String> keys = trial.keysIn(value.template());
-
+    copied.addAll(keys);
     keys.stream()
         .filter(key -> value.template().contains(key + ":" + text + "}"))
         .forEach(key -> defaults.put(key, text));

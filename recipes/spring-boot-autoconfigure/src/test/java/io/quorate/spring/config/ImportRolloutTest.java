@@ -69,6 +69,7 @@ import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
@@ -372,10 +373,18 @@ class ImportRolloutTest {
   @ConditionalOnProperty(name = "limits.max", havingValue = "1")
   static class HasCondition {}
 
+  @Lazy
+  @Configuration(proxyBeanMethods = false)
+  static class CopiesValueLater {
+    CopiesValueLater(@Value("${limits.max}") int max) {}
+  }
+
   @ParameterizedTest
-  @ValueSource(classes = {CopiesValue.class, CopiesBean.class, HasCondition.class})
+  @ValueSource(
+      classes = {CopiesValue.class, CopiesValueLater.class, CopiesBean.class, HasCondition.class})
   void keyThatABeanCopiesBesideLive_needsAStart(Class<?> bean) throws Exception {
     start(bean);
+    shop.getBeansOfType(bean); // creates a lazy one
 
     assertThat(withoutRestart("limits.max: 9").missingEvidence()).containsExactly("limits.max");
   }

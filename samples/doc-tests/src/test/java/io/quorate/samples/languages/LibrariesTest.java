@@ -10,6 +10,7 @@ import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Recipients;
+import io.quorate.recipes.config.RolloutStatus.Phase;
 import io.quorate.recipes.config.Secrets;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.jdbc.FencedTransactions;
@@ -530,6 +531,34 @@ class LibrariesTest {
     ServerProcesses.await("no reader", () -> java.releases(parent).readersAsync().join().isEmpty());
     Examples.send(Signal.CONT, drivers.send("v value c").programs());
     drivers.await("v is 1").await("c is 1");
+  }
+
+  @Test
+  void startWithAnUnstoredValue_isStillReported_afterALossOfContact() throws Exception {
+    drivers.run("connect 4");
+    for (Driver driver : drivers.each()) {
+      installation.store(parent, driver.name(), "1");
+      driver.send("a once @");
+      driver.await("a started");
+      ServerProcesses.await(
+          "the report", () -> !java.releases(driver.folder()).readersAsync().join().isEmpty());
+      var draft = java.releases(parent).draft().put(driver.name(), "2".getBytes(UTF_8));
+      var rollout =
+          draft.rollout().stages(Stages.parse("1").observe(Duration.ZERO).withApproval()).start();
+      ServerProcesses.await(
+          "the wait for a start", () -> rollout.status().phase() == Phase.RESTARTING);
+      driver.send("b once @");
+      ServerProcesses.await(
+          "the wait for approval", () -> rollout.status().phase() == Phase.WAITING);
+      rollout.abort();
+      assertThat(rollout.await().succeeded()).isFalse();
+    }
+
+    Examples.send(Signal.STOP, drivers.programs());
+    ServerProcesses.await("no reader", () -> java.releases(parent).readersAsync().join().isEmpty());
+    Examples.send(Signal.CONT, drivers.programs());
+
+    awaitReports(it -> it.state() == ReaderStatus.State.NEEDS_RESTART);
   }
 
   @Test

@@ -41,6 +41,13 @@ public interface Application {
     return true;
   }
 
+  /**
+   * Returns whether the process has started with an unstored candidate before this reader existed.
+   */
+  default boolean needsRestart() {
+    return false;
+  }
+
   /** Tells that the last values are still current as of a zxid. */
   default void unchanged(long zxid) {}
 

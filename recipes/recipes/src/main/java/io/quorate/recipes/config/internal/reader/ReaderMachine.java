@@ -296,11 +296,18 @@ final class ReaderMachine {
     return mayCheck && !facts.isOver() && facts.isComplete() && isOutdated();
   }
 
-  /** A process that has just started can have read further keys in each round. */
   private boolean isOutdated() {
     return verdict == null
-        || (standing == Standing.STARTED && checkedRound != order().round())
+        || (checkedRound != order().round() && canHaveReadMore(verdict))
         || (checkedGeneration != facts.generation() && takenIn == 0 && !verdict.rejects());
+  }
+
+  /** A process can read a key for the first time while the stages run. */
+  private boolean canHaveReadMore(Verdict given) {
+    boolean isQuestion =
+        order().staged() && (order().step() == Step.ASK || order().step() == Step.DECIDE);
+    boolean hasUnread = !given.keys(Use.UNREAD).isEmpty() || !given.keys(Use.UNKNOWN).isEmpty();
+    return standing == Standing.STARTED || (isQuestion && takenIn == 0 && hasUnread);
   }
 
   /**

@@ -205,7 +205,10 @@ final class Reporter {
     Result result = result();
     Verdict verdict = result == null ? Verdict.VALID : result.verdict;
     List<String> keys = verdict.keys(Use.START).stream().map(Key::name).toList();
-    Optional<String> damage = trials.stream().flatMap(it -> it.damage().stream()).findFirst();
+    Optional<String> damage =
+        context.application.needsRestart()
+            ? Optional.of("has started with a value that was not stored, or is not ready")
+            : trials.stream().flatMap(it -> it.damage().stream()).findFirst();
     Fault fault = verdict.fault();
     if (damage.isPresent() && fault == null) {
       return new Condition(release, State.NEEDS_RESTART, damage.get(), keys);

@@ -177,7 +177,9 @@ final class Trial {
             checking = null;
             if (hasSameRoots.getAsBoolean()) {
               // A process that is unready since another rollout gets no requests.
-              boolean isUnready = !context.process.isReady() && standing() != Standing.STARTED;
+              boolean isUnready =
+                  (!context.process.isReady() && standing() != Standing.STARTED)
+                      || context.application.needsRestart();
               machine.checked(generation, isUnready ? verdict.withoutTrial() : verdict);
             }
           });

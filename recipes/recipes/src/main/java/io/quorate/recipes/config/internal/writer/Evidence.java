@@ -150,13 +150,20 @@ final class Evidence {
         && !verdict.unchecked().contains(Key.of(key.path()));
   }
 
-  /** Returns the groups that can certainly read a changed value, and have given no verdict. */
+  /** Returns the groups that can certainly read a changed value, and may hide a use of it. */
   List<ReaderGroup> silent() {
     return ReaderProcesses.byGroup(witnesses()).entrySet().stream()
         .filter(it -> it.getValue().stream().anyMatch(ReaderProcess::isTrusted))
-        .filter(it -> it.getValue().stream().noneMatch(ReaderProcess::hasVerdict))
+        .filter(it -> isSilent(it.getValue()))
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /** A process that has never read a key does not speak for one that fell silent after its call. */
+  private static boolean isSilent(List<ReaderProcess> group) {
+    return group.stream().noneMatch(ReaderProcess::hasVerdict)
+        || (group.stream().flatMap(ReaderProcess::verdicts).noneMatch(Verdict::reads)
+            && group.stream().anyMatch(it -> !it.hasVerdict() && !it.answers().isEmpty()));
   }
 
   /** Returns the names of all that lacks evidence at the end of the stages, with an excuse. */

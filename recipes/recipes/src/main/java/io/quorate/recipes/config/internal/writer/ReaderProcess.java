@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param reports the path of each reader's report; empty if the process has gone
  * @param values the indexes of the changed values that it follows
  * @param isTrusted whether it can certainly read a changed value, even if it has not answered
- * @param isRunning whether it has applied stored values
+ * @param isRunning whether it has applied stored values, and needs no restart
  */
 record ReaderProcess(
     long session,

@@ -111,21 +111,22 @@ final class Restarts {
     return bearer;
   }
 
-  /** Returns the process to restart for a group. It may have an {@link #obstacle}. */
-  Optional<ReaderProcess> targetIn(ReaderGroup group) {
+  /**
+   * Returns the process to restart for a group. It may have an {@link #obstacleToTrial}.
+   *
+   * @param round the last one that all processes had to answer
+   */
+  Optional<ReaderProcess> targetIn(ReaderGroup group, int round) {
     return members.where(it -> it.group().equals(group) && !it.isGone()).stream()
         .min(
-            Comparator.<ReaderProcess, Boolean>comparing(it -> obstacle(it, true).isPresent())
+            Comparator.<ReaderProcess, Boolean>comparing(
+                    it -> obstacleToTrial(it, round).isPresent())
                 .thenComparing(it -> it.keys(Use.START).isEmpty())
                 .thenComparing(members::isChosen));
   }
 
-  /**
-   * Returns why the command must not run for a process.
-   *
-   * @param needsPeer whether another instance must exist
-   */
-  Optional<String> obstacle(ReaderProcess it, boolean needsPeer) {
+  /** Returns why the command must not run for a process. */
+  Optional<String> obstacle(ReaderProcess it) {
     Set<String> named = Objects.requireNonNullElse(options.restartable(), Set.of());
     String identity = it.group().identity();
     if (!named.contains(identity) && !options.stages().identities().contains(identity)) {
@@ -139,15 +140,17 @@ final class Restarts {
     }
     Set<ReaderGroup> others = new TreeSet<>(hosts.getOrDefault(hostKey(it.host()), Set.of()));
     others.remove(it.group());
-    if (!others.isEmpty()) {
-      return Optional.of(others.iterator().next() + " also runs on its host " + it.host());
-    }
+    return others.stream().findFirst().map(other -> other + " also runs on its host " + it.host());
+  }
+
+  /** As {@link #obstacle}. Besides, another instance must have answered a round, and must serve. */
+  Optional<String> obstacleToTrial(ReaderProcess it, int round) {
     boolean hasPeer =
-        members.running().stream()
+        members.where(peer -> peer.hasAnswered(round) && peer.isRunning()).stream()
             .anyMatch(peer -> peer.group().equals(it.group()) && !peer.host().equals(it.host()));
-    return needsPeer && !hasPeer && !options.restartsOnlyInstance()
-        ? Optional.of("it is the only instance, and the writer has not allowed that")
-        : Optional.empty();
+    return obstacle(it).isPresent() || hasPeer || options.restartsOnlyInstance()
+        ? obstacle(it)
+        : Optional.of("it is the only instance that serves, and the writer has not allowed that");
   }
 
   /** Host names ignore the case, and one host has a short and a full name. */

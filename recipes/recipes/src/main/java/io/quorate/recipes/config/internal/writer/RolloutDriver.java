@@ -281,7 +281,8 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
         proven,
         !proven.isEmpty()
             || values.stream().anyMatch(it -> isOpen(subject, it) || mayRead(filed.author(), it)),
-        report.condition().state() != ReaderStatus.State.PENDING);
+        report.condition().state() != ReaderStatus.State.PENDING
+            && report.condition().state() != ReaderStatus.State.NEEDS_RESTART);
   }
 
   private static ReaderGroup groupOf(Filed<ReaderReport> filed) {

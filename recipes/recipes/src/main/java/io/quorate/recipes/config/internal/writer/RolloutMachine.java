@@ -653,19 +653,17 @@ final class RolloutMachine {
     if (lacksReaders()) {
       return;
     }
-    Set<ReaderGroup> deserted =
-        new HashSet<>(ReaderProcesses.byGroup(members.where(members::isChosen)).keySet());
+    Map<ReaderGroup, List<ReaderProcess>> chosen =
+        ReaderProcesses.byGroup(members.where(members::isChosen));
+    Set<ReaderGroup> deserted = new HashSet<>(chosen.keySet());
     members.canaries().forEach(it -> deserted.remove(it.group()));
     // The values may have caused the stops.
     deserted.forEach(evidence::doubt);
-    for (List<ReaderProcess> stopped :
-        ReaderProcesses.byGroup(members.stoppedCanaries()).values()) {
-      ReaderGroup group = stopped.get(0).group();
-      long running = members.canaries().stream().filter(it -> it.group().equals(group)).count();
-      boolean isExtinct = members.running().stream().noneMatch(it -> it.group().equals(group));
-      if (!options.excuses(group)
-          && (isExtinct || (stopped.size() >= STOPS_MAX && stopped.size() > running))) {
-        fail(namesOf(stopped) + " stopped while they used the values");
+    for (List<ReaderProcess> group : chosen.values()) {
+      if (!options.excuses(group.get(0).group()) && hasLostTooMany(group.get(0).group())) {
+        fail(
+            namesOf(group.stream().filter(members::hasStopped).toList())
+                + " stopped while they used the values");
         return;
       }
     }
@@ -685,6 +683,14 @@ final class RolloutMachine {
       members.pardonStops();
       beginStage();
     }
+  }
+
+  /** A deployment stops some processes, but neither all of a group nor most of the chosen ones. */
+  private boolean hasLostTooMany(ReaderGroup group) {
+    Predicate<ReaderProcess> isPeer = it -> it.group().equals(group);
+    long stopped = members.stoppedCanaries().stream().filter(isPeer).count();
+    return members.running().stream().noneMatch(isPeer)
+        || (stopped >= STOPS_MAX && stopped > members.canaries().stream().filter(isPeer).count());
   }
 
   /** Repeats the stage with one more process that reads each key, or else with a restart. */
@@ -736,14 +742,14 @@ final class RolloutMachine {
                   ? "%s has not read %s in the stage, so that needs a restart"
                   : "%s needs a restart to use %s")
               .formatted(each.getKey(), keys(each.getValue()));
-      ReaderProcess target = restarts.targetIn(each.getKey()).orElse(null);
+      ReaderProcess target = restarts.targetIn(each.getKey(), askedRound).orElse(null);
       if (options.restartable() == null || target == null) {
         news.add(
             "Stage %d: %s. Waiting %s for somebody to restart one of its processes."
                 .formatted(stage, need, time(options.restartTimeout())));
         continue;
       }
-      Optional<String> obstacle = restarts.obstacle(target, true);
+      Optional<String> obstacle = restarts.obstacleToTrial(target, askedRound);
       if (obstacle.isPresent()) {
         refuse(
             "the application %s. The command does not run for %s, because %s"
@@ -814,7 +820,7 @@ final class RolloutMachine {
       ReaderProcess process = start.process;
       if (process != null
           && options.restartable() != null
-          && restarts.obstacle(process, false).isEmpty()) {
+          && restarts.obstacle(process).isEmpty()) {
         note("Restarting " + process.name() + ".");
         start.replacedAbove = Math.max(process.session(), members.newestSession());
         start.isRestarting = true;

@@ -56,7 +56,9 @@ class RolloutMachineTest {
     RequestTotals traffic;
     String failure = "";
     boolean isTrusted = true;
+    boolean isRunning = true;
     boolean isSilent;
+
     boolean isProvisional;
     boolean hasChecked;
     long ticket;
@@ -103,7 +105,7 @@ class RolloutMachineTest {
           List.of(0),
           round == 0 && ticket == 0 ? List.of() : List.of(answer),
           isTrusted,
-          true);
+          isRunning);
     }
   }
 
@@ -462,6 +464,19 @@ class RolloutMachineTest {
   }
 
   @Test
+  void applicationThatStopsAltogetherBeforeTheApproval_failsTheStage() {
+    add("vets", 1).forEach(it -> it.verdict = AT_START);
+    begin(Mode.STAGED, Stages.parse("1").withApproval());
+    startWithCandidate(AT_START);
+    runTo(Phase.WAITING);
+    List.of(1L, 2L).forEach(this::stop);
+    see();
+    machine.approved();
+
+    assertThat(runTo(Phase.WITHDRAWING).reason()).contains("stopped while they used");
+  }
+
+  @Test
   void deploymentWhileAStageWaitsForApproval_failsNothing() {
     add("vets", 12);
     begin(Mode.STAGED, Stages.parse("25%").withApproval());
@@ -637,6 +652,17 @@ class RolloutMachineTest {
   }
 
   @Test
+  void processThatHasNeverReadAKey_doesNotSpeakForPeersThatHaveFallenSilent() {
+    add("visits", 2);
+    add("vets", 3).get(2).verdict = Verdict.VALID.with(Use.UNREAD, Set.of(TTL));
+    begin("1");
+    runTo(Phase.ASKING);
+    fleet.keySet().removeAll(Set.of(3L, 4L));
+
+    assertThat(runTo(Phase.ENDED).missingEvidence()).containsExactly("vets");
+  }
+
+  @Test
   void applicationOutsideALabel_orALateOne_isTriedBeforeTheLastStage() {
     add("visits", 1);
     add("vets", 3);
@@ -742,6 +768,19 @@ class RolloutMachineTest {
 
     assertThat(failure(Outcome.REFUSED)).contains(why);
     assertThat(machine.takeRestarts()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void command_sparesTheOnlyInstanceThatServes(boolean isSilent) {
+    restartable = Set.of(ReaderStatus.UNAUTHENTICATED);
+    add("vets", 2).forEach(it -> it.verdict = AT_START);
+    at(2).isSilent = isSilent;
+    at(2).isRunning = isSilent;
+    begin("1");
+    runTo(Phase.RESTARTING);
+
+    assertThat(machine.takeRestarts()).map(ReaderProcess::host).containsExactly("host-2");
   }
 
   // ---- requests
