@@ -56,8 +56,8 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
   #trial?: Reader;
   #fault?: string;
   #wasRead = false;
-  /** The candidate with which the process has started, until it is stored. */
-  #unstored: Values | undefined;
+  /** The changes with which the process has started, until they are stored. A deletion has no content. */
+  #unstored: [path: string, content: unknown][] = [];
   #ensemble = '';
   /** The values of an earlier ensemble, which the present one lacks. */
   #kept: Values = {};
@@ -122,6 +122,7 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
         if (task.kind === 'apply') {
           stored = task.stored;
           reader.newest = task.values;
+          this.#noteUnstored(task.values, task.stored ?? task.values);
           void this.#updates.run(async () => {
             // A start with a candidate needs a value to return to.
             if (task.stored && !this.#inUse)
@@ -144,6 +145,11 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
     }
   }
 
+  #noteUnstored(values: Values, stored: Values): void {
+    if (!this.#inUse) this.#unstored = Object.keys({ ...values, ...stored }).map((path) => [path, values[path]]);
+    this.#unstored = this.#unstored.filter(([path, content]) => !isDeepStrictEqual(stored[path], content));
+  }
+
   #send<A>({ reader, server }: Reader, action: string, fields: object, limits: Limits): Promise<Answer<A>> {
     return this.context.http.call(`POST config/readers/${action}`, { reader, ...fields }, { ...limits, only: server });
   }
@@ -162,7 +168,7 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
   /** Ignores a failure, because the next poll fails too. */
   #answer(reader: Reader, task: Task, problem: string | undefined): void {
     const used = this.#wasRead || Boolean(this.options.onChange);
-    const needsRestart = Boolean(this.#unstored) || this.context.unready.has(this);
+    const needsRestart = this.#unstored.length > 0 || this.context.unready.has(this);
     const fields = { task: task.id, problem, used, needsRestart, ...this.#countRequests() };
     void this.context.track(this.#send(reader, 'answer', fields, this.limits));
   }
@@ -205,8 +211,6 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
     try {
       const parsed = await this.#read(values);
       if (trial && !allows(trial, values)) return;
-      if (trial && !this.#inUse) this.#unstored = values;
-      else if (!trial && isDeepStrictEqual(values, this.#unstored)) this.#unstored = undefined;
       await this.#switch(parsed, trial);
       this.problem = undefined;
       this.#fault = undefined;

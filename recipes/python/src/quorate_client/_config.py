@@ -94,8 +94,8 @@ class Config(Job, Generic[T]):
         self._fault: str | None = None
         self._requests = requests
         self._was_read = False
-        # The candidate with which the process has started, until it is stored.
-        self._unstored: Json | None = None
+        # The changes with which the process has started, until they are stored. None is a deletion.
+        self._unstored: Json = {}
         # The values of an earlier ensemble, which the present one lacks.
         self._ensemble, self._kept = "", dict[str, Any]()
         self._secrets = secrets
@@ -223,7 +223,7 @@ class Config(Job, Generic[T]):
 
     def _activity_so_far(self) -> Json:
         fields: Json = {"used": self._was_read or self._on_change is not None}
-        fields["needsRestart"] = self._unstored is not None or self in self._runtime.unready
+        fields["needsRestart"] = bool(self._unstored) or self in self._runtime.unready
         try:
             if self._requests:
                 fields["served"], fields["failed"] = (int(count) % 2**31 for count in self._requests())
@@ -252,10 +252,13 @@ class Config(Job, Generic[T]):
         while True:
             task, reader = await self._updates.get()
             async with self._applying:
+                values, stored = task["values"], task.get("stored", task["values"])
+                self._unstored = {path: it for path, it in self._unstored.items() if stored.get(path) != it}
                 if "stored" in task and not self._in_use[0]:
+                    self._unstored = {at: values.get(at) for at in values | stored if values.get(at) != stored.get(at)}
                     with contextlib.suppress(Exception):  # A start with a candidate needs a value to return to.
-                        self._last_valid = await self._read(task["stored"])
-                update = self._apply(task["values"], reader if "stored" in task else None)
+                        self._last_valid = await self._read(stored)
+                update = self._apply(values, reader if "stored" in task else None)
                 await self._await_application(update, "parse or on_change")
             if reader:
                 self._beside(reader.answer(task, self._fault, **self._activity_so_far()))
@@ -271,10 +274,6 @@ class Config(Job, Generic[T]):
             parsed = await self._read(values)
             if trial and not trial.allows(values):
                 return
-            if trial and not self._in_use[0]:
-                self._unstored = values
-            elif not trial and values == self._unstored:
-                self._unstored = None
             await self._switch(parsed, trial)
             self.problem = self._fault = None
             if trial is None:

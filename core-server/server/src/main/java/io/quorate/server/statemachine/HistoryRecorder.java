@@ -5,7 +5,6 @@ import static io.quorate.server.session.Refusal.unless;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.OpResult;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects the values that one transaction replaces, and stores them when it has succeeded. */
 final class HistoryRecorder {
 
-  /** The replaced data of one transaction. A larger multi fails, and a sweep stops before it. */
+  /** The replaced data of one transaction. A larger multi fails, and a sweep stays below it. */
   private static final int OLD_BYTES_MAX = 8 << 20;
 
   /** The memory of a version without its label and its data. */
@@ -231,9 +230,9 @@ final class HistoryRecorder {
     return end < 0 ? path : path.substring(0, end);
   }
 
-  /** Whether one more large value might lose its old data. */
-  boolean isFull() {
-    return oldBytes > OLD_BYTES_MAX - DataLimits.DATA_BYTES_MAX;
+  /** Whether this transaction can still replace a znode without a loss of old data. */
+  boolean hasRoomFor(String path, FoundZnode found) {
+    return oldBytes + found.stat().dataLength() <= OLD_BYTES_MAX || !isOn(path);
   }
 
   /** Estimates the memory that {@link #commit} adds. */

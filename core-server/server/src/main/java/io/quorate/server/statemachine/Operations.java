@@ -356,12 +356,12 @@ final class Operations {
    */
   static void sweep(ApplyContext context, List<Command.Sweep.Target> targets) {
     for (Command.Sweep.Target target : targets) {
-      if (context.recorder().isFull()) {
-        return; // The others stay due for the next sweep.
-      }
       FoundZnode found = context.tree().at(target.path());
       if (found == null || !found.hasLifetime() || found.childCount() > 0) {
         continue;
+      }
+      if (!context.recorder().hasRoomFor(target.path(), found)) {
+        continue; // It stays due for the next sweep.
       }
       ZnodeStat stat = found.stat();
       long due = stat.expiresAtMillis();

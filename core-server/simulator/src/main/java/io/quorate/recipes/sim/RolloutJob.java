@@ -234,6 +234,9 @@ final class RolloutJob implements Job {
           case 3 -> List.of(RolloutChecker.UNREAD, live.get(0));
           default -> live;
         };
+    if (keys.contains(RolloutChecker.AT_START) && random.oneIn(3)) {
+      effect = Effect.FATAL; // Few rollouts get as far as a start.
+    }
     Stages stages =
         new Stages(
             Stages.parse(any(STEPS)).steps(), random.millis(20, 400), random.oneIn(3), List.of());

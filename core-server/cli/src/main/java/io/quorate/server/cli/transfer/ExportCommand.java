@@ -121,7 +121,8 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private void print(String path, ZnodeContent content) {
-    if (content.ephemeral()) {
+    // Missing znodes were ephemeral, and only the servers can create them.
+    if (content.ephemeral() || (path + "/").contains("/" + ZnodePath.MISSING + "/")) {
       ephemerals++;
       return;
     }

@@ -62,6 +62,8 @@ class ExportImportTest {
     client.create("/a/box", null, CreateMode.CONTAINER);
     client.create("/a/box/é", null, CreateOptions.timeToLive(Duration.ofHours(1)));
     client.create("/a/owned", null, CreateMode.EPHEMERAL);
+    client.create("/a/.quorate-missing", null);
+    client.create("/a/.quorate-missing/instance", null);
     client.setAcl("/a/text", AclText.parse("world:anyone:r,x509:CN=a,O=b:cd"));
 
     CommandRun export = run("export", "/a");
@@ -78,7 +80,7 @@ class ExportImportTest {
             {"path":"/text-2","base64":"AAE="}
             """);
     assertThat(export.err()).startsWith("Reading ").contains(" from the servers...\n");
-    assertThat(export.messages()).isEqualTo("exported 7 znodes, left out 1 ephemeral ones\n");
+    assertThat(export.messages()).isEqualTo("exported 7 znodes, left out 3 ephemeral ones\n");
     assertThat(importText(export.out(), "/b", "-").messages())
         .isEqualTo("created 7 znodes, updated 0, left 0 unchanged\n");
     assertThat(run("export", "/b").out()).isEqualTo(export.out());

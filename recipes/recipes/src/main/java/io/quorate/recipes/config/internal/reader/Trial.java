@@ -14,7 +14,9 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ThisProcess;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class Trial {
   private static final Duration PROBE_PAUSE = Duration.ofSeconds(1);
 
-  /** A start waits so long for the writer, which may be dead. */
+  /** A start waits so long for the writer, which may be dead, but at most one session timeout. */
   private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(3);
 
   /** A report has 16 KiB, and can name each key three times. */
@@ -150,7 +152,8 @@ final class Trial {
   private void followStart() {
     if (standing() == Standing.CLAIMING && !isClaimTimed) {
       isClaimTimed = true;
-      var unused = context.after(CLAIM_TIMEOUT, machine::claimExpired);
+      Duration timeout = Collections.min(List.of(CLAIM_TIMEOUT, context.client.sessionTimeout()));
+      var unused = context.after(timeout, machine::claimExpired);
     } else if (standing() == Standing.STARTING && start == null) {
       start = context.process.newStart();
     } else if (standing() != Standing.STARTING && start != null) {

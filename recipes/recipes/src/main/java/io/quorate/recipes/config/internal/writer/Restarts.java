@@ -147,6 +147,8 @@ final class Restarts {
   Optional<String> obstacleToTrial(ReaderProcess it, int round) {
     boolean hasPeer =
         members.where(peer -> peer.hasAnswered(round) && peer.isRunning()).stream()
+            // A process whose health checks fail counts as not monitored.
+            .filter(peer -> peer.isMonitored() || !it.isMonitored())
             .anyMatch(peer -> peer.group().equals(it.group()) && !peer.host().equals(it.host()));
     return obstacle(it).isPresent() || hasPeer || options.restartsOnlyInstance()
         ? obstacle(it)

@@ -57,6 +57,7 @@ class RolloutMachineTest {
     String failure = "";
     boolean isTrusted = true;
     boolean isRunning = true;
+    boolean isMonitored = true;
     boolean isSilent;
 
     boolean isProvisional;
@@ -92,7 +93,7 @@ class RolloutMachineTest {
               hasChecked ? verdict : null,
               failure,
               isProvisional && hasChecked,
-              true,
+              isMonitored,
               unused,
               traffic);
       return new ReaderProcess(
@@ -771,12 +772,13 @@ class RolloutMachineTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void command_sparesTheOnlyInstanceThatServes(boolean isSilent) {
+  @ValueSource(strings = {"silent", "unready", "unhealthy"})
+  void command_sparesTheOnlyInstanceThatServes(String peer) {
     restartable = Set.of(ReaderStatus.UNAUTHENTICATED);
     add("vets", 2).forEach(it -> it.verdict = AT_START);
-    at(2).isSilent = isSilent;
-    at(2).isRunning = isSilent;
+    at(2).isSilent = peer.equals("silent");
+    at(2).isRunning = !peer.equals("unready");
+    at(2).isMonitored = !peer.equals("unhealthy");
     begin("1");
     runTo(Phase.RESTARTING);
 
