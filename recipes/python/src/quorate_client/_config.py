@@ -252,7 +252,7 @@ class Config(Job, Generic[T]):
         while True:
             task, reader = await self._updates.get()
             async with self._applying:
-                values, stored = task["values"], task.get("stored", task["values"])
+                values, stored = task["values"], task["stored" if "stored" in task else "values"]
                 self._unstored = {path: it for path, it in self._unstored.items() if stored.get(path) != it}
                 if "stored" in task and not self._in_use[0]:
                     self._unstored = {at: values.get(at) for at in values | stored if values.get(at) != stored.get(at)}
