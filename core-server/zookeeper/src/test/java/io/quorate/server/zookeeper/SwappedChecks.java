@@ -19,10 +19,11 @@ enum SwappedChecks {
           requireVersion(op.expectedVersion(), found.stat().version());
       """,
       """
-          if (HistoryReads.isValue(found)) {
-            checkChange(context, path);
-          } else if (found.childCount() > 0 || context.recorder().beginsAt(path)) {
-            Protections.check(context, path); // it would take hidden data or a history along
+          // A folder would take hidden data or a history along.
+          if (HistoryReads.isValue(found)
+              || found.childCount() > 0
+              || context.recorder().beginsAt(path)) {
+            Protections.check(context, path);
           }
           if (found.childCount() > 0) {
             HiddenFolders.deleteBelow(context, path, found);
