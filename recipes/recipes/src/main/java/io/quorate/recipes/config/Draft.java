@@ -425,6 +425,7 @@ public final class Draft {
             ConfigLayout.requireLoadable(path);
           }
         }
+        ValueWrites.requireLasting(path, znode, data != null && wanted.containsKey(key));
         changes.add(new ValueChange(key, old, data));
         writes.addAll(write(path, znode, data));
         bytes += path.length() + (data == null ? 0 : data.length);
@@ -485,7 +486,6 @@ public final class Draft {
   }
 
   private static List<Op> write(String path, @Nullable Znode found, byte @Nullable [] data) {
-    ValueWrites.requireLasting(path, found, data);
     Op set = Op.set(path, data);
     if (found == null) {
       return ValueWrites.create(path, data);

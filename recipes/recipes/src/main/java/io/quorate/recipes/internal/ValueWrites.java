@@ -46,7 +46,7 @@ public final class ValueWrites {
       @Nullable Znode read,
       byte[] data,
       List<Op> guards) {
-    requireLasting(path, read, data);
+    requireLasting(path, read, true);
     List<Op> ops = new ArrayList<>(label.begin(path, -1, -1));
     int firstWrite = ops.size();
     ops.addAll(read == null ? create(path, data) : Parents.replace(path, read, data));
@@ -56,14 +56,14 @@ public final class ValueWrites {
   }
 
   /**
-   * Refuses an ephemeral znode, which has no history, and data that a sweep would delete.
+   * Refuses an ephemeral znode, which has no history, and one that a sweep would delete.
    *
-   * @param data null for a deletion
+   * @param isNewValue false for a deletion or a rollback, which no expiry may hold up
    */
-  public static void requireLasting(String path, @Nullable Znode found, byte @Nullable [] data) {
+  public static void requireLasting(String path, @Nullable Znode found, boolean isNewValue) {
     if (found != null
         && (found.stat().ephemeralOwner() != 0
-            || (data != null && found.stat().expiresAtMillis() != 0))) {
+            || (isNewValue && found.stat().expiresAtMillis() != 0))) {
       throw new BadArgumentsException(
           path + " is ephemeral or expires, so it cannot hold configuration. Delete it first.",
           path,
