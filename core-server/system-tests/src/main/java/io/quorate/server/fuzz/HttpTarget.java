@@ -204,6 +204,8 @@ final class HttpTarget implements FuzzTarget {
                     "1",
                     "stages",
                     "100%",
+                    "withoutEvidence",
+                    List.of(path),
                     "observeMillis",
                     0,
                     "approval",
