@@ -2,6 +2,7 @@ package traffic;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
@@ -21,11 +22,12 @@ import org.springframework.web.bind.annotation.RestController;
 @SpringBootApplication(proxyBeanMethods = false)
 @RestController
 public class Vets {
-  public record Cache(int ttl, int megabytes) {}
+  public record Cache(int megabytes) {}
 
   public record Settings(String edition, Cache cache, int connections) {}
 
   private final Environment environment;
+  private final int ttlSeconds;
   private final Set<String> used = ConcurrentHashMap.newKeySet();
   private volatile byte[] cache = {};
   private boolean hasStarted;
@@ -33,8 +35,10 @@ public class Vets {
   /** Only a request notices it, so the harm needs load. */
   private volatile boolean exhausted;
 
-  Vets(Environment environment) {
+  /** A rollout checks the type of the injected value. Each request reads the others again. */
+  Vets(Environment environment, @Value("${vets.cache.ttl}") int ttlSeconds) {
     this.environment = environment;
+    this.ttlSeconds = ttlSeconds;
   }
 
   public static void main(String[] args) {
@@ -71,7 +75,9 @@ public class Vets {
       Runtime.getRuntime().halt(3); // as with -XX:+ExitOnOutOfMemoryError
     }
     exhausted = fails;
-    return ResponseEntity.status(fails ? 503 : 200).body(settings.edition());
+    return ResponseEntity.status(fails ? 503 : 200)
+        .header("Cache-Control", "max-age=" + ttlSeconds)
+        .body(settings.edition());
   }
 
   @Bean

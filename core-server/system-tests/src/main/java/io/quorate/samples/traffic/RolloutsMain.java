@@ -99,7 +99,8 @@ public final class RolloutsMain {
     finish(apply("harmful", HARMFUL, STAGES), false, "(db: IllegalStateException)");
     judge("harmful", new Counts(1, 1, 0), "first");
 
-    finish(apply("good", VALID.replace("60", "30"), STAGES), true, "10 of 10");
+    finish(
+        apply("good", VALID.replace("connections: 5", "connections: 6"), STAGES), true, "10 of 10");
     judge("good", new Counts(PROCESSES, 0, 0), "good");
 
     finish(
