@@ -36,6 +36,10 @@ public final class RolloutsMain {
   private static final String HARMFUL = VALID.replace("connections: 5", "connections: 0");
   private static final String STAGES = "--stages 1,25%,100% --observe 4s";
 
+  /** Without stages, a process reports before a request has read the new values. */
+  private static final Set<ReaderStatus.State> AT_REST =
+      Set.of(ReaderStatus.State.APPLIED, ReaderStatus.State.UNPROVEN);
+
   private final ServerProcesses servers;
   private final QuorateClient client;
   private final Releases releases;
@@ -248,8 +252,7 @@ public final class RolloutsMain {
           List<ReaderStatus> readers = releases.readersAsync().join();
           return readers.size() == PROCESSES
               && readers.stream()
-                  .allMatch(
-                      it -> it.state() == ReaderStatus.State.APPLIED && it.rollout().isEmpty());
+                  .allMatch(it -> AT_REST.contains(it.state()) && it.rollout().isEmpty());
         });
   }
 }
