@@ -36,9 +36,8 @@ public final class RolloutsMain {
   private static final String HARMFUL = VALID.replace("connections: 5", "connections: 0");
   private static final String STAGES = "--stages 1,25%,100% --observe 4s";
 
-  /** Without stages, a process reports before a request has read the new values. */
-  private static final Set<ReaderStatus.State> AT_REST =
-      Set.of(ReaderStatus.State.APPLIED, ReaderStatus.State.UNPROVEN);
+  /** These editions have no stages, so a process can report before a request has read them. */
+  private static final Set<String> UNTRIED = Set.of("frozen-other", "repaired");
 
   private final ServerProcesses servers;
   private final QuorateClient client;
@@ -233,6 +232,11 @@ public final class RolloutsMain {
     }
   }
 
+  private static boolean isAtRest(ReaderStatus.State state, String edition) {
+    return state == ReaderStatus.State.APPLIED
+        || (state == ReaderStatus.State.UNPROVEN && UNTRIED.contains(edition));
+  }
+
   private void awaitAll(String edition) throws InterruptedException {
     client.sync();
     byte[] stored = client.get("/config/" + DOCUMENT).data();
@@ -252,7 +256,7 @@ public final class RolloutsMain {
           List<ReaderStatus> readers = releases.readersAsync().join();
           return readers.size() == PROCESSES
               && readers.stream()
-                  .allMatch(it -> AT_REST.contains(it.state()) && it.rollout().isEmpty());
+                  .allMatch(it -> isAtRest(it.state(), edition) && it.rollout().isEmpty());
         });
   }
 }

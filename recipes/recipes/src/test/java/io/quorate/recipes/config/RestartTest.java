@@ -78,7 +78,11 @@ class RestartTest extends EnsembleFixture {
   }
 
   private Rollout url(String text) {
-    return releases.draft().put("url", text.getBytes(UTF_8)).rollout().stages(QUICK).deadline(LONG);
+    return staged("url", text);
+  }
+
+  private Rollout staged(String key, String text) {
+    return releases.draft().put(key, text.getBytes(UTF_8)).rollout().stages(QUICK).deadline(LONG);
   }
 
   private Rollout withCommand(Rollout rollout) {
@@ -111,12 +115,7 @@ class RestartTest extends EnsembleFixture {
     await("the report", () -> releases.readers().size() == 3);
     AtomicReference<ConfigTree> next = new AtomicReference<>();
     Rollout rollout =
-        releases
-            .draft()
-            .put("format", "csv".getBytes(UTF_8))
-            .rollout()
-            .stages(QUICK)
-            .deadline(LONG)
+        staged("format", "csv")
             .check(
                 status ->
                     CompletableFuture.completedFuture(
@@ -146,12 +145,7 @@ class RestartTest extends EnsembleFixture {
     await("the reports", () -> releases.readers().size() == 4);
 
     Rollout rollout =
-        releases
-            .draft()
-            .put("format", "csv".getBytes(UTF_8))
-            .rollout()
-            .stages(QUICK)
-            .deadline(LONG)
+        staged("format", "csv")
             .check(status -> CompletableFuture.completedFuture(late.get("format")))
             .start();
 

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class Trial {
   private static final Duration PROBE_PAUSE = Duration.ofSeconds(1);
 
-  /** A start waits so long for the writer, which may be dead, but at most one session timeout. */
+  /** The longest wait of a start for the writer. A shorter session timeout replaces it. */
   private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(3);
 
   /** A report has 16 KiB, and can name each key three times. */
@@ -179,7 +179,7 @@ final class Trial {
           verdict -> {
             checking = null;
             if (hasSameRoots.getAsBoolean()) {
-              // A process that is unready since another rollout gets no requests.
+              // A process that an earlier start has left unready can give no evidence.
               boolean isUnready =
                   (!context.process.isReady() && standing() != Standing.STARTED)
                       || context.application.needsRestart();

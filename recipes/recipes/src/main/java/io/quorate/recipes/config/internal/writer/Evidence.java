@@ -150,7 +150,7 @@ final class Evidence {
         && !verdict.unchecked().contains(Key.of(key.path()));
   }
 
-  /** Returns the groups that can certainly read a changed value, and may hide a use of it. */
+  /** Returns the groups that may read a changed value, but have not said whether they use it. */
   List<ReaderGroup> silent() {
     return ReaderProcesses.byGroup(witnesses()).entrySet().stream()
         .filter(it -> it.getValue().stream().anyMatch(ReaderProcess::isTrusted))

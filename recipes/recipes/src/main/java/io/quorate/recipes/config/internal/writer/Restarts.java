@@ -143,15 +143,18 @@ final class Restarts {
     return others.stream().findFirst().map(other -> other + " also runs on its host " + it.host());
   }
 
-  /** As {@link #obstacle}. Besides, another instance must have answered a round, and must serve. */
+  /**
+   * Returns the {@link #obstacle}, or else the lack of another instance that answers and serves.
+   */
   Optional<String> obstacleToTrial(ReaderProcess it, int round) {
     boolean hasPeer =
         members.where(peer -> peer.hasAnswered(round) && peer.isRunning()).stream()
             // A process whose health checks fail counts as not monitored.
             .filter(peer -> peer.isMonitored() || !it.isMonitored())
             .anyMatch(peer -> peer.group().equals(it.group()) && !peer.host().equals(it.host()));
-    return obstacle(it).isPresent() || hasPeer || options.restartsOnlyInstance()
-        ? obstacle(it)
+    Optional<String> obstacle = obstacle(it);
+    return obstacle.isPresent() || hasPeer || options.restartsOnlyInstance()
+        ? obstacle
         : Optional.of("it is the only instance that serves, and the writer has not allowed that");
   }
 
