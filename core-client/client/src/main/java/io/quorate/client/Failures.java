@@ -127,7 +127,8 @@ final class Failures {
       case AUTH_FAILED ->
           new AuthFailedException(text + "the server does not accept the credential", path);
       case REQUEST_TOO_LARGE ->
-          new RequestTooLargeException(text + "the request is larger than the server accepts");
+          new RequestTooLargeException(
+              text + "the request is larger than the server accepts" + limit(failure));
       case OVERLOADED ->
           new OverloadedException(text + "the server has reached a limit" + limit(failure));
       case SHARE_EXCEEDED ->

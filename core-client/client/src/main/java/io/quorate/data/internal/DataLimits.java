@@ -17,6 +17,11 @@ public final class DataLimits {
   /** The longest path that can have a history or attachments. */
   public static final int HISTORY_PATH_CHARS_MAX = 1024;
 
+  /**
+   * How many znodes with a history one multi can change. ZooKeeper's shell deletes 1,000 at once.
+   */
+  public static final int HISTORY_VALUES_MAX = 1024;
+
   /** The number of changes that the history keeps for each value. */
   public static final int HISTORY_VERSIONS_MAX = 100;
 

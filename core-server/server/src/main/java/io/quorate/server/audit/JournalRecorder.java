@@ -33,7 +33,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -232,7 +231,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     }
     // Nobody could read the data under an access control list from the middle of a transaction.
     boolean setsAcl = ops.size() > 1 && ops.stream().anyMatch(WriteOp.SetAcl.class::isInstance);
-    IdentityHashMap<List<Acl>, List<Acl>> readersByAcl = null;
+    LastReaders lastReaders = new LastReaders();
     Iterator<WriteOp> rest = ops.iterator();
     boolean isParent = false;
     for (AppliedChange applied : result.changes()) {
@@ -246,11 +245,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       isParent = applied.createsParent();
       JournalEntry.Change change = null;
       if (hasConsole && isShown(applied.path(), ops.get(0))) {
-        List<Acl> readers = applied.acl();
-        if (readers != Acl.OPEN) {
-          readersByAcl = readersByAcl == null ? new IdentityHashMap<>(1) : readersByAcl;
-          readers = readersByAcl.computeIfAbsent(readers, JournalEntry.Change::readersIn);
-        }
+        List<Acl> readers = lastReaders.of(applied.acl());
         boolean isEphemeral =
             !isParent && op instanceof WriteOp.Create create && create.mode().isEphemeral();
         change =
@@ -326,14 +321,30 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   }
 
   private void recordDeletions(Source source, ApplyResult result, String why) {
+    LastReaders lastReaders = new LastReaders();
     for (AppliedChange change : result.changes()) {
       if (change.type() == WatchEvent.Type.NODE_DELETED) {
         JournalEntry.Change deletion =
             hasConsole && isShown(change.path(), null)
-                ? new JournalEntry.Change(change.type(), change.acl(), null, NO_DATA, false)
+                ? new JournalEntry.Change(
+                    change.type(), lastReaders.of(change.acl()), null, NO_DATA, false)
                 : null;
         record(source, "delete", change.path(), List.of(), OK, why, deletion);
       }
+    }
+  }
+
+  /** Decodes a list only once for consecutive changes. One command can have thousands of them. */
+  private static final class LastReaders {
+    private List<Acl> acl = Acl.OPEN;
+    private List<Acl> readers = Acl.OPEN;
+
+    List<Acl> of(List<Acl> next) {
+      if (next != acl && !next.equals(acl)) {
+        acl = next;
+        readers = JournalEntry.Change.readersIn(next);
+      }
+      return readers;
     }
   }
 

@@ -40,6 +40,9 @@ final class ExpensiveWrites {
   /** The time at which the applied writes are within their share. */
   private long paidAtNanos;
 
+  /** The latest value of {@link #paidAtNanos}, however busy the server is with other writes. */
+  private long paidLatestNanos;
+
   ExpensiveWrites(ServerState server, NodeClock clock) {
     this.server = server;
     applied = server.applied();
@@ -78,6 +81,10 @@ final class ExpensiveWrites {
       long debtBefore = Math.max(paidAtNanos - startNanos, -CREDIT_NANOS_MAX);
       long debt = debtBefore + (TIME_PARTS - 1) * (now - startNanos);
       paidAtNanos = now + Math.min(debt, DEBT_NANOS_MAX);
+      paidLatestNanos = now + DEBT_NANOS_MAX;
+    } else if (paidAtNanos - startNanos > 0) {
+      // Other writes do not reduce the debt, or the shares of all servers would add up.
+      paidAtNanos += Math.min(clock.monotonicNanos() - startNanos, paidLatestNanos - paidAtNanos);
     }
   }
 

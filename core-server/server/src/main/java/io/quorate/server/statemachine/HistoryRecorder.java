@@ -5,6 +5,7 @@ import static io.quorate.server.session.Refusal.unless;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.OpResult;
@@ -32,11 +33,16 @@ final class HistoryRecorder {
   /** The replaced data of one transaction. A larger multi fails, and a sweep stays below it. */
   private static final int OLD_BYTES_MAX = 8 << 20;
 
+  private static final int VALUES_MAX = DataLimits.HISTORY_VALUES_MAX;
+
   /** The memory of a version without its label and its data. */
   private static final int VERSION_BYTES = 640 + Identity.AUTHOR_CHARS_MAX;
 
   /** The work for one step along a path, see {@link WriteCost}. */
   static final int STEP_WORK = 32;
+
+  /** The work to store a version with the largest label, and to drop an older one for it. */
+  private static final int VERSION_WORK = 2 << 10;
 
   private final ApplyContext context;
   private final HistoryStore store;
@@ -45,6 +51,9 @@ final class HistoryRecorder {
 
   /** The subtrees whose history the transaction has turned on. */
   private final Set<String> marks = new TreeSet<>();
+
+  /** The keys of {@link #replaced} without the new folders, which add nothing to the history. */
+  private final Set<String> values = new TreeSet<>();
 
   private WriteOp.@Nullable KeepHistory keep;
 
@@ -191,17 +200,20 @@ final class HistoryRecorder {
         mark(path);
       }
     }
-    changing(path, null, false);
+    changing(path, null, false, !isFolder);
   }
 
-  /**
-   * Must precede each change of the data of a znode that is not ephemeral.
-   *
-   * @param found null for a creation
-   */
-  void changing(String path, @Nullable FoundZnode found, boolean deletes) {
+  /** Must precede each change of the data of a znode that is not ephemeral, and its deletion. */
+  void changing(String path, FoundZnode found, boolean deletes) {
+    changing(path, found, deletes, true);
+  }
+
+  private void changing(String path, @Nullable FoundZnode found, boolean deletes, boolean counts) {
     if (!isOn(path) || !HistoryReads.isPossible(path)) {
       return;
+    }
+    if (counts && values.add(path) && context.isMulti()) {
+      unless(values.size() <= VALUES_MAX, ErrorCode.REQUEST_TOO_LARGE, VALUES_MAX, values.size());
     }
     Replaced old = replaced.get(path);
     if (old == null) {
@@ -216,7 +228,7 @@ final class HistoryRecorder {
       WriteOp.Label label = context.labelOf(path);
       long labelBytes = label == null ? 0 : Utf8Size.of(label.text());
       extraBytes += VERSION_BYTES + missing * HistoryStore.ZNODE_BYTES + length + labelBytes;
-      context.addWork(labelBytes + depth * depth * STEP_WORK);
+      context.addWork(VERSION_WORK + depth * depth * STEP_WORK);
       old =
           new Replaced(stat, found != null && stat != null && fits ? found.dataView() : null, null);
     }
@@ -230,9 +242,10 @@ final class HistoryRecorder {
     return end < 0 ? path : path.substring(0, end);
   }
 
-  /** Whether this transaction can still replace a znode without a loss of old data. */
+  /** Whether this transaction can still record the deletion of a znode, with its old data. */
   boolean hasRoomFor(String path, FoundZnode found) {
-    return oldBytes + found.stat().dataLength() <= OLD_BYTES_MAX || !isOn(path);
+    return (values.size() < VALUES_MAX && oldBytes + found.stat().dataLength() <= OLD_BYTES_MAX)
+        || !isOn(path);
   }
 
   /** Estimates the memory that {@link #commit} adds. */
@@ -289,7 +302,7 @@ final class HistoryRecorder {
     store.trim(context.tree());
   }
 
-  private void add(String path, long number, long zxid, String author, int values) {
+  private void add(String path, long number, long zxid, String author, int count) {
     Replaced old = Objects.requireNonNull(replaced.get(path));
     if (keeps(path)
         && canBeMarked(path)
@@ -306,7 +319,7 @@ final class HistoryRecorder {
             author,
             label == null ? "" : label.name(),
             label == null ? "" : label.text(),
-            values,
+            count,
             old.stat(),
             "");
     store.add(path, new Version(entry, old.deletedAcl()), old.data());

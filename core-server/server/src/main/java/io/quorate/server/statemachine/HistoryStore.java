@@ -168,20 +168,19 @@ final class HistoryStore {
   void purge(String path, Version version, String author) {
     String at = versionOf(path, version.entry().number());
     put(at, version.encode(author));
-    deleteData(at);
-  }
-
-  private void deleteData(String version) {
-    FoundZnode data = tree.at(version + DATA);
+    FoundZnode data = tree.at(at + DATA);
     if (data != null) {
       tree.delete(data, 1);
     }
   }
 
-  /** Frees a quarter of a full history, so that the search for the largest parts is rare. */
+  /**
+   * Frees a sixteenth of a full history. A smaller part would repeat the search for the largest
+   * folders more often, and a larger one would delay all clients for longer.
+   */
   void trim(TreeView values) {
     if (weight(tree.at(TOP)) > BYTES_MAX) {
-      shrink(TOP, BYTES_MAX - BYTES_MAX / 4, values);
+      shrink(TOP, BYTES_MAX - BYTES_MAX / 16, values);
     }
   }
 
@@ -191,10 +190,7 @@ final class HistoryStore {
    */
   private void shrink(String at, long budget, TreeView values) {
     record Child(String name, long weight) {}
-    FoundZnode found = tree.at(at);
-    if (found == null || weight(found) <= budget) {
-      return;
-    }
+    FoundZnode found = existing(at);
     List<Child> children = new ArrayList<>();
     found
         .childrenAfter("")
@@ -204,6 +200,10 @@ final class HistoryStore {
     int count = children.size();
     for (Child child : children) {
       long share = left / count--;
+      if (child.weight() <= share) {
+        left -= child.weight();
+        continue;
+      }
       String below = at + "/" + child.name();
       if (child.name().equals(VERSIONS)) {
         dropVersions(below, share);
@@ -212,9 +212,11 @@ final class HistoryStore {
       }
       left -= weight(tree.at(below));
     }
-    if (existing(at).childCount() == 0 && !at.equals(TOP)) {
-      noteDropped(ZnodePath.parent(at), summary(at).newest(), summary(at).withheld());
-      tree.delete(existing(at), 1);
+    FoundZnode rest = existing(at);
+    if (rest.childCount() == 0 && !at.equals(TOP)) {
+      Summary lost = Summary.of(rest);
+      tree.delete(rest, 1);
+      noteDropped(ZnodePath.parent(at), lost.newest(), lost.withheld());
       dropUnusedMark(at.substring(TOP.length()), values);
     }
   }
@@ -260,19 +262,21 @@ final class HistoryStore {
     while (found.childCount() > DataLimits.HISTORY_VERSIONS_MAX
         || (found.childCount() > 0 && weight(found) > budget)) {
       FoundZnode first = found.childrenAfter("").next();
-      String oldest = first.name();
       HistoryEntry entry = Version.of("", first).entry();
       dropped = entry.number();
       if (!entry.purgedBy().isEmpty() || !first.acl().equals(Acl.OPEN)) {
         withheld = entry.zxid();
       }
-      deleteData(folder + "/" + oldest);
-      found = tree.delete(existing(folder + "/" + oldest), 1);
+      FoundZnode emptied =
+          first.childCount() == 0 ? first : tree.delete(first.childrenAfter("").next(), 1);
+      found = tree.delete(emptied, 1);
     }
     if (found.childCount() == 0) {
       tree.delete(found, 1);
     }
-    noteDropped(ZnodePath.parent(folder), dropped, withheld);
+    if (dropped > 0) {
+      noteDropped(ZnodePath.parent(folder), dropped, withheld);
+    }
   }
 
   private void noteDropped(String at, long number, long withheld) {

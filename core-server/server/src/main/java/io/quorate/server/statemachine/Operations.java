@@ -413,6 +413,7 @@ final class Operations {
     if (acl == null) {
       throw new Refusal(ErrorCode.INVALID_ACL, 0, AclRules.firstNotValid(given, identities));
     }
+    context.addWork(WriteCost.ofExpansion(acl.size() - given.size()));
     return acl;
   }
 

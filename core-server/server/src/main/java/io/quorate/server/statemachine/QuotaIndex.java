@@ -101,51 +101,44 @@ final class QuotaIndex {
           znodes -= attachments.znodes();
           bytes -= attachments.dataBytes() + attachments.excessBytes();
         }
+        Growth count = new Growth(path, depth, "znodes", znodes, moreZnodes);
+        Growth data = new Growth(path, depth, "bytes", bytes, moreBytes);
         if (enforced) {
-          refuse(moreZnodes, znodes, found.countHard());
-          refuse(moreBytes, bytes, found.bytesHard());
+          count.requireWithin(found.countHard());
+          data.requireWithin(found.bytesHard());
         }
-        warn(path, depth, "znodes", found.count(), znodes, moreZnodes, warnings);
-        warn(path, depth, "bytes", found.bytes(), bytes, moreBytes, warnings);
+        count.warn(found.count(), warnings);
+        data.warn(found.bytes(), warnings);
         if (!enforced) {
-          warn(path, depth, "znodes", found.countHard(), znodes, moreZnodes, warnings);
-          warn(path, depth, "bytes", found.bytesHard(), bytes, moreBytes, warnings);
+          count.warn(found.countHard(), warnings);
+          data.warn(found.bytesHard(), warnings);
         }
       }
     }
-  }
-
-  private static void refuse(long more, long before, long limit) {
-    Refusal.unless(
-        more <= 0 || !exceeds(before + more, limit),
-        ErrorCode.QUOTA_EXCEEDED,
-        limit,
-        before + more);
   }
 
   private static boolean exceeds(long found, long limit) {
     return limit != QuotaLimits.NONE && found > limit;
   }
 
-  private static void warn(
-      String path,
-      int depth,
-      String what,
-      long limit,
-      long before,
-      long more,
-      List<String> warnings) {
-    if (exceeds(before + more, limit)
-        && !exceeds(before, limit)
-        && warnings.size() < WARNINGS_MAX) {
-      int end = 0;
-      for (int i = 0; i < depth; i++) {
-        int slash = path.indexOf('/', end + 1);
-        end = slash < 0 ? path.length() : slash;
+  /** The growth of the subtree whose root has the first {@code depth} names of a path. */
+  private record Growth(String path, int depth, String unit, long before, long more) {
+    void requireWithin(long limit) {
+      long after = before + more;
+      Refusal.unless(more <= 0 || !exceeds(after, limit), ErrorCode.QUOTA_EXCEEDED, limit, after);
+    }
+
+    void warn(long limit, List<String> warnings) {
+      long after = before + more;
+      if (exceeds(after, limit) && !exceeds(before, limit) && warnings.size() < WARNINGS_MAX) {
+        int end = 0;
+        for (int i = 0; i < depth; i++) {
+          int slash = path.indexOf('/', end + 1);
+          end = slash < 0 ? path.length() : slash;
+        }
+        String subtree = path.substring(0, Math.max(1, Math.min(end, WARNING_PATH_CHARS_MAX)));
+        warnings.add("%s holds %d %s, its soft quota is %d".formatted(subtree, after, unit, limit));
       }
-      String subtree = path.substring(0, Math.max(1, Math.min(end, WARNING_PATH_CHARS_MAX)));
-      warnings.add(
-          "%s holds %d %s, its soft quota is %d".formatted(subtree, before + more, what, limit));
     }
   }
 }

@@ -48,7 +48,8 @@ final class Reads {
       return new HistoryReads(tree, history, permissions).answer(op);
     }
     if (op instanceof ReadOp.WhoAmI) {
-      return whoAmI(requester);
+      return new OpResult.Identities(
+          requester.identities().stream().map(Identity::masked).toList());
     }
     if (op instanceof ReadOp.Ephemerals own) {
       return ephemerals.page(requester.sessionId(), own.path(), own.afterPath(), own.limit());
@@ -158,9 +159,5 @@ final class Reads {
     return op instanceof ReadOp.Children children
         ? found.childrenBytes(children.afterName(), children.limit())
         : found.recordBytes();
-  }
-
-  private static OpResult whoAmI(Requester requester) {
-    return new OpResult.Identities(requester.identities().stream().map(Identity::masked).toList());
   }
 }

@@ -101,12 +101,17 @@ public final class StateMachine {
         || sessions.ephemerals().count(sessionId) <= znodesMax) {
       return false;
     }
-    ApplyContext context = new ApplyContext(this, zxid, timeMillis, Requester.ENSEMBLE);
-    for (String path : sessions.ephemerals().page(sessionId, "", "", znodesMax).paths()) {
-      MissingZnodes.endWithSession(context, path, command instanceof Command.ExpireSession);
-    }
-    prepared.addAll(context.changes());
+    List<String> paths = sessions.ephemerals().page(sessionId, "", "", znodesMax).paths();
+    endEphemerals(zxid, timeMillis, end, paths);
     return true;
+  }
+
+  private void endEphemerals(
+      long zxid, long timeMillis, Command.EndOfSession end, List<String> paths) {
+    ApplyContext context = new ApplyContext(this, zxid, timeMillis, Requester.ENSEMBLE);
+    boolean hasExpired = end instanceof Command.ExpireSession;
+    paths.forEach(path -> MissingZnodes.endWithSession(context, path, hasExpired));
+    prepared.addAll(context.changes());
   }
 
   /**
@@ -396,13 +401,9 @@ public final class StateMachine {
   private ApplyResult end(long zxid, long timeMillis, Command.EndOfSession command) {
     long sessionId = command.sessionId();
     sessions.requireAttached(sessionId, command.attachZxid());
-    ApplyContext context = new ApplyContext(this, zxid, timeMillis, Requester.ENSEMBLE);
-    for (String path : sessions.ephemerals().paths(sessionId)) {
-      MissingZnodes.endWithSession(context, path, command instanceof Command.ExpireSession);
-    }
+    endEphemerals(zxid, timeMillis, command, sessions.ephemerals().paths(sessionId));
     sessions.remove(sessionId);
     List<AppliedChange> changes = new ArrayList<>(prepared);
-    changes.addAll(context.changes());
     prepared.clear();
     prepared.trimToSize();
     return done(zxid, changes);

@@ -50,6 +50,7 @@ public final class WriteCost {
   /** The work to decode, validate and store one entry of a list in a request. */
   private static final int ACL_WORK_PER_ENTRY = 1 << 10;
 
+  private static final int USUAL_IDENTITIES = 8;
   private static final int USUAL_IDENTITY_BYTES = 2 << 10;
 
   /** An identity costs as much as so many further characters of its id. */
@@ -97,6 +98,11 @@ public final class WriteCost {
   /** Returns the work to decode or encode an access control list of this packed size. */
   static long ofAcl(int bytes) {
     return (long) ACL_WORK_PER_BYTE * Math.max(0, bytes - USUAL_ACL_BYTES);
+  }
+
+  /** Returns the work for the entries that take the place of {@code auth} in a list. */
+  static long ofExpansion(int entries) {
+    return (long) ACL_WORK_PER_ENTRY * Math.max(0, entries - USUAL_IDENTITIES);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.server.transport;
 
+import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -29,6 +30,11 @@ public final class EventLoops implements AutoCloseable {
   /** How long {@link #close()} waits for the threads to end. */
   public static final long CLOSE_MILLIS_MAX = 2_000;
 
+  private static final int FEW_EVENTS = 256;
+
+  /** With this value, Netty lets its array of events grow. */
+  private static final int ALL_EVENTS = 0;
+
   private final EventLoopGroup group;
   private final boolean epoll;
 
@@ -46,6 +52,15 @@ public final class EventLoops implements AutoCloseable {
     return start(name, threads, Epoll.isAvailable());
   }
 
+  /**
+   * Creates one thread. With epoll, it runs its tasks after every {@value #FEW_EVENTS} events of
+   * sockets. A request that needs several tasks then waits only once behind a burst of events. A
+   * timer can overtake input that has arrived before it was due.
+   */
+  public static EventLoops startWithShortRounds(String name) {
+    return start(name, 1, Epoll.isAvailable(), FEW_EVENTS);
+  }
+
   /** Returns why epoll is missing on Linux; empty if it works, and on other systems. */
   public static String whyWithoutEpoll() {
     return Epoll.isAvailable() || !PlatformDependent.normalizedOs().equals("linux")
@@ -54,7 +69,14 @@ public final class EventLoops implements AutoCloseable {
   }
 
   static EventLoops start(String name, int threads, boolean epoll) {
-    IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    return start(name, threads, epoll, ALL_EVENTS);
+  }
+
+  private static EventLoops start(String name, int threads, boolean epoll, int eventsMax) {
+    IoHandlerFactory handlers =
+        epoll
+            ? EpollIoHandler.newFactory(eventsMax, DefaultSelectStrategyFactory.INSTANCE)
+            : NioIoHandler.newFactory();
     DefaultThreadFactory factory = new DefaultThreadFactory(name, true);
     return new EventLoops(new MultiThreadIoEventLoopGroup(threads, factory, handlers), epoll);
   }

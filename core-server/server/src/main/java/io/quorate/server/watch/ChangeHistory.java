@@ -1,5 +1,6 @@
 package io.quorate.server.watch;
 
+import io.quorate.data.internal.Utf8Size;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
@@ -35,7 +36,9 @@ public final class ChangeHistory {
   /** Limits the time to pack one command, such as the end of a session with many ephemerals. */
   private static final long PACKED_BYTES_MAX = 8 << 20;
 
-  private static final int USUAL_BYTES = 128;
+  /** The type of a change, and the lengths of its path and its list. */
+  private static final int CHANGE_BYTES = 1 + 2 * Integer.BYTES;
+
   private static final List<WatchEvent.Type> TYPES = List.of(WatchEvent.Type.values());
   private static final byte[] DROPPED = {};
 
@@ -96,15 +99,22 @@ public final class ChangeHistory {
 
   /** Packs the changes of a command. Returns null if they are too large to keep. */
   private byte @Nullable [] pack(long zxid, List<AppliedChange> changes) {
-    ByteWriter out = new ByteWriter(USUAL_BYTES).putLong(zxid).putInt(changes.size());
+    // An array that doubles up to the limit can cause a full collection while the heap is full.
+    long bytesAtLeast = Long.BYTES + Integer.BYTES;
+    for (AppliedChange change : changes) {
+      bytesAtLeast += CHANGE_BYTES + Utf8Size.of(change.path());
+      bytesAtLeast += change.acl() instanceof PackedAcl acl ? acl.bytes() : 0;
+    }
+    long limit = Math.min(bytesMax, PACKED_BYTES_MAX);
+    if (bytesAtLeast > limit) {
+      return null;
+    }
+    ByteWriter out = new ByteWriter((int) bytesAtLeast).putLong(zxid).putInt(changes.size());
     for (AppliedChange change : changes) {
       out.putByte(TYPES.indexOf(change.type())).putString(change.path());
       PackedAcl.write(change.acl(), out);
-      if (out.length() > Math.min(bytesMax, PACKED_BYTES_MAX)) {
-        return null;
-      }
     }
-    return out.toBytes();
+    return out.length() > limit ? null : out.toBytes();
   }
 
   private static List<AppliedChange> unpack(byte[] packed) {

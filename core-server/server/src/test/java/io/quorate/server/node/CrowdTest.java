@@ -188,6 +188,37 @@ class CrowdTest {
   }
 
   @Test
+  void slowWrites_getOnlyAShareOfTheTimeThatOtherWritesLeave() {
+    TestClient elsewhere = TestClient.open(ensemble, ensemble.leader());
+    server.afterCommand = command -> ensemble.pause(20);
+    crowd.forEach(client -> client.write(EXPENSIVE));
+    for (int i = 0; i < 20; i++) {
+      IntStream.range(0, 3).forEach(n -> elsewhere.write(TestClient.set("/small", "")));
+      ensemble.run(80);
+    }
+
+    // The other writes leave about 400 ms. A quarter allows 5 writes, and the credit a few more.
+    assertThat(crowd.stream().filter(client -> client.isAnswered(1)).count()).isBetween(5L, 15L);
+  }
+
+  @Test
+  void slowWrites_waitAtMostASecond_whileOtherWritesTakeAllTheTime() {
+    TestClient elsewhere = TestClient.open(ensemble, ensemble.leader());
+    server.afterCommand = command -> ensemble.pause(200);
+    crowd.subList(0, 2).forEach(client -> client.write(EXPENSIVE));
+    ensemble.settle();
+    assertThat(crowd.get(1).isAnswered(1)).isFalse();
+
+    for (int i = 0; i < 6; i++) {
+      elsewhere.write(TestClient.set("/small", ""));
+      ensemble.settle();
+      ensemble.run(10);
+    }
+
+    assertThat(crowd.get(1).isAnswered(1)).isTrue();
+  }
+
+  @Test
   void ping_isAnsweredWhileAWriteWaits() {
     attack(EXPENSIVE);
     TestClient last = crowd.get(CROWD - 1);

@@ -95,6 +95,20 @@ class HistoryTest {
     assertSurvivesASnapshot();
   }
 
+  /** All clients wait while the history drops changes. */
+  @Test
+  void fullHistory_losesLittleInOneStep() {
+    long largestLoss = 0;
+    for (int i = 0; i < 25_000; i++) {
+      long before = HistoryStore.weight(subject.machine.history.tree.at("/"));
+      publish("/c/" + i, 1);
+      largestLoss =
+          Math.max(largestLoss, before - HistoryStore.weight(subject.machine.history.tree.at("/")));
+    }
+
+    assertThat(largestLoss).isBetween(1L << 20, 3L << 20);
+  }
+
   @Test
   void evictedFolder_stillFailsOldConditions_andHidesPurgedData() {
     long stale = publish("/c/app/a", 1_000_000);

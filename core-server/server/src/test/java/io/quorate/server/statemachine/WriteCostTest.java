@@ -5,17 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.codec.SnapshotCodec;
 import io.quorate.server.codec.SnapshotLoader;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WriteCostTest {
   private static final List<Acl> LARGE =
@@ -40,6 +44,49 @@ class WriteCostTest {
   void multiThatCopiesTooMuch_failsAndChangesNothing() {
     assertThat(Subject.code(subject.write(REWRITES))).isEqualTo(ErrorCode.REQUEST_TOO_LARGE);
     assertThat(subject.stat("/large").version()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"create", "set", "delete"})
+  void multiThatRecordsTooManyChanges_failsAndChangesNothing(String kind) {
+    int max = DataLimits.HISTORY_VALUES_MAX;
+    subject.write(new WriteOp.Create("/recorded", null, CreateMode.PERSISTENT));
+    List<WriteOp> ops = new ArrayList<>();
+    for (int i = 0; i <= max; i++) {
+      String path = "/recorded/" + i;
+      if (kind.equals("create")) {
+        ops.add(
+            new WriteOp.Create(path + "/value", new byte[1], CreateMode.PERSISTENT).withParents(1));
+      } else {
+        subject.write(new WriteOp.Create(path, new byte[1], CreateMode.PERSISTENT));
+        ops.add(
+            kind.equals("set") ? new WriteOp.SetData(path, null, 0) : new WriteOp.Delete(path, 0));
+      }
+    }
+    subject.write(new WriteOp.StartHistory("/recorded"));
+    long digest = subject.machine.tree.digest();
+
+    assertThat(subject.write(new WriteOp.Multi(ops)))
+        .isEqualTo(new OpResult.Failure(ErrorCode.REQUEST_TOO_LARGE, max, max, max + 1));
+    assertThat(subject.machine.tree.digest()).isEqualTo(digest);
+    assertThat(subject.write(new WriteOp.Multi(ops.subList(0, max))))
+        .isInstanceOf(OpResult.MultiDone.class);
+  }
+
+  @Test
+  void creatorWithManyIdentities_countsAsWork() {
+    List<Identity> many =
+        IntStream.range(0, 200).mapToObj(i -> Identity.digest("u" + i, "p")).toList();
+    WriteOp create =
+        new WriteOp.Create("/c", null, CreateMode.PERSISTENT_SEQUENTIAL, Acl.CREATOR_ALL, 0, 0);
+
+    assertThat(
+            Subject.code(subject.write(many, new WriteOp.Multi(Collections.nCopies(100, create)))))
+        .isEqualTo(ErrorCode.REQUEST_TOO_LARGE);
+    assertThat(
+            subject.write(
+                many.subList(0, 3), new WriteOp.Multi(Collections.nCopies(20_000, create))))
+        .isInstanceOf(OpResult.MultiDone.class);
   }
 
   @Test

@@ -461,7 +461,7 @@ record ServerMutant(Mutant mutant, Preset preset) {
           mutation(
               "quota-not-enforced",
               STATE + "QuotaIndex.java",
-              "          refuse(moreZnodes, znodes, found.countHard());\n",
+              "          count.requireWithin(found.countHard());\n",
               "",
               Preset.CALM),
           mutation(

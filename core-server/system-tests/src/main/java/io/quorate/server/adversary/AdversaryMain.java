@@ -96,15 +96,22 @@ public final class AdversaryMain implements Callable<Integer> {
     try (ServerProcesses servers = new ServerProcesses(directory, JVM_OPTIONS, configuration);
         MachineStalls machine = new MachineStalls(directory)) {
       servers.awaitAllServing();
+      // One server after the other loads its classes, as they do not share a machine elsewhere.
+      for (int id : servers.members()) {
+        Bystander alone = bystander(servers, id, machine);
+        try (alone) {
+          ServerProcesses.await("the first requests", () -> alone.count() >= FIRST_REQUESTS);
+        }
+        judge(alone.take());
+      }
       List<Bystander> bystanders = new ArrayList<>();
       for (int id : servers.members()) {
-        Bystander bystander =
-            new Bystander(servers.clientPort(id), servers.pid(id), machine, () -> present);
-        bystanders.add(bystander);
-        // One server after the other loads its classes, as they do not share a machine elsewhere.
-        ServerProcesses.await("the first requests", () -> bystander.count() >= FIRST_REQUESTS);
+        bystanders.add(bystander(servers, id, machine));
       }
       warmUp(bystanders);
+      System.out.printf(
+          "longest wait of the warm-up: %d ms%n",
+          waits.stream().mapToLong(Bystander.Wait::serverMillis).max().orElse(0));
       if (freezes) {
         present = "the freeze";
         Signal.freeze(List.of(servers.pid(1)), Duration.ofSeconds(3));
@@ -128,6 +135,11 @@ public final class AdversaryMain implements Callable<Integer> {
     return problems.isEmpty() ? 0 : 1;
   }
 
+  private Bystander bystander(ServerProcesses servers, int id, MachineStalls machine)
+      throws IOException, InterruptedException {
+    return new Bystander(servers.clientPort(id), servers.pid(id), machine, () -> present);
+  }
+
   /**
    * Lets the servers answer some usual requests. Just after the start, the compilers of all JVMs
    * compete for the processors of this one machine. These requests are judged like all others.
@@ -135,6 +147,7 @@ public final class AdversaryMain implements Callable<Integer> {
   private void warmUp(List<Bystander> bystanders) {
     for (Bystander bystander : bystanders) {
       ServerProcesses.await("the warm-up", () -> bystander.count() >= WARM_UP_REQUESTS);
+      judge(bystander.take());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.server.adversary;
 
+import io.quorate.client.Consistency;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.data.CreateMode;
@@ -73,7 +74,9 @@ final class Bystander implements AutoCloseable {
             .sessionTimeout(Duration.ofSeconds(30))
             .requestTimeout(Duration.ofSeconds(60))
             .build();
-    client.create(path, null);
+    if (client.exists(path, Consistency.LINEARIZABLE).isEmpty()) {
+      client.create(path, null);
+    }
     for (Thread thread : threads) {
       thread.setDaemon(true);
       thread.start();

@@ -83,7 +83,7 @@ public final class HttpApi implements HttpProtocol {
 
   private HttpApi(QuorateServer server) {
     this.server = server;
-    loops = EventLoops.start("quorate-" + server.id() + "-http", 1);
+    loops = EventLoops.startWithShortRounds("quorate-" + server.id() + "-http");
     loop = loops.next();
     channels = new DefaultChannelGroup("HTTP connections", loop, true);
     scheduler = new FairScheduler(loop, server.options().clock());

@@ -54,8 +54,8 @@ import org.slf4j.LoggerFactory;
  * Reads the requests of one connection, and answers them one after the other.
  *
  * <p>An event of the socket only copies bytes. All other work waits for its {@linkplain
- * FairScheduler turn}: the decoding in the queue of the address, and the request in that of its
- * user.
+ * FairScheduler turn}: the decoding in the queue of its {@link Source}, and the request in that of
+ * its user.
  */
 final class HttpConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
@@ -104,6 +104,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** The queue of the last user, or of the address before the first request. */
   private FairScheduler.UserQueue userQueue;
 
+  private @Nullable User lastUser;
+
   private boolean decodingIsQueued;
 
   /** Whether the last answer has been sent. */
@@ -117,8 +119,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /**
    * The sender of input, whose user is not known yet. Short input has its own queue, so it also
    * overtakes the long headers and the pipelines of other users behind the same proxy.
+   *
+   * @param lastUser null before the first request, so new connections have their own queues
    */
-  private record Source(List<Identity> ofConnection, boolean isShort) {}
+  private record Source(List<Identity> ofConnection, @Nullable User lastUser, boolean isShort) {}
 
   HttpConnection(
       HttpApi api,
@@ -136,7 +140,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     this.channel = channel;
     ofConnection = Remote.identities(channel);
     login = new HttpLogin(port.security(), channel, "http");
-    userQueue = scheduler.of(new Source(ofConnection, true));
+    userQueue = scheduler.of(new Source(ofConnection, null, true));
   }
 
   /** Adds this handler to the pipeline, behind those that it needs. */
@@ -205,7 +209,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     channel.config().setAutoRead(input.isShort());
     if (!decodingIsQueued && !input.isEmpty() && (exchange == null || finished)) {
       decodingIsQueued = true;
-      scheduler.of(new Source(ofConnection, input.isShort())).execute(this::decode);
+      scheduler.of(new Source(ofConnection, lastUser, input.isShort())).execute(this::decode);
     }
   }
 
@@ -449,6 +453,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       closeAfter(null);
       Map<String, String> headers = HttpLogin.headersOf(request);
       started = true;
+      lastUser = user;
       userQueue = scheduler.of(user);
       Futures.then(
           userQueue.next().thenCompose(turn -> api.answer(takeRequest(headers, user), channel)),

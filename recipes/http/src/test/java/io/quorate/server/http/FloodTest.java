@@ -103,6 +103,21 @@ class FloodTest extends HttpFixture {
   }
 
   @Test
+  void shortRequestsOnManyConnections() throws IOException {
+    bystander.send(BYSTANDER.bytes());
+    assertThat(bystander.read().status()).isEqualTo(200);
+    gather(FLOOD);
+
+    atOnce(
+        () -> {
+          sendAll(i -> UNKNOWN.bytes());
+          bystander.send(BYSTANDER.bytes());
+        });
+
+    assertOvertakes("unknown");
+  }
+
+  @Test
   void pipelines() throws IOException {
     gather(4);
     byte[] requests = bytes("GET / HTTP/1.1\r\nVia: 1.1 flood\r\n\r\n".repeat(FLOOD / 4));

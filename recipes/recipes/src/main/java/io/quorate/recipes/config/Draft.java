@@ -442,11 +442,21 @@ public final class Draft {
                 releases.root(), after >= 0 ? Math.min(after, newest) : newest, restored.number()));
     ops.addAll(writes);
     ops.addAll(further);
-    if (!changes.isEmpty() && (bytes > BYTES_MAX || ops.size() > DataLimits.MULTI_OPS_MAX)) {
+    boolean isTooLarge =
+        bytes > BYTES_MAX
+            || changes.size() > DataLimits.HISTORY_VALUES_MAX
+            || ops.size() > DataLimits.MULTI_OPS_MAX;
+    if (!changes.isEmpty() && isTooLarge) {
       String why =
-          ("The release is too large: it has %d bytes in %d operations, and the limits are 1 MiB"
-                  + " and %d operations. Nothing was stored.")
-              .formatted(bytes, ops.size(), DataLimits.MULTI_OPS_MAX);
+          ("The release is too large: it changes %d values with %d bytes in %d operations."
+                  + " The limits are %d values, 1 MiB and %d operations. Nothing was stored."
+                  + " Divide it, or roll back one release at a time.")
+              .formatted(
+                  changes.size(),
+                  bytes,
+                  ops.size(),
+                  DataLimits.HISTORY_VALUES_MAX,
+                  DataLimits.MULTI_OPS_MAX);
       throw new IllegalArgumentException(why, new RequestTooLargeException(why));
     }
     return new Plan(
