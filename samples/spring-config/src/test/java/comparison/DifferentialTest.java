@@ -580,7 +580,7 @@ class DifferentialTest {
   }
 
   @Test
-  void loggingIsCentral_andTheActuatorNamesZnodeAndRelease() throws Exception {
+  void loggingIsCentral_andTheActuatorNamesTheZnode() throws Exception {
     Path log = directory.resolve("shop.log");
     String document = "logging.file.name: " + log;
     publish(Map.of("shop.yml", document));
@@ -594,9 +594,7 @@ class DifferentialTest {
               endpoint.environment(null).getPropertySources().stream()
                   .flatMap(source -> source.getProperties().values().stream())
                   .map(value -> value.getOrigin()))
-          .contains(
-              "znode " + root + "/shop.yml, release 1 - 1:20",
-              "znode " + root + "/shop/p/a, release 2");
+          .contains("znode " + root + "/shop.yml - 1:20", "znode " + root + "/shop/p/a");
     } finally {
       System.clearProperty("LOG_FILE");
     }

@@ -142,7 +142,7 @@ class SpringSecretsTest extends EnsembleFixture {
       assertThat(reason + health).contains("db.pool", each.getValue()).doesNotContain("hunter");
     }
     assertThat(application.getEnvironment().getProperty("db.password")).isEqualTo("hunter#{2");
-    assertThat(actuator(application)).contains("release 2").doesNotContain("hunter");
+    assertThat(actuator(application)).contains("znode /").doesNotContain("hunter");
     try (Stream<Path> files = Files.list(copy)) {
       assertThat(files.filter(file -> file.getFileName().toString().startsWith("import")))
           .singleElement()

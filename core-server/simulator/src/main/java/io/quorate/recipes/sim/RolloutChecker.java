@@ -236,6 +236,10 @@ final class RolloutChecker implements AutoCloseable {
     return new Reader(process, keys, getter);
   }
 
+  boolean hasChanges() {
+    return !changes.isEmpty();
+  }
+
   ConfigChange newChange(
       ClientContext writer,
       ConfigChange.Way way,

@@ -235,7 +235,13 @@ final class RolloutJob implements Job {
           default -> live;
         };
     if (keys.contains(RolloutChecker.AT_START) && random.oneIn(3)) {
-      effect = Effect.FATAL; // Few rollouts get as far as a start.
+      effect = Effect.FATAL;
+    }
+    // Few rollouts get as far as a start. The first one has the best chance, because all readers
+    // run.
+    if (way == Way.STAGED && !checker.hasChanges() && random.oneIn(2)) {
+      keys = List.of(RolloutChecker.AT_START);
+      effect = Effect.FATAL;
     }
     Stages stages =
         new Stages(
@@ -277,7 +283,9 @@ final class RolloutJob implements Job {
               .restart(
                   process -> restart(change, rollout, process.host()), ReaderStatus.UNAUTHENTICATED)
               .restartOnlyInstance()
-              .restartTimeout(random.millis(3_000, 20_000));
+              // A second start can follow a fatal one only after its session has expired.
+              .restartTimeout(
+                  random.millis(3_000, change.effect == Effect.FATAL ? 90_000 : 20_000));
       default -> {}
     }
     change.drivenBy(rollout);

@@ -29,7 +29,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -62,7 +61,7 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
   private Consumer<T> check = value -> {};
   private @Nullable T initial;
   private boolean validates;
-  private boolean decrypts = true;
+
   private volatile @Nullable T value;
 
   /** As it was when this copy last changed; null if it does not exist. */
@@ -72,7 +71,7 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
   private boolean stored;
 
   /** The entries for the local copy; null before the first valid or missing value. */
-  private volatile @Nullable Map<String, byte[]> lastValid;
+  private volatile @Nullable Map<String, String> lastValid;
 
   /**
    * Use {@code Quorate.config}.
@@ -117,42 +116,6 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
   }
 
   /**
-   * Lets the stages of a {@link Rollout} watch the health of this process.
-   *
-   * @param isHealthy returns false or throws if the process is unhealthy. It runs about once a
-   *     second during a stage, on a thread of the client
-   * @return this
-   */
-  public Config<T> health(Callable<Boolean> isHealthy) {
-    watchHealth(isHealthy);
-    return this;
-  }
-
-  /**
-   * Follows only stored values, for a program that shows or edits them. It does not appear among
-   * the {@link Releases#readers}, and no rollout asks or chooses it.
-   *
-   * @return this
-   */
-  public Config<T> passive() {
-    setup.allow(this, "passive");
-    reader.passive();
-    return this;
-  }
-
-  /**
-   * Leaves encrypted values as they are, for a program that shows, copies or edits them. This
-   * implies {@link #passive}.
-   *
-   * @return this
-   */
-  public Config<T> withoutDecryption() {
-    setup.allow(this, "withoutDecryption");
-    decrypts = false;
-    return passive();
-  }
-
-  /**
    * Begins to load the value in the background.
    *
    * @return this
@@ -166,17 +129,8 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
       throw new IllegalArgumentException(
           "The initial value of %s is invalid: %s".formatted(path(), Texts.of(e)), e);
     }
-    follow(this::entries, this::restore);
+    follow(() -> Optional.ofNullable(lastValid), this::restore);
     return this;
-  }
-
-  private Optional<Map<String, String>> entries() {
-    return Optional.ofNullable(lastValid)
-        .map(
-            valid -> {
-              byte[] data = valid.get(path());
-              return data == null ? Map.of() : Map.of(path(), new String(data, ISO_8859_1));
-            });
   }
 
   private void restore(Map<String, String> entries) {
@@ -341,7 +295,7 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
         next == null ? faultOf(problem().map(Throwable::getCause).orElseGet(this::absent)) : null;
     if (next != null) {
       value = next;
-      lastValid = Map.of(path(), Objects.requireNonNullElse(found.data(), new byte[0]));
+      lastValid = Map.of(path(), new String(decode(Codec.BYTES, found), ISO_8859_1));
       stored = true;
     }
     return next;

@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -74,7 +73,7 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
 
   private boolean isValid = true;
-  private boolean decrypts = true;
+
   private boolean hasType;
   private Consumer<ConfigSnapshot> check = texts -> {};
   private Predicate<String> isValidated = key -> false;
@@ -119,42 +118,6 @@ public final class ConfigTree extends FollowedConfig<ConfigTree, ConfigSnapshot>
     isValidated = isValidated.or(key -> RecordBinding.binds(type, key));
     hasType = true;
     return this;
-  }
-
-  /**
-   * Lets the stages of a {@link Rollout} watch the health of this process.
-   *
-   * @param isHealthy returns false or throws if the process is unhealthy. It runs about once a
-   *     second during a stage, on a thread of the client
-   * @return this
-   */
-  public ConfigTree health(Callable<Boolean> isHealthy) {
-    watchHealth(isHealthy);
-    return this;
-  }
-
-  /**
-   * Follows only stored values, for a program that shows or edits them. It does not appear among
-   * the {@link Releases#readers}, and no rollout asks or chooses it.
-   *
-   * @return this
-   */
-  public ConfigTree passive() {
-    setup.allow(this, "passive");
-    reader.passive();
-    return this;
-  }
-
-  /**
-   * Leaves encrypted values as they are, for a program that shows, copies or edits them. This
-   * implies {@link #passive}.
-   *
-   * @return this
-   */
-  public ConfigTree withoutDecryption() {
-    setup.allow(this, "withoutDecryption");
-    decrypts = false;
-    return passive();
   }
 
   /**

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * Connects {@link Config} and {@link ConfigTree} to a {@link ConfigReader}. A candidate lies over
  * their stored value and never replaces it, so it cannot reach a file or a write.
  */
-abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCopy<S, C> {
+abstract class FollowedConfig<S extends LocalCopy<S, C>, C> extends LocalCopy<S, C> {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigReader.class);
 
   final ConfigReader reader;
@@ -65,6 +65,7 @@ abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCo
   private volatile Origin origin = Origin.UNKNOWN;
 
   final Setup setup = new Setup();
+  boolean decrypts = true;
   private volatile Callable<Boolean> isHealthy = () -> true;
 
   // ---- confined to the executor
@@ -143,9 +144,40 @@ abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCo
     begin(reader.follow(path())::age, reader::close);
   }
 
-  final void watchHealth(Callable<Boolean> added) {
+  /**
+   * Follows only stored values, for a program that shows or edits them. It does not appear among
+   * the {@link Releases#readers}, and no rollout asks or chooses it.
+   *
+   * @return this
+   */
+  public S passive() {
+    setup.allow(this, "passive");
+    reader.passive();
+    return self();
+  }
+
+  /**
+   * Leaves encrypted values as they are, for a program that shows, copies or edits them. This
+   * implies {@link #passive}.
+   *
+   * @return this
+   */
+  public S withoutDecryption() {
+    setup.allow(this, "withoutDecryption");
+    decrypts = false;
+    return passive();
+  }
+
+  /**
+   * Lets the stages of a {@link Rollout} watch the health of this process.
+   *
+   * @param added returns false or throws if the process is unhealthy. It runs about once a second
+   *     during a stage, on a thread of the client
+   * @return this
+   */
+  public S health(Callable<Boolean> added) {
     setup.allow(this, "health");
-    Objects.requireNonNull(added, "isHealthy");
+    Objects.requireNonNull(added, "added");
     Callable<Boolean> earlier = isHealthy;
     isHealthy = () -> earlier.call() && added.call();
     reader.health(
@@ -160,6 +192,7 @@ abstract class FollowedConfig<S extends FollowedConfig<S, C>, C> extends LocalCo
                     return Map.of("", "its health check " + logged(e));
                   }
                 }));
+    return self();
   }
 
   /** Logs a failure of the application, and returns its kind for other clients. */

@@ -3,14 +3,12 @@ package io.quorate.recipes.config;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.quorate.client.BadArgumentsException;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
-import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.HistoryEntry;
@@ -357,40 +355,6 @@ public final class Releases {
     return requirePast(number)
         .thenCompose(past -> read(key, number))
         .thenApply(znode -> Optional.ofNullable(Documents.dataOf(znode)));
-  }
-
-  /**
-   * {@return the release that wrote a version, as in {@link StoredValue#release}} Needs only the
-   * permission to read that value.
-   *
-   * @param key the path of the value below the root
-   * @param stat the stat of the version
-   * @throws InterruptedException if the thread is interrupted while it waits
-   */
-  public long numberOf(String key, ZnodeStat stat) throws InterruptedException {
-    return Waits.forAnswer(client, toString(), () -> numberOfAsync(key, stat));
-  }
-
-  /**
-   * {@return the result of {@link #numberOf} as a future}
-   *
-   * @param key the path of the value below the root
-   * @param stat the stat of the version
-   */
-  public CompletableFuture<Long> numberOfAsync(String key, ZnodeStat stat) {
-    CompletableFuture<Long> number =
-        client
-            .spi()
-            .historyAsync(pathOf(key), "", DataLimits.HISTORY_VERSIONS_MAX)
-            .thenApply(
-                page ->
-                    page.entries().stream()
-                        .filter(
-                            entry -> entry.zxid() == stat.mzxid() && ReleaseLabel.isRelease(entry))
-                        .map(HistoryEntry::number)
-                        .findFirst()
-                        .orElse(0L));
-    return Futures.orIf(BadArgumentsException.class, number, 0L); // the path can have no history
   }
 
   /**

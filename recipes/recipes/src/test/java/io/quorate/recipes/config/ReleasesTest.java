@@ -14,6 +14,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.DataLimits;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.Futures;
@@ -57,6 +58,23 @@ class ReleasesTest extends EnsembleFixture {
 
   private long put(String key, String text) throws InterruptedException {
     return publish(releases.draft().put(key, bytes(text)));
+  }
+
+  @Test
+  void largestRelease_isStoredAndRolledBack_andALargerOneNamesTheLimit()
+      throws InterruptedException {
+    long first = put("a", "1");
+    Draft many = releases.draft();
+    for (int i = 0; i < DataLimits.HISTORY_VALUES_MAX; i++) {
+      many.put("folder" + i % 10 + "/" + i, bytes(i % 2 == 0 ? "1" : ""));
+    }
+    publish(many);
+    publish(releases.rollbackTo(first));
+
+    assertThatThrownBy(() -> publish(many.put("one-more", bytes("1"))))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("changes 1025 values");
+    assertThat(texts()).containsOnlyKeys("a");
   }
 
   private static long publish(Draft draft) throws InterruptedException {
@@ -181,7 +199,7 @@ class ReleasesTest extends EnsembleFixture {
 
     long number = publish(ofBob.draft().put("a", bytes("2")));
 
-    assertThat(ofBob.numberOf("a", bob.get(root + "/a").stat())).isEqualTo(number);
+    assertThat(new Releases(bob, root + "/a").list().get(0).number()).isEqualTo(number);
   }
 
   @Test

@@ -553,7 +553,7 @@ class RolloutTest extends EnsembleFixture {
             Verdict.rejected(null, "no"),
             "",
             false,
-            true,
+            RoundAnswer.Baseline.PASSING,
             Set.of(),
             null);
     ReaderReport forged =

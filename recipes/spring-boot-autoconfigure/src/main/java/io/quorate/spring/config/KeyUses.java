@@ -226,7 +226,7 @@ final class KeyUses {
             : new PropertiesPropertySourceLoader();
     try {
       ZnodeResource file =
-          new ZnodeResource(path, new Snapshot.Value(new String(data, ISO_8859_1), 0));
+          new ZnodeResource(path, new Snapshot.Value(new String(data, ISO_8859_1), false));
       for (PropertySource<?> source :
           ConfigLayout.documentName(path).isEmpty()
               ? List.<PropertySource<?>>of()

@@ -25,10 +25,9 @@ record Snapshot(
 
   /**
    * @param data one character for each byte, because Spring Boot chooses the encoding
-   * @param release the release that wrote the value, 0 if none did, or {@link #CANDIDATE}
+   * @param isCandidate whether a rollout proposes it
    */
-  record Value(String data, long release) {
-    static final long CANDIDATE = -1;
+  record Value(String data, boolean isCandidate) {
 
     byte[] bytes() {
       return data.getBytes(ISO_8859_1);
@@ -37,13 +36,8 @@ record Snapshot(
 
   static Snapshot fromCopy(Set<String> roots, Map<String, String> entries) {
     Map<String, Value> values = new HashMap<>();
-    entries.forEach(
-        (path, entry) -> {
-          String[] parts = entry.split(" ", 2);
-          if (!path.equals(Origin.ENTRY)) {
-            values.put(path, new Value(parts[1], Long.parseLong(parts[0])));
-          }
-        });
+    entries.forEach((path, data) -> values.put(path, new Value(data, false)));
+    values.remove(Origin.ENTRY);
     return new Snapshot(roots, values, Map.of(), Origin.ofCopy(entries, Map.of()));
   }
 
@@ -75,7 +69,7 @@ record Snapshot(
 
   CopyFile.Content toCopy() {
     Map<String, String> entries = new HashMap<>();
-    values.forEach((path, value) -> entries.put(path, value.release() + " " + value.data()));
+    values.forEach((path, value) -> entries.put(path, value.data()));
     return new CopyFile.Content(origin.addTo(entries), Duration.ZERO);
   }
 }

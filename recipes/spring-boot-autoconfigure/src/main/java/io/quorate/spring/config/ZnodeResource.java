@@ -36,13 +36,7 @@ final class ZnodeResource extends ByteArrayResource {
   /** Appears as the origin of each property. */
   @Override
   public String getDescription() {
-    if (value != null && value.release() == Snapshot.Value.CANDIDATE) {
-      return this + ", candidate of a rollout";
-    }
-    return this
-        + (value == null || value.release() == 0
-            ? ", outside a release"
-            : ", release " + value.release());
+    return this + (value != null && value.isCandidate() ? ", candidate of a rollout" : "");
   }
 
   /** Appears in the name of the property source, which must stay the same after a change. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param verdict null before its check. In the step {@code STORED}, that of the stored values
  * @param failure how its health has become worse, or empty
  * @param provisional whether the stored values that it has tested are, or may soon be, outdated
- * @param monitored whether it has a health check that passed before the candidate
+ * @param health the result of its health checks before the candidate
  * @param unused the {@link Use#LIVE} keys whose new values it has not read
  * @param traffic null if it counts no requests
  */
@@ -30,17 +30,26 @@ public record RoundAnswer(
     @Nullable Verdict verdict,
     String failure,
     boolean provisional,
-    boolean monitored,
+    Baseline health,
     Set<Key> unused,
     @Nullable RequestTotals traffic) {
+  /** The health of a process before it has taken the candidate. */
+  public enum Baseline {
+    /** It has no health check. */
+    UNKNOWN,
+    PASSING,
+    FAILING
+  }
+
   public RoundAnswer {
+    Objects.requireNonNull(health, "health");
     Objects.requireNonNull(proof, "proof");
     Objects.requireNonNull(standing, "standing");
     failure = Texts.reason(failure);
     unused = new TreeSet<>(unused);
   }
 
-  public RoundAnswer with(Verdict other) {
+  public RoundAnswer with(@Nullable Verdict other, Set<Key> otherUnused) {
     return new RoundAnswer(
         proof,
         via,
@@ -50,24 +59,15 @@ public record RoundAnswer(
         other,
         failure,
         provisional,
-        monitored,
-        unused,
+        health,
+        otherUnused,
         traffic);
   }
 
   /** Returns a copy with other names for the keys. */
   public RoundAnswer map(UnaryOperator<Key> rename) {
-    return new RoundAnswer(
-        proof,
-        via,
-        round,
-        standing,
-        ticket,
+    return with(
         verdict == null ? null : verdict.map(rename),
-        failure,
-        provisional,
-        monitored,
-        unused.stream().map(rename).collect(Collectors.toSet()),
-        traffic);
+        unused.stream().map(rename).collect(Collectors.toSet()));
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Order.Step;
 import io.quorate.recipes.config.internal.protocol.RequestTotals;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer;
+import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
 import io.quorate.recipes.config.internal.protocol.Standing;
 import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.config.internal.protocol.Use;
@@ -413,6 +414,7 @@ final class ReaderMachine {
             && (isPreceded
                 || (verdict != null && isOutdated())
                 || (standing.usesCandidate() && !isInEffect()));
+    Baseline unlessFailing = isMonitored ? Baseline.PASSING : Baseline.UNKNOWN;
     return Optional.of(
         new RoundAnswer(
             Order.proof(order().nonce(), facts.session()),
@@ -423,7 +425,7 @@ final class ReaderMachine {
             storedVerdict == null || isBystander() ? verdict : storedVerdict,
             failure,
             isProvisional,
-            isMonitored && failedBefore.isEmpty(),
+            failedBefore.isEmpty() ? unlessFailing : Baseline.FAILING,
             standing == Standing.TRYING ? unused() : Set.of(),
             traffic()));
   }

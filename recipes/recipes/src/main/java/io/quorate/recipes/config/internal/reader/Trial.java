@@ -221,7 +221,7 @@ final class Trial {
                 context
                     .process
                     .rivalOf(this)
-                    .map(id -> answer.with(Verdict.rejected(null, Texts.busy(id))))
+                    .map(id -> answer.with(Verdict.rejected(null, Texts.busy(id)), answer.unused()))
                     .orElse(answer))
         .map(answer -> answer.map(shortNames(answer.verdict())));
   }

@@ -5,6 +5,7 @@ import io.quorate.recipes.config.internal.protocol.Fault;
 import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.RequestTotals;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer;
+import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
 import io.quorate.recipes.config.internal.protocol.Standing;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
@@ -123,8 +124,9 @@ record ReaderProcess(
     return answers.stream().map(RoundAnswer::failure).filter(it -> !it.isEmpty()).findFirst();
   }
 
-  boolean isMonitored() {
-    return answers.stream().anyMatch(RoundAnswer::monitored);
+  /** Returns whether one of its readers had this health before the candidate. */
+  boolean was(Baseline health) {
+    return answers.stream().anyMatch(it -> it.health() == health);
   }
 
   /** All readers of a process count the same requests. */

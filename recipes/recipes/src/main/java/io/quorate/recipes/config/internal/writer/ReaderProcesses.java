@@ -1,5 +1,6 @@
 package io.quorate.recipes.config.internal.writer;
 
+import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
 import io.quorate.recipes.config.internal.protocol.Use;
 import java.util.Collection;
 import java.util.Comparator;
@@ -156,7 +157,7 @@ final class ReaderProcesses {
             Comparator.<ReaderProcess>comparingInt(
                     it -> it.traffic().map(t -> t.serves() ? 0 : 2).orElse(1))
                 .thenComparingInt(it -> -it.keys(Use.LIVE).size())
-                .thenComparing(it -> !it.isMonitored())
+                .thenComparing(it -> !it.was(Baseline.PASSING))
                 .thenComparingLong(it -> -it.session()))
         .toList();
   }

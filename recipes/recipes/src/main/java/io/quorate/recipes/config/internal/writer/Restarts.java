@@ -2,6 +2,7 @@ package io.quorate.recipes.config.internal.writer;
 
 import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Order.Step;
+import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
 import io.quorate.recipes.config.internal.protocol.Standing;
 import io.quorate.recipes.config.internal.protocol.Use;
 import java.time.Duration;
@@ -149,8 +150,7 @@ final class Restarts {
   Optional<String> obstacleToTrial(ReaderProcess it, int round) {
     boolean hasPeer =
         members.where(peer -> peer.hasAnswered(round) && peer.isRunning()).stream()
-            // A process whose health checks fail counts as not monitored.
-            .filter(peer -> peer.isMonitored() || !it.isMonitored())
+            .filter(peer -> !peer.was(Baseline.FAILING) || it.was(Baseline.FAILING))
             .anyMatch(peer -> peer.group().equals(it.group()) && !peer.host().equals(it.host()));
     Optional<String> obstacle = obstacle(it);
     return obstacle.isPresent() || hasPeer || options.restartsOnlyInstance()

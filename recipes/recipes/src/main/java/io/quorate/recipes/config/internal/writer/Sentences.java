@@ -2,6 +2,7 @@ package io.quorate.recipes.config.internal.writer;
 
 import io.quorate.recipes.config.internal.protocol.Fault;
 import io.quorate.recipes.config.internal.protocol.Key;
+import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
 import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.config.internal.protocol.Use;
 import java.time.Duration;
@@ -109,7 +110,7 @@ final class Sentences {
   }
 
   static String passed(int stage, List<ReaderProcess> canaries, Duration observation) {
-    List<ReaderProcess> blind = canaries.stream().filter(it -> !it.isMonitored()).toList();
+    List<ReaderProcess> blind = canaries.stream().filter(it -> !it.was(Baseline.PASSING)).toList();
     return "Stage %d: %s had it for %s without a fault."
             .formatted(stage, namesOf(canaries), Texts.time(observation))
         + (blind.isEmpty() ? "" : " No health check covers " + namesOf(blind) + ".");

@@ -16,6 +16,7 @@ import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Order.Step;
 import io.quorate.recipes.config.internal.protocol.RequestTotals;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer;
+import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
 import io.quorate.recipes.config.internal.protocol.Standing;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
@@ -57,7 +58,7 @@ class RolloutMachineTest {
     String failure = "";
     boolean isTrusted = true;
     boolean isRunning = true;
-    boolean isMonitored = true;
+    Baseline health = Baseline.PASSING;
     boolean isSilent;
 
     boolean isProvisional;
@@ -93,7 +94,7 @@ class RolloutMachineTest {
               hasChecked ? verdict : null,
               failure,
               isProvisional && hasChecked,
-              isMonitored,
+              health,
               unused,
               traffic);
       return new ReaderProcess(
@@ -778,7 +779,7 @@ class RolloutMachineTest {
     add("vets", 2).forEach(it -> it.verdict = AT_START);
     at(2).isSilent = peer.equals("silent");
     at(2).isRunning = !peer.equals("unready");
-    at(2).isMonitored = !peer.equals("unhealthy");
+    at(2).health = peer.equals("unhealthy") ? Baseline.FAILING : Baseline.PASSING;
     begin("1");
     runTo(Phase.RESTARTING);
 
