@@ -116,7 +116,7 @@
       The supported packages. The compiler requires their complete Javadoc, and the profile `api` checks their
       compatibility. SupportedApiTest compares the other places with this list. javac allows no spaces in it.
     -->
-    <quorate.api>io.quorate,io.quorate.client,io.quorate.data,io.quorate.grpc,io.quorate.recipes,io.quorate.recipes.atomic,io.quorate.recipes.barrier,io.quorate.recipes.cache,io.quorate.recipes.config,io.quorate.recipes.discovery,io.quorate.recipes.group,io.quorate.recipes.jdbc,io.quorate.recipes.leader,io.quorate.recipes.lock,io.quorate.recipes.queue,io.quorate.shedlock,io.quorate.server.embedded,io.quorate.spring,io.quorate.spring.config,io.quorate.spring.discovery,io.quorate.spring.test</quorate.api>
+    <quorate.api>io.quorate,io.quorate.client,io.quorate.data,io.quorate.grpc,io.quorate.recipes,io.quorate.recipes.atomic,io.quorate.recipes.barrier,io.quorate.recipes.cache,io.quorate.recipes.config,io.quorate.recipes.discovery,io.quorate.recipes.group,io.quorate.recipes.jdbc,io.quorate.recipes.job,io.quorate.recipes.leader,io.quorate.recipes.lock,io.quorate.recipes.queue,io.quorate.shedlock,io.quorate.server.embedded,io.quorate.spring,io.quorate.spring.config,io.quorate.spring.discovery,io.quorate.spring.test</quorate.api>
 
     <!-- A module with a name of its own is published. -->
     <quorate.module>io.quorate.unpublished</quorate.module>

@@ -3,10 +3,10 @@ import * as check from './check.js';
 import { type Config, type ConfigOptions, ConfigReader } from './config.js';
 import { Context, type Logger } from './context.js';
 import { type Discovery, type Instance, Roster } from './discovery.js';
-import { Candidate, type Election, type Leader, Observer } from './election.js';
+import { Candidate, type Election, type ElectionOptions, type Leader, Observer } from './election.js';
 import { LockTimeoutError, UnreadableError } from './errors.js';
 import { Http } from './http.js';
-import type { FollowOptions, Job, JobOptions } from './job.js';
+import type { FollowOptions, Job } from './job.js';
 import { type LockOptions, Request, type Work } from './lock.js';
 import { type RegisterOptions, Registration } from './registration.js';
 import { Secrets } from './secrets.js';
@@ -118,9 +118,9 @@ export class Quorate implements AsyncDisposable {
    * Runs work whenever this process is elected. The work must end when `Grant.signal` aborts. After its end, the
    * process queues again.
    */
-  async election(path: string, ...rest: WithWork<JobOptions, unknown>): Promise<Election> {
+  async election(path: string, ...rest: WithWork<ElectionOptions, unknown>): Promise<Election> {
     const [options, work] = split(path, rest);
-    check.options(options, JOB);
+    check.options(options, { ...JOB, health: check.callback });
     return new Candidate(this.#context, path, work, options).start();
   }
 

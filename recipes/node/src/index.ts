@@ -2,7 +2,7 @@ export { Quorate, type QuorateOptions } from './client.js';
 export type { Config, ConfigOptions } from './config.js';
 export type { Logger } from './context.js';
 export type { Discovery, Instance, Pick } from './discovery.js';
-export type { Election, Leader } from './election.js';
+export type { Election, ElectionOptions, Leader } from './election.js';
 export {
   GrantLostError,
   InvalidValueError,

@@ -86,13 +86,17 @@ class Quorate:
         child = None if key is ... else check.text("key", key)
         return Request(self._runtime, "locks", check.path("path", path), child, timeout)
 
-    def election(self, path: str, lead: Callable[[Grant], object]) -> Election:
+    def election(self, path: str, lead: Callable[[Grant], object], *, health: HealthCheck | None = None) -> Election:
         """Calls `lead` whenever this process is elected. When the call ends, the process queues again.
 
         If the term is lost or should end, a coroutine is cancelled. A plain function must ask `Grant.wait`.
+
+        Args:
+            health: Runs each second. While it fails or takes over 4 s, this process leads only if no healthy one can.
         """
         check.function("lead", lead)
-        return Election(Request(self._runtime, "elections", check.path("path", path)), lead)
+        check.function("health", health, optional=True)
+        return Election(Request(self._runtime, "elections", check.path("path", path)), lead, health)
 
     def leader(self, path: str, *, on_change: Callable[[str | None], object] | None = None) -> Leader:
         """Follows the name of the leader of an election."""

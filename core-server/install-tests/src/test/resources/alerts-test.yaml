@@ -197,6 +197,21 @@ tests:
         eval_time: 15m
         exp_samples:
           - { labels: '{alertname="QuorateServiceUnavailable"}', value: 1 }
+  - name: a job is overdue for ten minutes, and then fails
+    interval: 1m
+    input_series:
+      - { series: 'quorate_server_serving{job="quorate",instance="n1"}', values: '1+0x20' }
+      - { series: 'quorate_server_jobs_overdue{job="quorate",instance="n1"}', values: '1+0x9 0+0x10' }
+      - { series: 'quorate_server_jobs_failed{job="quorate",instance="n1"}', values: '0+0x9 1+0x10' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"QuorateJob.*"})
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="QuorateJobOverdue"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"QuorateJob.*"})
+        eval_time: 18m
+        exp_samples:
+          - { labels: '{alertname="QuorateJobFailed"}', value: 1 }
   - name: processes reject a value for ten minutes, and nobody restarts another one
     interval: 1m
     input_series:

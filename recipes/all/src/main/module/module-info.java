@@ -39,6 +39,7 @@ open module io.quorate {
   exports io.quorate.recipes.discovery;
   exports io.quorate.recipes.group;
   exports io.quorate.recipes.jdbc;
+  exports io.quorate.recipes.job;
   exports io.quorate.recipes.leader;
   exports io.quorate.recipes.lock;
   exports io.quorate.recipes.queue;

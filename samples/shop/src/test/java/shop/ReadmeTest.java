@@ -29,7 +29,7 @@ class ReadmeTest {
   private static final Path README = Path.of("..", "..", "README.md");
   private static final String SERVERS = "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183";
 
-  /** Takes the five examples in their order. The reader's own code only records its calls. */
+  /** Takes the six examples in their order. The reader's own code only records its calls. */
   private static final String PROGRAM =
       """
       import io.quorate.Quorate;
@@ -38,8 +38,9 @@ class ReadmeTest {
       import io.quorate.recipes.config.*;
       import io.quorate.recipes.discovery.*;
       import io.quorate.recipes.jdbc.*;
+      import io.quorate.recipes.job.*;
       import io.quorate.spring.*;
-      import java.time.Duration;
+      import java.time.*;
       import java.util.List;
       import javax.sql.DataSource;
 
@@ -50,14 +51,20 @@ class ReadmeTest {
 
         void charge(java.sql.Connection connection, int invoice) { calls.add("charged"); }
         void retryLater(int invoice) { calls.add("refused"); }
-        void start(long token) { calls.add("elected"); }
+        java.util.concurrent.Executor executor = java.util.concurrent.ForkJoinPool.commonPool();
+        FencedTransactions transactions;
+        void writeInvoices(java.sql.Connection connection, Instant day) { calls.add("invoices"); }
+        void start(Grant term) { calls.add("elected"); }
         void stop() {}
         void resize(int max) { calls.add("max " + max); }
         String send(java.net.URI uri) { calls.add(uri.toString()); return "ok"; }
 
         public void lock(DataSource dataSource) throws Exception { %s quorate.close(); }
         %s
-        public void others(Quorate quorate) throws Exception { %s %s %s }
+        public void others(Quorate quorate, DataSource dataSource) throws Exception {
+          transactions = FencedTransactions.on(dataSource);
+          %s %s %s %s
+        }
       }
       """;
 
@@ -78,11 +85,15 @@ class ReadmeTest {
       type.getMethod("lock", DataSource.class).invoke(readme, database);
       assertThat(calls).containsExactly("charged", "refused");
 
-      type.getMethod("others", Quorate.class).invoke(readme, Quorate.on(client));
+      type.getMethod("others", Quorate.class, DataSource.class)
+          .invoke(readme, Quorate.on(client), database);
+      String job = "/billing/jobs/invoices";
+      ensemble.await("the job", () -> client.existsAsync(job + "/job-state").join().isPresent());
+      client.create(job + "/job-request", null);
       Quorate.on(client)
           .config("/config/billing/limits", Json.of(Map.class))
           .set(Map.of("max", 200));
-      List<String> expected = List.of("elected", "max 200", "http://10.0.0.7:8080");
+      List<String> expected = List.of("invoices", "elected", "max 200", "http://10.0.0.7:8080");
       ensemble.await(
           "the calls " + expected, Duration.ofMinutes(1), () -> calls.containsAll(expected));
     }
@@ -97,7 +108,7 @@ class ReadmeTest {
             .results()
             .map(block -> block.group(1))
             .toArray();
-    assertThat(examples).hasSize(5);
+    assertThat(examples).hasSize(6);
     Path source = Files.writeString(directory.resolve("Readme.java"), PROGRAM.formatted(examples));
     String classPath =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));

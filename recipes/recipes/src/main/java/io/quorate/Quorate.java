@@ -8,6 +8,7 @@ import io.quorate.recipes.GrantInfo;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.RequestCounts;
+import io.quorate.recipes.Task;
 import io.quorate.recipes.atomic.DistributedLong;
 import io.quorate.recipes.atomic.DistributedValue;
 import io.quorate.recipes.atomic.IdAllocator;
@@ -38,6 +39,9 @@ import io.quorate.recipes.internal.lock.GrantRegistry;
 import io.quorate.recipes.internal.lock.LockKeys;
 import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.work.RunningWork;
+import io.quorate.recipes.job.JobRun;
+import io.quorate.recipes.job.RecurringJob;
+import io.quorate.recipes.job.Schedule;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
@@ -45,10 +49,11 @@ import io.quorate.recipes.lock.DistributedSemaphore;
 import io.quorate.recipes.lock.MultiLock;
 import io.quorate.recipes.queue.WorkQueue;
 import java.nio.file.Path;
-import java.util.Collection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -153,8 +158,9 @@ public final class Quorate implements AutoCloseable {
   }
 
   /**
-   * Sets the health check of this process for all its configuration. A stage of a rollout fails if
-   * a component begins to fail. See also {@link Config#health}.
+   * Sets the health check of this process. A stage of a rollout fails if a component begins to
+   * fail, see also {@link Config#health}. Elections, jobs and partitioners run the check once a
+   * second, and prefer healthy processes. For them, a check that takes more than 4 s has failed.
    *
    * @param failures returns a text for each failing component, and must not block. All readers of
    *     the configuration can see the texts, so they must quote no secret
@@ -481,15 +487,43 @@ public final class Quorate implements AutoCloseable {
   }
 
   /**
-   * {@return a new member that divides a set of items with others} Call {@code start} to take part.
+   * {@return a new member that divides a set of items with others} Call {@code start} to take part,
+   * and {@code setItems} to store the items.
    *
    * @param path the path that all members share
    * @param memberId unique id of the member; a second member with the same id waits
-   * @param items 1 to 10,000 names, the same for all members
-   * @throws IllegalArgumentException if the number of items is out of range
    */
-  public SetPartitioner partitioner(String path, String memberId, Collection<String> items) {
-    return new SetPartitioner(internal, path, memberId, items);
+  public SetPartitioner partitioner(String path, String memberId) {
+    return new SetPartitioner(internal, path, memberId);
+  }
+
+  /**
+   * {@return a new job, which one of its processes runs at each planned time} Call {@code start} to
+   * take part.
+   *
+   * @param path the path that all processes of this job share
+   * @param schedule the planned times, for example from {@link Schedule#daily}
+   * @param executor runs the task, but not on the calling thread. After a rejection, the run is
+   *     repeated, by another process if there is one. A run that it discards silently counts as
+   *     hanging
+   * @param task the work of one run. It is interrupted if this process loses the job
+   */
+  public RecurringJob job(
+      String path, Schedule schedule, Executor executor, Task<? super JobRun, Exception> task) {
+    return new RecurringJob(internal, path, schedule, executor, task);
+  }
+
+  /**
+   * {@return a new job that runs at each multiple of a period}
+   *
+   * @param path the path that all processes of this job share
+   * @param period see {@link Schedule#every}
+   * @param executor runs the task
+   * @param task the work of one run
+   */
+  public RecurringJob job(
+      String path, Duration period, Executor executor, Task<? super JobRun, Exception> task) {
+    return job(path, Schedule.every(period), executor, task);
   }
 
   /**

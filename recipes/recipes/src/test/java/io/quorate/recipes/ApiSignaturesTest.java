@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.job.Schedule;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -94,7 +95,8 @@ class ApiSignaturesTest {
       for (Executable each : executables(type)) {
         List<Class<?>> parameters = Arrays.asList(each.getParameterTypes());
         boolean prescribed = type.isInterface() ? false : overridesJdk(each);
-        if (parameters.contains(Instant.class)
+        // A schedule computes times, and does not wait.
+        if ((parameters.contains(Instant.class) && type != Schedule.class)
             || (parameters.contains(TimeUnit.class) && !prescribed)) {
           found.add(each.toString());
         }

@@ -99,9 +99,11 @@ class LeftoversTest {
         quorate.persistentNode("/all/a/node", Codec.TEXT, "here").start()) {
       node.await(LONG);
     }
-    try (SetPartitioner partitioner = quorate.partitioner("/all/items", "me", List.of("1"))) {
+    try (SetPartitioner partitioner = quorate.partitioner("/all/items", "me")) {
+      partitioner.setItems(List.of("1"));
       partitioner.start().await(LONG);
     }
+    quorate.client().delete("/all/items/partition-items"); // the items are data
     try (Registration one =
         quorate.register("/all/services", "pay", Instance.at("127.0.0.1", 80)).start()) {
       one.await(LONG);

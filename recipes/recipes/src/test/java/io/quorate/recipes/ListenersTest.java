@@ -43,13 +43,13 @@ class ListenersTest extends EnsembleFixture {
   void partitioner_callsAll() throws InterruptedException {
     try (SetPartitioner member =
         Quorate.on(client("a"))
-            .partitioner(path, "a", List.of("item"))
+            .partitioner(path, "a")
             .onTaken(item -> told.add("taken 1"))
             .onTaken(item -> told.add("taken 2"))
             .onGivenUp(item -> told.add("given up 1"))
             .onGivenUp(item -> told.add("given up 2"))
             .start()) {
-      assertThat(member).isNotNull();
+      member.setItems(List.of("item"));
       assertThat(takeTwo()).containsExactly("taken 1", "taken 2");
     }
     assertThat(takeTwo()).containsExactly("given up 1", "given up 2");

@@ -30,6 +30,7 @@ import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.recipes.jdbc.FencedTransactions;
+import io.quorate.recipes.job.RecurringJob;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
@@ -304,7 +305,17 @@ class OptionsTest extends EnsembleFixture {
             .calledWith(
                 "whileLeading", (it, task) -> it.whileLeading(THREADS, task::accept), any -> true)
             .time("handOver", LeaderLatch::handOver, "")
-            .time("lockDelay", LeaderLatch::lockDelay, ""));
+            .time("minAge", LeaderLatch::minAge, "")
+            .stored("rank", LeaderLatch::rank, 3, "rank")
+            .time("lockDelay", LeaderLatch::lockDelay, ""),
+        new Case<RecurringJob>(
+                RecurringJob.class,
+                () -> quorate.job(path + "/job", after -> after, THREADS, run -> {}),
+                RecurringJob::start)
+            .called("onProblem", RecurringJob::onProblem)
+            .stored("catchUp", RecurringJob::catchUp, 4, "timetable.catchUp")
+            .stored("retries", (it, times) -> it.retries(times, TIME), 2, "retries")
+            .time("handOver", RecurringJob::handOver, ""));
   }
 
   private Case<DistributedLock> lock(String name) {
@@ -445,6 +456,7 @@ class OptionsTest extends EnsembleFixture {
                 Boolean.TRUE::equals)
             .called("onProblem", Registration::onProblem)
             .option("warmUp", it -> it.warmUp(TIME), it -> it.get().warmth() < 100)
+            .stored("leaderOf", (it, any) -> it.leaderOf("/e"), Set.of("/e"), "elections")
             .time("keepIfMissing", Registration::keepIfMissing, "")
             .time("drainTimeout", Registration::drainTimeout, "")
             .time("minDrainTime", Registration::minDrainTime, ""),
@@ -457,6 +469,7 @@ class OptionsTest extends EnsembleFixture {
                   }
                   client.create(root + "/pay/invalid", new byte[] {'{'});
                   it.start().await(LONG);
+                  it.run(instance -> {});
                 })
             // Without a condition or the strategy, another instance would get the call.
             .option("only", it -> it.only(each -> each.port() != 1), OptionsTest::callsThird)
@@ -474,7 +487,9 @@ class OptionsTest extends EnsembleFixture {
             .called("onChange", Discovery::onChange)
             .called("onProblem", Discovery::onProblem)
             .stored("delayDrains", Discovery::delayDrains, TIME, "drainDelay")
-            .flag("passive", Discovery::passive, "reporting", false));
+            .flag("passive", Discovery::passive, "reporting", false),
+        new Case<Discovery>(Discovery.class, () -> quorate.discover(root, "pay"), Discovery::start)
+            .stored("leader", (it, time) -> it.leader("/e", time), TIME, "leaderTimeout"));
   }
 
   private static boolean callsThird(Discovery discovery) throws InterruptedException {
@@ -506,8 +521,9 @@ class OptionsTest extends EnsembleFixture {
             .called("onProblem", Group::onProblem),
         new Case<SetPartitioner>(
                 SetPartitioner.class,
-                () -> quorate.partitioner(shards, "me", List.of("a")),
+                () -> quorate.partitioner(shards, "me"),
                 it -> {
+                  it.setItems(List.of("a"));
                   startWhileTaken(shards + "/member-me", it::start, () -> it.problem().isPresent());
                   it.await(LONG);
                   it.close();

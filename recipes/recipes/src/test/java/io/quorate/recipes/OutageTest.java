@@ -66,8 +66,7 @@ final class OutageTest {
         () -> quorate.discover("pay").strategy(Strategy.leastOutstanding()).start().await(timeout));
     waits.put("group", () -> quorate.group("/g", Codec.TEXT).start().await(timeout));
     waits.put("member", () -> quorate.persistentNode("/m", Codec.TEXT, "x").start().await(timeout));
-    waits.put(
-        "partitioner", () -> quorate.partitioner("/p", "me", List.of("s0")).start().await(timeout));
+    waits.put("partitioner", () -> quorate.partitioner("/p", "me").start().await(timeout));
     waits.put("latch", () -> quorate.countDownLatch("/cdl", 2).await(timeout));
     waits.put("barrier", () -> quorate.barrier("/b").await(timeout));
     waits.put("double barrier", () -> quorate.doubleBarrier("/db", 2).enter(timeout));
@@ -108,7 +107,8 @@ final class OutageTest {
     var leader = quorate.leader("/e", "me").start();
     leader.await(TIMEOUT);
     handles.put("leader", leader);
-    var partitioner = quorate.partitioner("/p", "me", List.of("s0")).start();
+    var partitioner = quorate.partitioner("/p", "me").start();
+    partitioner.setItems(List.of("s0"));
     partitioner.await(TIMEOUT);
     handles.put("partitioner", partitioner);
     var registration = quorate.register("pay", Instance.at("h", 1)).start();

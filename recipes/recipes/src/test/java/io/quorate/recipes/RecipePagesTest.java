@@ -37,12 +37,13 @@ class RecipePagesTest {
       import io.quorate.recipes.discovery.*;
       import io.quorate.recipes.group.*;
       import io.quorate.recipes.jdbc.*;
+      import io.quorate.recipes.job.*;
       import io.quorate.recipes.leader.*;
       import io.quorate.recipes.lock.*;
       import io.quorate.recipes.queue.*;
       import jakarta.persistence.EntityManager;
       import java.io.IOException;
-      import java.time.Duration;
+      import java.time.*;
       import java.util.concurrent.CompletableFuture;
       import java.util.*;
       """;
@@ -72,6 +73,10 @@ class RecipePagesTest {
       interface Exporter { void start(Grant term); void stop(); }
       static Exporter exporter;
       static void report(Term term) {}
+      static void writeInvoices(java.sql.Connection to, Instant day) {}
+      interface Pool { boolean isOpen(); }
+      static Pool pool;
+      static String send(java.net.URI uri) { return ""; }
       interface Workers { void start(String shard, Grant item); void stop(String shard); }
       static Workers workers;
       // ---- values

@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,17 +21,18 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * A method with {@link Locked}, {@link LeaderOnly} or {@link Fenced}.
+ * A method with {@link ScheduledJob}, {@link Locked}, {@link LeaderOnly} or {@link Fenced}.
  *
  * @param beanType the class of the bean, which can inherit the method
  */
 record AdvisedMethod(Class<?> beanType, Method method) {
   private static final List<Class<? extends Annotation>> ANNOTATIONS =
-      List.of(LeaderOnly.class, Locked.class, Fenced.class);
+      List.of(ScheduledJob.class, LeaderOnly.class, Locked.class, Fenced.class);
 
   /** Interfaces whose methods Spring calls on the bean itself, not on its proxy. */
   private static final List<Class<?>> CALLBACKS =
@@ -87,6 +89,11 @@ record AdvisedMethod(Class<?> beanType, Method method) {
 
   boolean has(Class<? extends Annotation> type) {
     return annotation(type).isPresent();
+  }
+
+  boolean isScheduled(Predicate<Scheduled> condition) {
+    return AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class).stream()
+        .anyMatch(condition);
   }
 
   boolean isAsync() {

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,8 +37,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Puts a proxy around each bean with {@link Locked} or {@link LeaderOnly} methods. It fails the
- * start if such a method could run unprotected.
+ * Puts a proxy around each bean with an {@link AdvisedMethod}. It fails the start if such a method
+ * could run unprotected.
  */
 final class AnnotationsPostProcessor
     implements SmartInstantiationAwareBeanPostProcessor,
@@ -57,10 +58,17 @@ final class AnnotationsPostProcessor
   private final Map<Class<?>, List<AdvisedMethod>> methods = new ConcurrentHashMap<>();
 
   private final Set<Class<?>> scanned = ConcurrentHashMap.newKeySet();
+  private final Environment environment;
+
+  /** By path. */
+  private final Map<String, BeanJob> jobs = new ConcurrentHashMap<>();
+
+  record BeanJob(String bean, JobMethod method) {}
 
   AnnotationsPostProcessor(
       ConfigurableListableBeanFactory beans, Environment environment, CurrentGrant current) {
     this.beans = beans;
+    this.environment = environment;
     this.advisors = new GrantAdvisors(beans, environment, current);
   }
 
@@ -169,6 +177,9 @@ final class AnnotationsPostProcessor
         throw method.refusal(String.valueOf(e.getMessage()), null);
       }
       all.addAll(advisors.of(method));
+      if (method.has(ScheduledJob.class)) {
+        addJob(new BeanJob(name, JobMethod.of(method, environment)));
+      }
     }
     Class<?> type = advised.isEmpty() ? null : advised.get(0).beanType();
     // In a bean that has only interfaces, "this" is the proxy.
@@ -178,6 +189,25 @@ final class AnnotationsPostProcessor
       scanned.add(type);
     }
     return all;
+  }
+
+  private void addJob(BeanJob job) {
+    AdvisedMethod method = job.method().advised();
+    if (!beans.containsBeanDefinition(job.bean()) || !beans.isSingleton(job.bean())) {
+      throw method.refusal("The bean is no singleton. Move the job to one.", null);
+    }
+    BeanJob first = jobs.computeIfAbsent(job.method().path(), path -> job);
+    Method other = first.method().advised().method();
+    if (!first.bean().equals(job.bean()) || !other.equals(method.method())) {
+      throw method.refusal(
+          "The method %s of the bean '%s' has the same path."
+              .formatted(other.getName(), first.bean()),
+          null);
+    }
+  }
+
+  Collection<BeanJob> jobs() {
+    return jobs.values();
   }
 
   private List<String> callbacks(String name) {

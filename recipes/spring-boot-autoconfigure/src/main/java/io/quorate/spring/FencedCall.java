@@ -7,6 +7,7 @@ import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Retries;
 import io.quorate.recipes.internal.work.GrantScope;
 import io.quorate.recipes.jdbc.FencedTransactions;
+import io.quorate.recipes.job.JobRun;
 import io.quorate.spring.internal.OptionalBeans;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -177,7 +178,12 @@ final class FencedCall implements MethodInterceptor {
     try {
       result = call.proceed();
     } catch (Throwable e) {
-      if (attribute.rollbackOn(e) || transaction.isRollbackOnly() || !scope.grant().isHeld()) {
+      // A commit would record the period, and the next attempt would skip the rest of its work.
+      boolean isJob = scope.grant() instanceof JobRun;
+      if (isJob
+          || attribute.rollbackOn(e)
+          || transaction.isRollbackOnly()
+          || !scope.grant().isHeld()) {
         rollBack(manager, transaction, e);
       } else {
         manager.commit(transaction);

@@ -40,6 +40,8 @@ final class GrantAdvisors {
   private final Supplier<Quorate> quorate;
   private final Map<AdvisedMethod, List<Advisor>> advisors = new ConcurrentHashMap<>();
 
+  private final Map<AdvisedMethod, Supplier<Leadership>> elections = new ConcurrentHashMap<>();
+
   /** Null until a method needs Reactor. Guarded by this. */
   private @Nullable ReactorTasks reactorTasks;
 
@@ -71,14 +73,18 @@ final class GrantAdvisors {
           "With AspectJ weaving, @Async would move the work out of the lock. Use proxy mode.");
     }
     List<MethodInterceptor> chain = new ArrayList<>();
+    if (method.has(ScheduledJob.class)) {
+      chain.add(interceptor(method, JobMethod.of(method, environment)));
+    }
     if (method.has(LeaderOnly.class)) {
-      chain.add(interceptor(method, leaderSource()));
+      chain.add(interceptor(method, leaderSource(method)));
     }
     if (method.has(Locked.class)) {
       chain.add(interceptor(method, lockSource(method)));
     }
     if (chain.isEmpty()) {
-      throw new IllegalArgumentException("It needs @Locked or @LeaderOnly on the same method.");
+      throw new IllegalArgumentException(
+          "It needs @Locked, @LeaderOnly or @ScheduledJob on the same method.");
     }
     if (method.has(Fenced.class)) {
       String jdbc = "org.springframework.jdbc.datasource.DataSourceUtils";
@@ -128,14 +134,28 @@ final class GrantAdvisors {
         quorate, locked, new LockPath(template, method, annotated, beans), environment);
   }
 
-  private GrantSource leaderSource() {
+  private GrantSource leaderSource(AdvisedMethod method) {
+    if (method.isScheduled(it -> !it.cron().isEmpty())) {
+      throw new IllegalArgumentException(
+          "With @Scheduled(cron), a period is lost while the leader changes. Replace both"
+              + " annotations with @ScheduledJob(path = ..., cron = ...).");
+    }
     boolean enabled = exists(Quorate.class);
+    String name = method.annotation(LeaderOnly.class).getString("value");
     if (enabled && !exists(Leadership.class)) {
       throw new IllegalArgumentException(
           "It needs an election. Set the property quorate.leader.path, for example to"
               + " /leaders/shop.");
     }
-    Supplier<Leadership> leadership = SingletonSupplier.of(() -> beans.getBean(Leadership.class));
+    Supplier<Leadership> leadership =
+        SingletonSupplier.of(
+            () ->
+                name.isEmpty()
+                    ? beans.getBean(Leadership.class)
+                    : beans.getBean(name, Leadership.class));
+    if (enabled) {
+      elections.put(method, leadership);
+    }
     return new GrantSource() {
       @Override
       public boolean skips() {
@@ -180,16 +200,27 @@ final class GrantAdvisors {
           "A @Locked method can see entities that its web request has loaded before it got the"
               + " lock. Set spring.jpa.open-in-view=false.");
     }
+    elections.forEach(
+        (method, election) ->
+            prepare(
+                method,
+                () -> {
+                  var unused = election.get();
+                }));
     advisors.forEach(
         (method, chain) -> {
           if (method.has(Fenced.class)) {
-            try {
-              ((FencedCall) chain.get(chain.size() - 1).getAdvice()).prepare();
-            } catch (RuntimeException e) {
-              throw method.refusal(String.valueOf(e.getMessage()), e);
-            }
+            prepare(method, ((FencedCall) chain.get(chain.size() - 1).getAdvice())::prepare);
           }
         });
+  }
+
+  private static void prepare(AdvisedMethod method, Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      throw method.refusal(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** Matches one method, under each of its declarations. */

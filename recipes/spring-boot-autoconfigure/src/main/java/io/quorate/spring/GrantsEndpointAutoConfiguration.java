@@ -3,13 +3,16 @@ package io.quorate.spring;
 import io.quorate.Quorate;
 import io.quorate.spring.internal.ProblemSource;
 import java.util.List;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
-/** The actuator endpoint, where the application has the actuator and exposes {@code quorate}. */
+/**
+ * The actuator endpoints {@code quorate} and {@code leader}, where the application exposes them.
+ */
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
 @ConditionalOnBean(Quorate.class)
@@ -21,5 +24,11 @@ public class GrantsEndpointAutoConfiguration {
   @ConditionalOnAvailableEndpoint
   GrantsEndpoint quorateGrantsEndpoint(Quorate quorate, List<ProblemSource> sources) {
     return new GrantsEndpoint(quorate, sources);
+  }
+
+  @Bean
+  @ConditionalOnAvailableEndpoint
+  LeaderEndpoint quorateLeaderEndpoint(ListableBeanFactory beans) {
+    return new LeaderEndpoint(beans);
   }
 }

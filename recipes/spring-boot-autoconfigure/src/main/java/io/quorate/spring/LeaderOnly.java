@@ -7,8 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method only while this process leads, for example one with {@code @Scheduled}. It needs
- * the property {@code quorate.leader.path}.
+ * Runs a method only while this process leads, for example one that polls with
+ * {@code @Scheduled(fixedDelay)}. It needs the property {@code quorate.leader.path}, or a {@link
+ * Leadership} bean. For a cron expression, use {@link ScheduledJob}.
  *
  * <p>In other processes the call is skipped. It returns null, an empty {@code Optional}, a future
  * of null, or an empty {@code Mono} or {@code Flux}.
@@ -22,4 +23,7 @@ import java.lang.annotation.Target;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
-public @interface LeaderOnly {}
+public @interface LeaderOnly {
+  /** {@return the name of a {@link Leadership} bean; by default the only or the primary one} */
+  String value() default "";
+}

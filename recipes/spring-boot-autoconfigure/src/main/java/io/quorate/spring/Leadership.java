@@ -7,6 +7,7 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
 import io.quorate.client.internal.ClientSpi;
 import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.work.GrantScope;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
@@ -14,24 +15,37 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextStartedEvent;
 
 /**
- * Takes part in the election of the application, and shows whether this process leads. Thread-safe.
+ * Takes part in an election once the application is ready, and shows whether this process leads.
+ * The property {@code quorate.leader.path} creates the primary bean. Declare a further bean for
+ * each further election. Thread-safe.
  *
  * <p>When a term ends, the running {@link LeaderOnly} methods are interrupted. If the leadership
  * was not lost, the next leader waits until they have returned.
  */
-public final class Leadership implements SmartLifecycle, AutoCloseable {
+public final class Leadership
+    implements SmartLifecycle,
+        BeanFactoryAware,
+        ApplicationListener<ContextStartedEvent>,
+        AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
 
   /** How long the first calls wait for the first result of the election. */
@@ -42,22 +56,73 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
 
   private final Quorate quorate;
   private final String path;
-  private final Duration handOver;
-  private final QuorateEvents events;
+  private final LeaderComponents components;
+  private volatile @Nullable Surroundings surroundings;
+
+  private record Surroundings(
+      QuorateProperties.Leader settings, QuorateEvents events, ApplicationStart start) {}
 
   // Guarded by this.
   private @Nullable LeaderLatch latch;
+  private boolean isRunning;
   private boolean stopped;
   private CompletableFuture<Boolean> decided = new CompletableFuture<>();
   private @Nullable Term present;
   private CompletableFuture<Boolean> steppedDown = CompletableFuture.completedFuture(true);
   private final Set<GrantScope> scopes = new HashSet<>();
 
-  Leadership(Quorate quorate, String path, Duration handOver, QuorateEvents events) {
+  /**
+   * Creates an election for a {@code @Bean} method.
+   *
+   * @param quorate the bean of the application
+   * @param path the path of the election
+   * @throws IllegalArgumentException if the path is invalid
+   */
+  public Leadership(Quorate quorate, String path) {
     this.quorate = quorate;
-    this.path = path;
-    this.handOver = handOver;
-    this.events = events;
+    this.path = RequestNames.validPath(path, "an election");
+    this.components = new LeaderComponents(path);
+  }
+
+  /**
+   * Starts a component with each term, and stops it before the next leader begins. If its start
+   * fails, this process steps down.
+   *
+   * @param component returns a {@code SmartLifecycle} that does not start by itself, for example
+   *     the container of a Kafka listener. It is called after Spring has created all beans. An
+   *     explicit {@code start()} of the context runs the component in a follower until that start
+   *     has ended
+   * @return this
+   */
+  public synchronized Leadership runs(Supplier<? extends @Nullable Lifecycle> component) {
+    if (isRunning) {
+      throw new IllegalStateException("Cannot call runs(), because " + this + " has started.");
+    }
+    components.add(component);
+    return this;
+  }
+
+  /** Called by Spring. */
+  @Override
+  public void setBeanFactory(BeanFactory beans) {
+    surroundings =
+        new Surroundings(
+            beans.getBean(QuorateProperties.class).leader(),
+            beans.getBean(QuorateEvents.class),
+            beans.getBean(ApplicationStart.class));
+  }
+
+  private Surroundings surroundings() {
+    return Objects.requireNonNull(surroundings, "A Leadership must be a bean.");
+  }
+
+  private Duration handOver() {
+    return surroundings().settings().handOver();
+  }
+
+  /** {@return the path of the election} */
+  public String path() {
+    return path;
   }
 
   /** {@return the present term, or empty if this process does not lead} */
@@ -69,21 +134,41 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
     return latch == null ? Optional.empty() : latch.problem();
   }
 
-  /** Joins the election. Spring calls this after it has created all beans. */
+  /**
+   * Joins the election as soon as the application is ready. Spring calls this after it has created
+   * all beans.
+   *
+   * @throws IllegalStateException if a component of {@link #runs} could run in a follower
+   */
   @Override
   public synchronized void start() {
-    stopped = false;
-    if (latch == null) {
+    if (!isRunning) {
+      components.resolve();
+      isRunning = true;
+      stopped = false;
+      decided = new CompletableFuture<>();
+      surroundings().start().whenReady("the election " + path, this::join);
+    }
+  }
+
+  /** Called by Spring, whose explicit start of a context also starts the components. */
+  @Override
+  public void onApplicationEvent(ContextStartedEvent event) {
+    components.stopUnlessLeading();
+  }
+
+  private synchronized void join() {
+    if (isRunning && latch == null) {
       QuorateClient client = quorate.client().spi().forRecipes();
       latch =
           quorate
               .leader(path, client.clientName())
+              .rank(surroundings().settings().rank())
               .handOver(NO_LIMIT)
               .onElected(this::elected)
               .onDeposed(this::deposed)
               .start();
-      CompletableFuture<Boolean> first = new CompletableFuture<>();
-      decided = first;
+      CompletableFuture<Boolean> first = decided;
       client.spi().schedule(FIRST_RESULT, () -> first.complete(true));
       watchForAnotherLeader(latch, client, first);
     }
@@ -131,7 +216,8 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
         "This process was elected leader of {}, with the fencing token {}.",
         path,
         term.fencingToken());
-    var unused = events.publish(new LeaderElected(term));
+    var unused = surroundings().events().publish(new LeaderElected(term));
+    components.start();
   }
 
   private void deposed(Term term) {
@@ -145,14 +231,15 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
     LOG.info("This process was deposed as leader of {}.", path);
     running.forEach(GrantScope::revoke);
     CompletableFuture<Void> heard =
-        events.publish(new LeaderDeposed(term)).exceptionally(logged -> null);
+        surroundings().events().publish(new LeaderDeposed(term)).exceptionally(logged -> null);
     try {
+      components.stop();
       awaitCalls();
-      heard.get(handOver.toMillis(), TimeUnit.MILLISECONDS);
+      heard.get(handOver().toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("The listeners of LeaderDeposed have not finished after {}.", handOver);
+      LOG.warn("The listeners of LeaderDeposed have not finished after {}.", handOver());
     } finally {
       done.complete(true);
     }
@@ -163,7 +250,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
     if (!scopes.isEmpty()) {
       LOG.warn(
           "A @LeaderOnly method still runs after {}. The next leader of {} waits until it ends.",
-          handOver,
+          handOver(),
           path);
     }
     while (!scopes.isEmpty()) {
@@ -185,10 +272,17 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
       if (stopped) {
         return CompletableFuture.completedFuture(null);
       }
+      if (surroundings().start().needsThisThread()) {
+        throw new IllegalStateException(
+            "No process leads %s before its application is ready, so all would skip this call. Make it in a listener of ApplicationReadyEvent or LeaderElected."
+                .formatted(path));
+      }
       start();
       first = decided;
     }
-    return GrantSource.then(first.copy(), done -> admit());
+    return GrantSource.then(
+        first.copy().completeOnTimeout(true, FIRST_RESULT.toMillis(), TimeUnit.MILLISECONDS),
+        done -> admit());
   }
 
   private synchronized @Nullable GrantScope admit() {
@@ -222,7 +316,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
 
   private synchronized void awaitCallsForHandOver() throws InterruptedException {
     ClientSpi clock = quorate.client().spi();
-    long endNanos = clock.nanoTime() + handOver.toNanos();
+    long endNanos = clock.nanoTime() + handOver().toNanos();
     while (!scopes.isEmpty() && endNanos - clock.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, endNanos - clock.nanoTime());
     }
@@ -240,11 +334,12 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
       leaving = latch;
       done = steppedDown;
       latch = null;
+      isRunning = false;
       stopped = true;
     }
     if (leaving != null) {
       CompletableFuture<Void> left = leaving.closeAsync();
-      if (Waits.quietly(quorate.client(), done, handOver)) {
+      if (Waits.quietly(quorate.client(), done, handOver())) {
         Waits.forEnsemble(quorate.client(), left);
       }
     }
@@ -252,7 +347,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
 
   @Override
   public synchronized boolean isRunning() {
-    return latch != null;
+    return isRunning;
   }
 
   /** Returns a phase before that of Spring's schedulers, so the term outlasts their tasks. */

@@ -28,8 +28,9 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Primary;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -42,6 +43,7 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 @ConditionalOnBooleanProperty(name = "quorate.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(QuorateProperties.class)
+@Import(AnnotationsAutoConfiguration.class) // also for an application that lists its configurations
 public class QuorateAutoConfiguration {
   /** Called by Spring Boot. */
   public QuorateAutoConfiguration() {
@@ -137,20 +139,31 @@ public class QuorateAutoConfiguration {
     return new QuorateEvents(quorate, application);
   }
 
-  @Configuration(proxyBeanMethods = false)
-  @ConditionalOnProperty("quorate.leader.path")
-  static class Election {
-    @Bean
-    @ConditionalOnMissingBean
-    Leadership quorateLeadership(
-        Quorate quorate, QuorateProperties properties, QuorateEvents events) {
-      String path = Objects.requireNonNull(properties.leader().path());
-      return new Leadership(quorate, path, properties.leader().handOver(), events);
-    }
+  @Bean
+  @Lazy(false)
+  ApplicationStart quorateApplicationStart(ApplicationContext context) {
+    return new ApplicationStart(context);
+  }
 
-    @Bean
-    ProblemSource quorateElectionProblem(Leadership leadership) {
-      return () -> leadership.problem().map(it -> "The election fails: " + it.getMessage());
-    }
+  @Bean
+  ScheduledJobs quorateJobs(Quorate quorate, BeanFactory beans, QuorateProperties properties) {
+    return new ScheduledJobs(quorate, beans, properties.leader().handOver());
+  }
+
+  @Bean
+  @Primary
+  @ConditionalOnProperty("quorate.leader.path")
+  @ConditionalOnMissingBean(name = "quorateLeadership")
+  Leadership quorateLeadership(Quorate quorate, QuorateProperties properties) {
+    return new Leadership(quorate, Objects.requireNonNull(properties.leader().path()));
+  }
+
+  @Bean
+  ProblemSource quorateElectionProblem(ObjectProvider<Leadership> elections) {
+    return () ->
+        elections.stream()
+            .flatMap(election -> election.problem().stream())
+            .findFirst()
+            .map(it -> "The election fails: " + it.getMessage());
   }
 }

@@ -71,9 +71,12 @@ public record QuorateProperties(
    * Settings of the leader election.
    *
    * @param path Path of the election, for example /leaders/shop. Without it there is no election.
-   * @param handOver Time that running methods get at shutdown before they are interrupted.
+   * @param handOver Time that running methods and jobs get at shutdown before they are interrupted.
+   * @param rank Preference for this process at the next change of a leader. Higher ranks come
+   *     first.
    */
-  public record Leader(@Nullable String path, @DefaultValue("10s") Duration handOver) {}
+  public record Leader(
+      @Nullable String path, @DefaultValue("10s") Duration handOver, @DefaultValue("0") int rank) {}
 
   /**
    * Settings of the configuration import. A central document cannot set them.

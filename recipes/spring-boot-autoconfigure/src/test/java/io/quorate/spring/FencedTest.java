@@ -85,7 +85,7 @@ class FencedTest {
     @Test
     void workThatCouldEscapeTheFence_failsTheStart(EmbeddedEnsemble ensemble) {
       Map.of(
-              WithoutLock.class, "needs @Locked or @LeaderOnly",
+              WithoutLock.class, "needs @Locked, @LeaderOnly or @ScheduledJob",
               WithoutDatabase.class, "needs one transaction manager",
               OwnTransaction.class, "default propagation",
               OtherThread.class, "belongs to one thread")

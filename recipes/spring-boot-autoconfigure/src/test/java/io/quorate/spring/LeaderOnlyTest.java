@@ -137,7 +137,7 @@ class LeaderOnlyTest {
     leadership.stop();
     // Nobody leads while a lock on the path is held.
     try (Grant lock = Quorate.on(other).lock(PATH).acquire(TIMEOUT);
-        LeaderLatch stranger = Quorate.on(other).leader(PATH, "stranger").start();
+        LeaderLatch stranger = Quorate.on(other).leader(PATH, "stranger").rank(1).start();
         LogLines log = new LogLines(Leadership.class)) {
       ensemble.await("the stranger", () -> stranger.participantsAsync().join().size() == 1);
       leadership.start();

@@ -43,6 +43,7 @@ import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -410,15 +411,21 @@ public class MatrixTest {
     context
         .getEnvironment()
         .getPropertySources()
-        .addFirst(new MapPropertySource("cell", Map.of("path", path)));
+        .addFirst(
+            new MapPropertySource(
+                "cell", Map.of("path", path, "quorate.leader.hand-over", TIMEOUT)));
     context.register(Features.class, AnnotationsAutoConfiguration.class);
     context.getBeanFactory().registerSingleton("quorate", own);
     context.registerBean(Probe.class, () -> new Probe(context.getBean(CurrentGrant.class)));
     if (cell.advice == Advice.LEADER_ONLY) {
-      context.registerBean(QuorateEvents.class, () -> new QuorateEvents(own, context));
+      context.registerBean(ApplicationStart.class, () -> new ApplicationStart(context));
       context.registerBean(
-          Leadership.class,
-          () -> new Leadership(own, path, TIMEOUT, context.getBean(QuorateEvents.class)));
+          QuorateProperties.class,
+          () ->
+              Binder.get(context.getEnvironment())
+                  .bindOrCreate("quorate", QuorateProperties.class));
+      context.registerBean(QuorateEvents.class, () -> new QuorateEvents(own, context));
+      context.registerBean(Leadership.class, () -> new Leadership(own, path));
     }
     register(context, cell.proxying, classes.loadClass(cell.packageName() + ".Bean"));
     context.refresh();

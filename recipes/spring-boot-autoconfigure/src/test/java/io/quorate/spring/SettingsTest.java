@@ -22,6 +22,7 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -51,6 +52,29 @@ class SettingsTest {
             (GenericApplicationContext context) ->
                 context.registerBean("bean", Object.class, bean::get))
         .run();
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ImportAutoConfiguration(QuorateAutoConfiguration.class)
+  static class OnlyTheClient {
+    @Bean
+    Unscheduled job() {
+      return new Unscheduled();
+    }
+  }
+
+  static class Unscheduled {
+    @ScheduledJob(path = "/jobs/a")
+    public void run() {}
+  }
+
+  @Test
+  void applicationThatImportsOnlyTheClient_stillHasItsAnnotationsChecked() {
+    SpringApplicationBuilder application =
+        new SpringApplicationBuilder(OnlyTheClient.class)
+            .properties("spring.main.banner-mode=off", "logging.level.root=OFF");
+
+    assertThatThrownBy(application::run).hasStackTraceContaining("Set either period, or cron");
   }
 
   // --- properties ------------------------------------------------------------------------------

@@ -16,9 +16,11 @@ import io.quorate.server.cli.members.TopCommand;
 import io.quorate.server.cli.recipe.BreakCommand;
 import io.quorate.server.cli.recipe.ConfigCommand;
 import io.quorate.server.cli.recipe.ElectCommand;
+import io.quorate.server.cli.recipe.JobCommand;
 import io.quorate.server.cli.recipe.LeaderCommand;
 import io.quorate.server.cli.recipe.LockCommand;
 import io.quorate.server.cli.recipe.LocksCommand;
+import io.quorate.server.cli.recipe.PartitionCommand;
 import io.quorate.server.cli.recipe.QueueCommand;
 import io.quorate.server.cli.recipe.RecallCommand;
 import io.quorate.server.cli.recipe.RegisterCommand;
@@ -71,10 +73,12 @@ final class Commands {
         BreakCommand.class,
         ElectCommand.class,
         LeaderCommand.class,
+        JobCommand.class,
         ConfigCommand.class,
         RegisterCommand.class,
         ServiceCommand.class,
         QueueCommand.class,
+        PartitionCommand.class,
         LsCommand.class,
         GetCommand.class,
         SetCommand.class,

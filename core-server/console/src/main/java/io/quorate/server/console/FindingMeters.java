@@ -4,6 +4,7 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.UserRole;
 import io.quorate.server.metrics.ServerMeters;
@@ -12,6 +13,7 @@ import io.quorate.server.web.User;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,9 +22,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Counts the services whose calls are at risk, and the processes that do not use their stored
- * configuration. The meters have no names as tags, because their readers need no permission. One
- * thread calls {@link #update}.
+ * Counts the services whose calls are at risk, the overdue and failed jobs, and the processes that
+ * do not use their stored configuration. The meters have no names as tags, because their readers
+ * need no permission. One thread calls {@link #update}.
  */
 final class FindingMeters {
   static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -36,6 +38,11 @@ final class FindingMeters {
   private volatile int onMissing;
   private volatile int rejecting;
   private volatile int needingRestart;
+
+  /** When each job becomes overdue. That happens without a change of the tree. */
+  private volatile List<Long> overdueMillis = List.of();
+
+  private volatile int failedJobs;
   private long lastCostNanos;
   private long nodeStartedNanos;
   private long zxid = -1;
@@ -58,6 +65,11 @@ final class FindingMeters {
         "quorate.server.services.on.missing",
         "Services whose calls go to missing instances.",
         () -> onMissing);
+    meters.gauge(
+        "quorate.server.jobs.overdue",
+        "Jobs that should have begun a run more than a minute ago.",
+        () -> overdueMillis.stream().filter(it -> it < System.currentTimeMillis()).count());
+    meters.gauge("quorate.server.jobs.failed", "Jobs whose last run has failed.", () -> failedJobs);
     meters.gauge(
         "quorate.server.config.rejecting",
         "Processes that reject their stored configuration.",
@@ -83,7 +95,7 @@ final class FindingMeters {
         return;
       }
       try {
-        countServices(tree);
+        countServicesAndJobs(tree);
       } finally {
         // A large tree must not use up the time for the reports.
         countProcesses(new ReadableTree(tree.state(), tree.user(), new Budget()));
@@ -112,8 +124,15 @@ final class FindingMeters {
     }
   }
 
-  /** A search that ends early still publishes the services that it has found. */
-  private void countServices(ReadableTree tree) {
+  /** A search that ends early still publishes what it has found. */
+  private void countServicesAndJobs(ReadableTree tree) {
+    List<Long> jobs = new ArrayList<>();
+    Set<String> failed = new HashSet<>();
+    Consumer<JobZnodes.Status> checkJob =
+        job -> {
+          jobs.add(job.overdueMillis());
+          job.failure().ifPresent(last -> failed.add(job.path()));
+        };
     Set<String> down = new HashSet<>();
     Set<String> atRisk = new HashSet<>();
     Consumer<String> check =
@@ -137,11 +156,14 @@ final class FindingMeters {
             if (path.endsWith("/" + ZnodePath.MISSING) && path.lastIndexOf('/') > 0) {
               check.accept(ZnodePath.parent(path));
             }
+            JobZnodes.statusAt(tree, path).ifPresent(checkJob);
             return znode.descendants() > znode.childCount() && !ZnodePath.isHidden(path);
           });
     } finally {
       unavailable = down.size();
       onMissing = atRisk.size();
+      overdueMillis = jobs;
+      failedJobs = failed.size();
     }
   }
 }

@@ -6,8 +6,10 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
+import io.quorate.recipes.group.internal.Division;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.tree.SystemPaths;
 import java.util.HashSet;
@@ -122,6 +124,12 @@ record RecipeFinder(ReadableTree tree) {
   private @Nullable RecipeKind ofFolder(String path) {
     if (new QueueZnodes(tree, path).exists()) {
       return RecipeKind.QUEUE;
+    }
+    if (JobZnodes.isAt(tree, path)) {
+      return RecipeKind.JOB;
+    }
+    if (Division.isAt(tree, path)) {
+      return RecipeKind.PARTITIONER;
     }
     if (LockQueue.isAt(tree, path)) {
       return kindOf(LockQueue.inspect(tree, path).kind());

@@ -4,6 +4,8 @@ package io.quorate.server.console;
 enum RecipeKind {
   LOCK,
   ELECTION,
+  JOB,
+  PARTITIONER,
   SERVICE,
   CONFIG,
   QUEUE

@@ -12,11 +12,13 @@ import io.quorate.recipes.discovery.Instances;
 import io.quorate.recipes.discovery.TrafficOverride;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.Roster;
+import io.quorate.recipes.group.internal.Division;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.recipes.queue.QueueSizes;
 import io.quorate.recipes.queue.ReadyItem;
 import io.quorate.recipes.queue.internal.QueueZnodes;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -36,7 +39,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Describes locks, elections, services and queues. */
+/** Describes locks, elections, jobs, partitioners, services and queues. */
 record Recipes(ReadableTree tree, Journal journal) {
   /** The longest list of recipes of one kind, and of the parts of one recipe. */
   private static final int LIST_MAX = 100;
@@ -119,10 +122,18 @@ record Recipes(ReadableTree tree, Journal journal) {
       List<Item> deadLetters) {}
 
   /**
+   * @param members those that get items
+   * @param owners by item, with an empty text for a free one. Only the details have them
+   */
+  record Partitioner(String path, int items, int free, int members, Map<String, String> owners) {}
+
+  /**
    * @param gaps says where recipes may be missing
    */
   record Listing(
       List<Lock> locks,
+      List<JobZnodes.Status> jobs,
+      List<Partitioner> partitioners,
       List<Service> services,
       List<Queue> queues,
       Timeline.Chart timeline,
@@ -184,6 +195,11 @@ record Recipes(ReadableTree tree, Journal journal) {
     return new Listing(
         locks.stream().map(path -> lock(path, timeline)).toList(),
         first
+            .apply(RecipeKind.JOB)
+            .flatMap(path -> JobZnodes.statusAt(tree, path).stream())
+            .toList(),
+        first.apply(RecipeKind.PARTITIONER).map(path -> partitioner(path, inDetail)).toList(),
+        first
             .apply(RecipeKind.SERVICE)
             .map(path -> service(path, inDetail ? LIST_MAX : INSTANCES_NAMED_MAX))
             .toList(),
@@ -196,12 +212,16 @@ record Recipes(ReadableTree tree, Journal journal) {
         gaps);
   }
 
-  /** Whether a znode is a request for a lock or its alias, a part of a queue, or a report. */
+  /**
+   * Whether a znode is a request for a lock or its alias, a part of a queue or a run, or a report.
+   */
   static boolean isTraffic(ReadableTree tree, String path) {
     int slash = path.lastIndexOf('/');
     String name = path.substring(slash + 1);
     return LockQueue.isEntry(name)
         || RequestNames.isAlias(name)
+        || name.equals(JobZnodes.RUN)
+        || name.equals(JobZnodes.STATE)
         || Topics.ROLLOUTS.has(path)
         || QueueZnodes.isTraffic(tree, path);
   }
@@ -299,6 +319,20 @@ record Recipes(ReadableTree tree, Journal journal) {
         znode == null ? 0 : inside.getOrDefault(znode.stat().czxid(), 0),
         requestedMillis,
         heldSinceMillis);
+  }
+
+  // ---- partitioners
+
+  private Partitioner partitioner(String path, boolean withOwners) {
+    tree.budget().checkTime();
+    Division division = Division.read(tree, path);
+    Map<String, String> owners = new TreeMap<>();
+    for (String item : withOwners ? division.items() : Set.<String>of()) {
+      tree.budget().spend(item.length());
+      owners.put(item, Value.shortened(division.owners().getOrDefault(item, "")));
+    }
+    return new Partitioner(
+        path, division.items().size(), division.free().size(), division.members().size(), owners);
   }
 
   // ---- services

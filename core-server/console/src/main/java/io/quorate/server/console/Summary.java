@@ -9,6 +9,8 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.job.internal.JobState;
+import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.web.HttpProblem;
 import java.time.Duration;
@@ -100,6 +102,8 @@ final class Summary {
     tallies.merge(kind, new Tally(1, 0), Tally::plus);
     switch (kind) {
       case LOCK, ELECTION -> checkLock(kind, path);
+      case JOB -> JobZnodes.statusAt(tree, path).ifPresent(this::checkJob);
+      case PARTITIONER -> {}
       case SERVICE -> checkService(path);
       case QUEUE -> checkQueue(path);
       case CONFIG -> checkConfig(path);
@@ -127,6 +131,23 @@ final class Summary {
       long waiters = QueueInspector.waiting(queue, Recipes.describe(tree, path));
       String text = "keeps " + (waiters == 1 ? "a client" : waiters + " calls") + " waiting";
       add(new Finding(kind, path, false, text, next, sinceMillis));
+    }
+  }
+
+  private void checkJob(JobZnodes.Status job) {
+    JobState.Entry last = job.failure().orElse(null);
+    if (job.isDamaged()) {
+      String next = "Delete its znode " + JobZnodes.STATE + ".";
+      add(new Finding(RecipeKind.JOB, job.path(), true, "has a damaged state", next, 0));
+    } else if (job.overdueMillis() < nowMillis) {
+      String next =
+          job.runners() == 0
+              ? "No process runs it. Start one, or delete the job if it is retired."
+              : "Check whether a run hangs or fails.";
+      add(new Finding(RecipeKind.JOB, job.path(), true, "is overdue", next, job.overdueMillis()));
+    } else if (last != null) {
+      String next = "Read the log of " + Value.shortened(last.runner()) + ".";
+      add(new Finding(RecipeKind.JOB, job.path(), false, "has failed", next, last.startMillis()));
     }
   }
 

@@ -3,6 +3,7 @@ package io.quorate.server.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.micrometer.core.instrument.Gauge;
 import io.quorate.Quorate;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
@@ -10,12 +11,16 @@ import io.quorate.data.CreateMode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.group.SetPartitioner;
+import io.quorate.recipes.job.RecurringJob;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.transport.Await;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ForkJoinPool;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +80,72 @@ class SummaryTest extends ConsoleFixture {
             "/services/gone has no available instance",
             "/q has 1 dead letter",
             "/q keeps an item waiting");
+  }
+
+  @Test
+  void jobWithoutAProcess_isOverdue_unlessItIsPaused() throws InterruptedException {
+    earlierMillis = Duration.ofHours(1).toMillis();
+    start(1);
+    Quorate app = connect("app");
+    try (RecurringJob job =
+        app.job("/j", Duration.ofMillis(50), ForkJoinPool.commonPool(), run -> {}).start()) {
+      Await.until(
+          "a run",
+          () ->
+              get("recipe?path=/j")
+                  .at("/jobs/0/state/history/0/ending")
+                  .asText()
+                  .equals("SUCCEEDED"));
+    }
+    Gauge overdue = servers.get(0).options().meters().get("quorate.server.jobs.overdue").gauge();
+
+    assertThat(findings()).containsExactly("/j is overdue");
+    Await.until("the meter", () -> overdue.value() == 1);
+
+    app.client().set("/j/job-switch", bytes("paused"));
+    assertThat(findings()).isEmpty();
+    Await.until("the meter to fall", () -> overdue.value() == 0);
+    app.client().set("/j/job-state", bytes("{\"history\": [null], \"open\": {}}"));
+    for (int i = 0; i < 9; i++) {
+      app.client().create("/a" + i, null);
+      app.client().create("/a" + i + "/job-state", new byte[1_000_000]);
+    }
+    assertThat(findings()).hasSize(10).contains("/j has a damaged state");
+    Await.until("all damaged jobs", () -> overdue.value() == 10);
+  }
+
+  @Test
+  void jobWhoseLastRunHasFailed_needsAttention() throws InterruptedException {
+    start(1);
+    Quorate app = connect("app");
+    try (RecurringJob job =
+        app.job(
+                "/j",
+                after -> null,
+                ForkJoinPool.commonPool(),
+                run -> {
+                  throw new IOException("planned");
+                })
+            .start()) {
+      Await.until("the job", () -> get("recipes").path("jobs").size() == 1);
+
+      app.client().create("/j/job-request", null);
+
+      Await.until("the finding", () -> findings().contains("/j has failed"));
+      Gauge failed = servers.get(0).options().meters().get("quorate.server.jobs.failed").gauge();
+      Await.until("the meter", () -> failed.value() == 1);
+    }
+  }
+
+  @Test
+  void partitioner_showsItsOwners() throws InterruptedException {
+    start(1);
+    SetPartitioner member = connect("app").partitioner("/p", "one").start();
+    member.setItems(List.of("a", "b"));
+    member.await(TIMEOUT);
+
+    assertThat(get("recipe?path=/p").at("/partitioners/0/owners/b").asText()).isEqualTo("one");
+    assertThat(get("recipes").at("/partitioners/0/free").asInt(-1)).isZero();
   }
 
   @Test

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
+import io.quorate.recipes.job.RecurringJob;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.LoggerFactory;
 
@@ -16,9 +17,13 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
   private final ConcurrentHashMap<Thread, RecipeMonitor> judges = new ConcurrentHashMap<>();
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.quorate");
 
+  /** Its only error is the exception of a task, which the workload throws on purpose. */
+  private final Logger jobs = (Logger) LoggerFactory.getLogger(RecurringJob.class);
+
   /** Starts listening to the log. */
   LoggedErrors() {
     logger.setLevel(Level.ERROR);
+    jobs.setLevel(Level.OFF);
     logger.addAppender(this);
     start();
   }
@@ -44,5 +49,6 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
   public void close() {
     logger.detachAppender(this);
     logger.setLevel(null);
+    jobs.setLevel(null);
   }
 }

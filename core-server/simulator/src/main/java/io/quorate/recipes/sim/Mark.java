@@ -27,6 +27,11 @@ enum Mark {
   /** The same for a semaphore. */
   CROWDED_SEMAPHORE,
 
+  // ---- scheduled jobs
+  COMMITTED_BY_AN_EARLIER_ATTEMPT,
+  LATE_COMMIT_REFUSED,
+  MANUAL_RUN,
+
   // ---- rollouts. "During a stage" means that a process uses a candidate.
   RELEASED_IN_STAGES,
   RELEASED_AFTER_APPROVAL,

@@ -89,12 +89,19 @@ final class PartitionJob implements Job {
     member =
         context
             .recipes()
-            .partitioner(PATH, "p" + context.program(), ITEMS)
+            .partitioner(PATH, "p" + context.program())
             .handOver(Duration.ofSeconds(2))
             .rebalanceAfter(random.oneIn(2) ? Duration.ZERO : random.millis(1, 400))
             .onTaken(this::taken)
             .onGivenUp(this::givenUp)
             .start();
+  }
+
+  /** Items come and go until the run settles. */
+  private void changeItems(SetPartitioner present) {
+    List<String> items =
+        context.isSettling() ? ITEMS : ITEMS.stream().filter(it -> !random.oneIn(6)).toList();
+    context.afterwards(present.setItemsAsync(items), () -> {});
   }
 
   private void taken(OwnedItem item) {
@@ -132,6 +139,9 @@ final class PartitionJob implements Job {
         context.afterwards(leave(present), () -> settled = true);
         return;
       }
+      changeItems(present);
+    } else if (random.oneIn(15)) {
+      changeItems(present);
     } else if (random.oneIn(12)) {
       var unused = leave(present); // overlaps with the next membership
       context.after(random.between(20, 1_000) * RandomStream.MILLI, this::rejoin);

@@ -25,6 +25,9 @@ final class RecipeWorkload implements Application {
   /** This job runs alone, because it needs more processes and kills them. */
   static final String ROLLOUT = "rollout";
 
+  /** This job runs alone, because it kills its processes. */
+  static final String SCHEDULE = "schedule";
+
   private static final int PROGRAMS_MIN = 2;
   private static final int PROGRAMS_MAX = 4;
 
@@ -37,6 +40,7 @@ final class RecipeWorkload implements Application {
 
   private final List<Program> programs = new ArrayList<>();
   private @Nullable RolloutChecker rollouts;
+  private @Nullable PeriodLedger ledger;
   private boolean settling;
 
   /** A machine and the process that runs on it. */
@@ -114,6 +118,13 @@ final class RecipeWorkload implements Application {
       RecipeWorkload workload =
           new RecipeWorkload(environment, List.of(one -> new RolloutJob(one, checker)));
       workload.rollouts = checker;
+      return workload;
+    }
+    if (job.equals(SCHEDULE)) {
+      PeriodLedger periods = new PeriodLedger(environment);
+      RecipeWorkload workload =
+          new RecipeWorkload(environment, List.of(one -> new ScheduleJob(one, periods)));
+      workload.ledger = periods;
       return workload;
     }
     throw new IllegalArgumentException("unknown job " + job);
@@ -217,6 +228,9 @@ final class RecipeWorkload implements Application {
     if (rollouts != null) {
       rollouts.committed();
     }
+    if (ledger != null) {
+      ledger.committed();
+    }
   }
 
   /** Deletes the files of the run. */
@@ -229,7 +243,9 @@ final class RecipeWorkload implements Application {
   @Override
   public void ended() {
     monitor.throwIfViolated();
-    if (rollouts == null && monitor.count(Kind.GRANTED) == 0) {
+    if (ledger != null) {
+      ledger.ended();
+    } else if (rollouts == null && monitor.count(Kind.GRANTED) == 0) {
       throw environment.violation("L1 SomethingIsGranted", 0, "nothing was: " + monitor);
     }
     monitor.monitor();

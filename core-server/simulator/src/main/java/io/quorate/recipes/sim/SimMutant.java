@@ -187,11 +187,12 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "evidence.unread().stream().filter(it -> !options.excuses(it))",
               "Stream.<Key>empty()"),
           ofRollouts(
-              "ticket-is-given-again",
-              WRITER,
-              "        if (bearer == null ||",
-              "if (bearer == null) { start.ticket = 0; hasGranted = true; continue; }\n"
-                  + "if (bearer == null ||"),
+                  "ticket-is-given-again",
+                  WRITER,
+                  "        if (bearer == null ||",
+                  "if (bearer == null) { start.ticket = 0; hasGranted = true; continue; }\n"
+                      + "if (bearer == null ||")
+              .from("crash", 7),
           ofRollouts(
               "ready-before-healthy", READER, "last != null && last.failures().isEmpty()", "true"),
           ofRollouts(
@@ -199,19 +200,37 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               WRITER,
               "restarts.run(process);",
               "start.replacedAbove = 0;"),
+          ofJobs("lost-run-is-forgotten", "internal/JobState.java", "losses < LOSSES_MAX", "false"),
+          ofJobs(
+              "repetition-is-a-new-period",
+              "internal/JobState.java",
+              "new Attempt(last.plannedMillis, ",
+              "new Attempt(last.plannedMillis + 1, "),
+          ofJobs(
+              "lost-run-blocks-the-job",
+              "internal/JobZnodes.java",
+              "return !children.containsKey(RUN)",
+              "return !children.containsKey(RUN) &&"
+                  + " !textOf(STATE).contains(\"\\\"retryMillis\\\":0\")"),
+          ofJobs(
+              "own-clock-skips-periods",
+              "RecurringJob.java",
+              "} else if (wasProven) {\n"
+                  + "      skip(state, dueMillis, statOf(JobZnodes.STATE).mtimeMillis());",
+              "} else if (true) {\n      skip(state, dueMillis, nowMillis);"),
           new SimMutant(
               new Mutant(
                   "item-without-a-common-name",
                   RECIPES + "group/SetPartitioner.java",
-                  "ZnodePath.child(path(), ITEM + name)",
-                  "ZnodePath.child(path(), ITEM + name + '-' + id)"),
+                  "ZnodePath.child(path(), Division.ITEM + name)",
+                  "ZnodePath.child(path(), Division.ITEM + name + '-' + id)"),
               RecipeWorkload.PARTITION,
               "calm",
               0),
           new SimMutant(
               new Mutant(
                   "rest-of-the-division-forgotten",
-                  RECIPES + "group/Division.java",
+                  RECIPES + "group/internal/Division.java",
                   "(place < items.size() % members.size() ? 1 : 0)",
                   "0"),
               RecipeWorkload.PARTITION,
@@ -223,11 +242,23 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
         new Mutant(name, KERNEL + file, right, wrong), RecipeWorkload.TURNS, "session", 0);
   }
 
+  private SimMutant from(String otherPreset, long otherSeed) {
+    return new SimMutant(edit, job, otherPreset, otherSeed);
+  }
+
   private static SimMutant ofRollouts(String name, String file, String right, String wrong) {
     return new SimMutant(
         new Mutant(name, RECIPES + "config/" + file, right, wrong),
         RecipeWorkload.ROLLOUT,
         "session",
+        0);
+  }
+
+  private static SimMutant ofJobs(String name, String file, String right, String wrong) {
+    return new SimMutant(
+        new Mutant(name, RECIPES + "job/" + file, right, wrong),
+        RecipeWorkload.SCHEDULE,
+        "clock",
         0);
   }
 

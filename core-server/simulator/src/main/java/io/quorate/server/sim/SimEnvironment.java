@@ -223,6 +223,13 @@ public final class SimEnvironment {
     return znode(path).map(ReferenceModel.Znode::data);
   }
 
+  /**
+   * Returns the time of the servers at the last committed change of a znode; 0 if it is missing.
+   */
+  public long modifiedMillis(String path) {
+    return znode(path).map(ReferenceModel.Znode::mtime).orElse(0L);
+  }
+
   /** Returns the session of each committed ephemeral znode below a path. */
   public List<Long> ownersBelow(String path) {
     return simulation.oracle().model().paths().stream()

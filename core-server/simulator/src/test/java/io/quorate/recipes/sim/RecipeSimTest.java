@@ -132,6 +132,13 @@ class RecipeSimTest {
   }
 
   @Test
+  void scheduledJobs_loseNoPeriod_andRepeatNoEffect() {
+    reach(
+        RecipeWorkload.SCHEDULE,
+        EnumSet.range(Mark.COMMITTED_BY_AN_EARLIER_ATTEMPT, Mark.MANUAL_RUN));
+  }
+
+  @Test
   void rollouts_keepTheirPromises_whenValuesHarmAndSessionsEnd() {
     reach(
         RecipeWorkload.ROLLOUT,

@@ -53,9 +53,9 @@ final class GroupJob implements Job {
 
   private SetPartitioner join() {
     context.note(Kind.JOINING, PATH, 0, 0, "");
-    return context
-        .recipes()
-        .partitioner(PATH, context.id(), List.of(ITEMS.split(" ")))
+    SetPartitioner member = context.recipes().partitioner(PATH, context.id());
+    var unused = member.setItemsAsync(List.of(ITEMS.split(" "))); // each member tries it
+    return member
         .rebalanceAfter(Duration.ofMillis(100))
         .onTaken(this::taken)
         .onGivenUp(this::givenUp)

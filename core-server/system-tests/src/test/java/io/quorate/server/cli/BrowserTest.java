@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.Quorate;
+import io.quorate.client.CreateOptions;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
@@ -15,6 +16,9 @@ import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.job.internal.JobState;
+import io.quorate.recipes.job.internal.JobState.Ending;
+import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.server.console.Console;
 import io.quorate.server.process.Browser;
 import io.quorate.server.process.Signal;
@@ -79,6 +83,7 @@ class BrowserTest {
       try (Quorate crowd =
           Quorate.on(QuorateClient.builder(leader.clients()).clientName(LONG).build())) {
         long zxid = fill(crowd);
+        fillJobsAndPartitions(crowd);
         showLargeRollout(crowd.client());
         visitTree(browser, leader.url());
         visitAllOnAPhone(browser, leader.url(), crowd.client().sessionId(), zxid);
@@ -214,6 +219,18 @@ class BrowserTest {
     check(browser, "\\+ ready: order-\\d+ without an address");
     browser.click("Apply");
     browser.awaitText("Done: Requeue");
+
+    browser.click("Jobs");
+    check(browser, "Last runs[^§]*/jobs/revenue-report");
+    browser.click("/jobs/revenue-report");
+    browser.click("Pause the job");
+    browser.awaitText("Done: Pause");
+    browser.click("Run now");
+    check(browser, "\\(manual\\)");
+    browser.click("Resume the job");
+    browser.awaitText("Done: Resume");
+    browser.click("Partitions");
+    check(browser, "There is no partitioner");
 
     browser.click("Tree");
     browser.click("Create a child");
@@ -402,6 +419,24 @@ class BrowserTest {
     return client.get("/config/big").stat().mzxid();
   }
 
+  private static void fillJobsAndPartitions(Quorate crowd) throws InterruptedException {
+    List<String> names = IntStream.range(0, 20).mapToObj(i -> i + LONG).toList();
+    List<JobState.Entry> runs =
+        IntStream.range(0, 20)
+            .mapToObj(i -> new JobState.Entry(Ending.SUCCEEDED, i, true, 1, i, 1, LONG, ""))
+            .toList();
+    JobState state = new JobState(JobState.NEVER, 0, 0, null, runs);
+    for (String name : names) {
+      crowd
+          .client()
+          .create(
+              "/big-jobs/" + name + "/" + JobZnodes.STATE,
+              JobZnodes.CODEC.encode(state),
+              CreateOptions.DEFAULT.withParents());
+      crowd.partitioner("/big-shards/" + name, LONG).setItems(names);
+    }
+  }
+
   private static void visitTree(Browser browser, String url) throws IOException {
     browser.open(url + "/#/tree?path=/");
     browser.awaitText("\nmany\n");
@@ -429,6 +464,10 @@ class BrowserTest {
     views.put("lock?path=/big-lock", "and 199 more[^§]*1–5 of 100");
     views.put("leaders", "1–5 of 100");
     views.put("leader?path=/big-election", "Next in line\\s+199");
+    views.put("jobs", "1–8 of 21");
+    views.put("job?path=/big-jobs/0" + LONG, "1–5 of 20");
+    views.put("partitions", "1–8 of 20");
+    views.put("partitioner?path=/big-shards/0" + LONG, "1–5 of 20");
     views.put("services", "1–8 of 100");
     views.put("service?path=/services/big", "200 down[^§]*1–4 of 100");
     views.put("configuration", "1–6 of 2\\d\\d");

@@ -57,11 +57,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -437,11 +440,29 @@ class AccessMatrixTest {
                 }),
             read((q, path, time) -> load(q.group(path, Codec.TEXT).start(), time))),
         recipe(
+            "job",
+            write(
+                (q, path, time) -> {
+                  CompletableFuture<Boolean> ran = new CompletableFuture<>();
+                  try (var job =
+                      q.job(
+                              path,
+                              Duration.ofMillis(50),
+                              ForkJoinPool.commonPool(),
+                              run -> ran.complete(true))
+                          .onProblem(ran::completeExceptionally)
+                          .start()) {
+                    job.await(time);
+                    q.client().join(ran.orTimeout(30, TimeUnit.SECONDS));
+                  }
+                })),
+        recipe(
             "partitioner",
             write(
                 (q, path, time) -> {
-                  SetPartitioner member = q.partitioner(path, "one", List.of("a")).start();
-                  keep(member, () -> member.await(time));
+                  SetPartitioner member = q.partitioner(path, "one");
+                  member.setItems(List.of("a"));
+                  keep(member.start(), () -> member.await(time));
                   Await.until("the item", () -> !member.owned().isEmpty());
                 })),
         recipe(
@@ -571,6 +592,12 @@ class AccessMatrixTest {
       OWNER      break /billing/broken --token $TOKEN
       READERS    leader ls /billing/election
       OWNER    ! leader depose /billing/election
+      READERS    job ls /billing/job
+      READERS    job show /billing/job
+      OWNER      job pause /billing/job
+      OWNER      job resume /billing/job
+      OWNER      job run /billing/job
+      READERS    partition ls /billing/shards
       OWNER      queue put /billing/mail data
       READERS    queue stat /billing/mail
       READERS    queue dead /billing/mail
@@ -626,6 +653,12 @@ class AccessMatrixTest {
         .isNotEmpty()
         .allSatisfy(name -> assertThat(COMMANDS).containsPattern("(?m)^.{11}" + name + "( |$)"));
 
+    try (var job =
+        owner.job("/billing/job", after -> null, ForkJoinPool.commonPool(), run -> {}).start()) {
+      Await.until(
+          "the job", () -> owner.client().existsAsync("/billing/job/job-state").join().isPresent());
+    }
+    owner.partitioner("/billing/shards", "one").setItems(List.of("a"));
     WorkQueue<String> mail = owner.queue("/billing/mail", Codec.TEXT).maxAttempts(1);
     for (String item : List.of("first", "second")) {
       mail.put(SECRET + item);

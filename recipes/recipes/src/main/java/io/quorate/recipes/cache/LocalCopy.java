@@ -129,9 +129,14 @@ public abstract class LocalCopy<S extends LocalCopy<S, C>, C> implements AutoClo
    * @param listener gets the present {@link #problem} and each new one
    * @return this
    */
-  @SuppressWarnings("unchecked") // each subclass names itself as S
   public S onProblem(Consumer<? super QuorateException> listener) {
     problem.listen(listener);
+    return self();
+  }
+
+  /** {@return this recipe, for the result of an option} */
+  @SuppressWarnings("unchecked") // each subclass names itself as S
+  protected final S self() {
     return (S) this;
   }
 
@@ -208,7 +213,9 @@ public abstract class LocalCopy<S extends LocalCopy<S, C>, C> implements AutoClo
     execute(
         () -> {
           started = true;
-          follower.start(levels);
+          if (!closed) {
+            follower.start(levels);
+          }
         });
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.recipes.discovery;
 
+import io.quorate.client.Deadline;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
@@ -14,6 +15,7 @@ import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.recipes.discovery.internal.Roster;
+import io.quorate.recipes.internal.Announcements;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
@@ -21,14 +23,18 @@ import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.recipes.internal.report.Report;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -56,12 +62,19 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
   private final SavedZnodes saved = new SavedZnodes();
   private final Report<Callers.Confirmation> report;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+  /** One future for each asynchronous call that waits for a leader. */
+  private final Set<CompletableFuture<Boolean>> sleepers = ConcurrentHashMap.newKeySet();
+
   private volatile Duration drainDelay = Duration.ZERO;
   private volatile boolean reporting = true;
   private volatile boolean isSaved;
+  private volatile @Nullable String leaderAttribute;
+  private volatile Duration leaderTimeout = Duration.ZERO;
 
   // ---- guarded by endpoints
   private final Roster roster;
+  private String leaderId = "";
 
   /** Built on demand, so that a change costs the same in a service of any size. */
   private @Nullable Instances snapshot;
@@ -161,6 +174,23 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
   }
 
   /**
+   * Sends all calls to the leader of an election. Its instances must be registered with {@link
+   * Registration#leaderOf}. A leader whose session has expired gets no calls.
+   *
+   * @param election the path of the election
+   * @param timeout how long a call waits while there is no leader, for example during a change
+   * @return this
+   * @throws IllegalArgumentException if the time is negative
+   */
+  public Discovery leader(String election, Duration timeout) {
+    setup.allow(this, "leader");
+    leaderTimeout = Numbers.notNegative("the timeout", timeout);
+    leaderAttribute = Announcements.ATTRIBUTE + RecipePaths.valid(election, "an election");
+    endpoints.only(instance -> instance.id().equals(leaderId));
+    return this;
+  }
+
+  /**
    * Makes each drain wait for requests that this process sends without {@link #call}, for example
    * to an address from {@link #instances}.
    *
@@ -203,7 +233,8 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
     setup.start(this);
     isSaved = CopyDirectory.of(client).isPresent();
     keepOnDisk(() -> Optional.of(saved.entries()), entries -> apply(0, saved.restore(entries)));
-    begin(Roster.LEVELS);
+    // With this order, each drain either finds the report, or is a part of the first load.
+    report.flush(() -> begin(Roster.LEVELS));
     return this;
   }
 
@@ -225,11 +256,11 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
    * @throws E if the work throws it
    * @throws NoInstanceException if there is no instance, or nothing is loaded yet. The work has not
    *     run
-   * @throws InterruptedException if the work throws it
+   * @throws InterruptedException if the work throws it, or while the call waits for a leader
    */
   public <T, E extends Exception> T call(Call<? super Instance, ? extends T, E> work)
       throws E, InterruptedException {
-    Pick pick = endpoints.pick();
+    Pick pick = awaitPick();
     try {
       T result = work.call(pick.instance());
       pick.succeeded();
@@ -240,6 +271,27 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
     } finally {
       pick.close();
     }
+  }
+
+  private Pick awaitPick() throws InterruptedException {
+    if (leaderAttribute == null) {
+      return endpoints.pick();
+    }
+    Deadline deadline = Deadline.after(leaderTimeout, client.spi()::nanoTime);
+    synchronized (endpoints) {
+      while (awaitsLeader(deadline)) {
+        TimeUnit.NANOSECONDS.timedWait(
+            endpoints, TimeUnit.NANOSECONDS.convert(deadline.remaining()));
+      }
+      return endpoints.pick();
+    }
+  }
+
+  private boolean awaitsLeader(Deadline deadline) {
+    return leaderAttribute != null
+        && !deadline.hasPassed()
+        && !isClosed()
+        && (!isReady() || endpoints.usable().isEmpty());
   }
 
   /**
@@ -264,14 +316,44 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
    * completes, even if you cancel the result before that.
    *
    * @param <T> the type of the result
-   * @param work starts the work on the calling thread. Put a timeout on its future, so that an
-   *     instance that hangs counts as failed
+   * @param work starts the work on the calling thread, or on one of the client after a wait for a
+   *     leader. Put a timeout on its future, so that an instance that hangs counts as failed
    * @return a future of the work's result, which fails as {@link #call} does
    */
   public <T> CompletableFuture<T> callAsync(
       Function<? super Instance, ? extends CompletionStage<T>> work) {
     // The copy keeps a cancellation away from the stage that closes the pick.
-    return Futures.call(() -> observe(endpoints.pick(), work)).copy();
+    return pickAsync(Deadline.after(leaderTimeout, client.spi()::nanoTime))
+        .thenCompose(pick -> observe(pick, work))
+        .copy();
+  }
+
+  private CompletableFuture<Pick> pickAsync(Deadline deadline) {
+    CompletableFuture<Boolean> woken = new CompletableFuture<>();
+    synchronized (endpoints) {
+      if (!awaitsLeader(deadline)) {
+        return Futures.call(() -> CompletableFuture.completedFuture(endpoints.pick()));
+      }
+      sleepers.add(woken);
+    }
+    // A timer of the client would never fire after its close.
+    return woken
+        .completeOnTimeout(
+            true, TimeUnit.NANOSECONDS.convert(deadline.remaining()), TimeUnit.NANOSECONDS)
+        .thenComposeAsync(
+            over -> {
+              sleepers.remove(woken);
+              return pickAsync(deadline);
+            },
+            client.spi().executor());
+  }
+
+  /** Lets the calls that wait for a leader look again. */
+  private void wake() {
+    synchronized (endpoints) {
+      endpoints.notifyAll();
+    }
+    sleepers.forEach(woken -> woken.complete(true));
   }
 
   private static <T> CompletableFuture<T> observe(
@@ -413,13 +495,17 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
       }
       roster.setZxid(zxid);
       snapshot = null;
+      leaderId = leaderAttribute == null ? "" : leaderAmong(snapshot().list(), leaderAttribute);
+      if (leaderAttribute != null) {
+        execute(this::wake); // The first load makes this discovery ready only after this method.
+      }
       boolean isNew = changeCount == 0;
       boolean needsReport = drainZxid == 0;
       for (Roster.Change each : byId.values()) {
         Instances.Entry now = each.now();
         endpoints.changed(each.id(), now);
         isNew = isNew || !heard(now).equals(heard(each.was()));
-        needsReport |= now != null && now.instance().draining();
+        needsReport |= now != null && (now.instance().draining() || hasLed(each.was()));
       }
       changeCount += isNew ? 1 : 0;
       if (needsReport) {
@@ -429,6 +515,22 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
       }
       return isNew ? Long.valueOf(changeCount) : null;
     }
+  }
+
+  /** A former leader can still show its term, which has a lower token. */
+  private static String leaderAmong(List<Instance> all, String attribute) {
+    Function<Instance, String> token = it -> it.attributes().getOrDefault(attribute, "");
+    return all.stream()
+        .filter(it -> it.attributes().containsKey(attribute))
+        .max(Comparator.comparing(token.andThen(String::length)).thenComparing(token))
+        .map(Instance::id)
+        .orElse("");
+  }
+
+  private static boolean hasLed(Instances.@Nullable Entry entry) {
+    return entry != null
+        && entry.instance().attributes().keySet().stream()
+            .anyMatch(name -> name.startsWith(Announcements.ATTRIBUTE));
   }
 
   private Roster.@Nullable Change put(String at, @Nullable Znode znode) {
@@ -467,5 +569,6 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
     super.close();
     endpoints.only(instance -> false);
     report.close();
+    wake();
   }
 }

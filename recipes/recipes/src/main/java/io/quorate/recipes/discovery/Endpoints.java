@@ -340,7 +340,7 @@ class Endpoints {
         }
         if (endpoint.outstanding == 0) {
           removed.remove(instance.id());
-          if (endpoint.instance().draining()) {
+          if (isLeaving(endpoint)) {
             onDrained.run();
           }
         }
@@ -359,9 +359,14 @@ class Endpoints {
     return ids(each -> each.rests(now));
   }
 
-  /** Returns the ids of the draining instances that have open picks. */
+  /** An instance waits for the open picks if it drains, or no longer leads. */
+  private boolean isLeaving(Endpoint endpoint) {
+    return endpoint.instance().draining() || !wanted.test(endpoint.instance());
+  }
+
+  /** Returns the ids of the leaving instances that have open picks. */
   synchronized List<String> busy() {
-    return ids(each -> each.outstanding > 0 && each.instance().draining());
+    return ids(each -> each.outstanding > 0 && isLeaving(each));
   }
 
   private List<String> ids(Predicate<Endpoint> condition) {

@@ -232,6 +232,13 @@ public record Instance(
         id, host, port, scheme, zone, weight, health, draining, all, uriText, warmth);
   }
 
+  Instance without(String name) {
+    TreeMap<String, String> rest = new TreeMap<>(attributes);
+    rest.remove(name);
+    return new Instance(
+        id, host, port, scheme, zone, weight, health, draining, rest, uriText, warmth);
+  }
+
   /** {@return whether it takes work} It does unless it is draining or {@link Health#DOWN}. */
   public boolean isAvailable() {
     return !draining && health != Health.DOWN;

@@ -13,6 +13,7 @@ import io.quorate.recipes.discovery.internal.InstancePayload;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.group.PersistentNode;
+import io.quorate.recipes.internal.Announcements;
 import io.quorate.recipes.internal.CurrentProblem;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
@@ -20,7 +21,11 @@ import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +53,8 @@ public final class Registration extends PersistentNode<Instance> {
   private volatile Duration warmUp = Duration.ZERO;
   private volatile Duration drainTimeout = Duration.ofSeconds(DRAIN_TIMEOUT_SECONDS);
   private volatile @Nullable Duration minDrainTime;
+  private final Set<String> elections = new CopyOnWriteArraySet<>();
+  private final List<Subscription> boards = new CopyOnWriteArrayList<>();
 
   /**
    * Use {@code Quorate.register}.
@@ -153,9 +160,45 @@ public final class Registration extends PersistentNode<Instance> {
     return this;
   }
 
+  /**
+   * Lets callers find this instance with {@link Discovery#leader} while this client leads an
+   * election. The attribute {@code leader:PATH} then has the fencing token. Before a leader steps
+   * down, it waits up to a second until the calls of these callers have ended.
+   *
+   * <p>Only this process may answer at the address of the instance.
+   *
+   * @param election the path of the election. Earlier elections still apply
+   * @return this
+   */
+  public Registration leaderOf(String election) {
+    setup.allow(this, "leaderOf");
+    elections.add(RecipePaths.valid(election, "an election"));
+    return this;
+  }
+
+  private final class LeaderAttribute implements Announcements.Board {
+    private final String name;
+
+    LeaderAttribute(String election) {
+      name = Announcements.ATTRIBUTE + election;
+    }
+
+    @Override
+    public void show(long fencingToken) {
+      var unused = updateAsync(it -> it.with(name, Long.toString(fencingToken)));
+    }
+
+    @Override
+    public CompletableFuture<?> clear() {
+      Drain drain = new Drain(client, path(), Announcements.PATIENCE, Duration.ZERO);
+      return updateAsync(it -> it.without(name)).thenCompose(done -> drain.await(storedZxid()));
+    }
+  }
+
   @Override
   public Registration start() {
     setup.start(this);
+    elections.forEach(it -> boards.add(Announcements.of(client).add(it, new LeaderAttribute(it))));
     if (!warmUp.isZero()) {
       warm(WARMTH_STEP);
     }
@@ -244,6 +287,7 @@ public final class Registration extends PersistentNode<Instance> {
 
   @Override
   public CompletableFuture<Void> closeAsync() {
+    boards.forEach(Subscription::close);
     CompletableFuture<Void> closed = super.closeAsync();
     // The znode of a lost session is missing now, or will be.
     String folder = ZnodePath.child(ZnodePath.parent(path()), ZnodePath.MISSING);

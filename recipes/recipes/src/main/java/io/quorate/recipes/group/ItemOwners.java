@@ -9,7 +9,7 @@ import java.util.SortedMap;
  *
  * @param byItem the id of the owner by item, without the free items
  * @param free items without an owner, in order
- * @param members ids, the oldest first
+ * @param members the ids of the members that get items, the oldest first
  * @param zxid the id of the last transaction that this snapshot includes; 0 if nothing was read yet
  * @param age the time since this was last known to be current
  */

@@ -17,7 +17,7 @@ public final class OwnedItem extends ForwardingGrant {
     this.name = name;
   }
 
-  /** {@return the name of the item, one of those that the partitioner was given} */
+  /** {@return the name of the item} */
   public String name() {
     return name;
   }

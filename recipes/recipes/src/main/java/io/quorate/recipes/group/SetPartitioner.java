@@ -16,11 +16,16 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
+import io.quorate.recipes.group.internal.Division;
+import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Backoff;
 import io.quorate.recipes.internal.CurrentProblem;
+import io.quorate.recipes.internal.Fitness;
+import io.quorate.recipes.internal.FitnessWatch;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ListenerChain;
 import io.quorate.recipes.internal.Numbers;
+import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Setup;
@@ -39,7 +44,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -56,6 +60,9 @@ import org.jspecify.annotations.Nullable;
  * same, all items are owned, and the shares differ by at most one. When members come and go, only
  * the necessary items move.
  *
+ * <p>The items are stored at the servers, so {@link #setItems} changes them for all members. A
+ * member whose health check fails leaves its items to the healthy ones, see {@code Quorate.health}.
+ *
  * <p>Listeners run one at a time, and strictly alternate for each item.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
@@ -64,28 +71,22 @@ import org.jspecify.annotations.Nullable;
 // first. For a while, members may see different things. That costs time, but an item never gets two
 // owners.
 public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> {
-  private static final String MEMBER = "member-";
-  private static final String ITEM = "item-";
-
   private static final Duration PAUSE_FIRST = Duration.ofMillis(100);
   private static final Duration PAUSE_LONGEST = Duration.ofSeconds(30);
 
   /** Writes under way at once. */
   private static final int TAKES_MAX = 64;
 
-  /** The members and owners as of one zxid. */
-  private record Known(Division division, long zxid) {}
-
   /**
-   * The znode of a member.
+   * The members and owners as of one zxid.
    *
-   * @param summary of the items that it was given
+   * @param ownCzxid identifies the znode with the id of this member; 0 if there is none
    */
-  private record Seat(String id, long czxid, String summary) {}
+  private record Known(Division division, long zxid, long ownCzxid, boolean hasItems) {}
 
   private final QuorateClient untimed;
   private final String id;
-  private final ItemSet set;
+
   private final ListenerChain<OwnedItem> onTaken = new ListenerChain<>();
   private final ListenerChain<OwnedItem> onGivenUp = new ListenerChain<>();
   private final Executor executor = this::execute;
@@ -105,8 +106,8 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
 
   // ---- confined to the executor
 
-  /** Whether this member has the same items as the oldest one. */
-  private boolean agrees = true;
+  private Subscription health = () -> {};
+  private boolean hasJoined;
 
   /** How many items this member should have. */
   private int share;
@@ -119,7 +120,6 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
 
   private final List<CompletableFuture<Void>> awaiting = new ArrayList<>();
   private final Backoff pause;
-  private List<Seat> seats = List.of();
 
   /** How often the members have changed. */
   private int changes;
@@ -138,19 +138,17 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
    * @param client the client that sends the requests
    * @param path the path that all members share
    * @param memberId the unique id of this member
-   * @param items the names to divide
    */
-  public SetPartitioner(
-      QuorateClient client, String path, String memberId, Collection<String> items) {
+  public SetPartitioner(QuorateClient client, String path, String memberId) {
     super(
         client, "partitioner", RecipePaths.valid(path, "a partitioner"), (earlier, later) -> later);
     this.untimed = client.spi().withoutRequestTimeout();
     this.id = RecipePaths.validName(memberId, "id of a member");
-    this.set = ItemSet.of(items);
+
     this.listeners = client.spi().newCallbackExecutor("a listener of " + this);
     this.membership =
         new PersistentNode<>(
-            client, ZnodePath.child(path, MEMBER + id), Codec.TEXT, set.summary(), "group");
+            client, ZnodePath.child(path, Division.MEMBER + id), Codec.TEXT, "", "group");
     this.meters = new RecipeMeters(client.spi().meters(), "partitioner");
     this.pause = new Backoff(client.spi(), PAUSE_FIRST, PAUSE_LONGEST);
   }
@@ -217,10 +215,76 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
   public SetPartitioner start() {
     setup.start(this);
     membership.onPresenceChange(present -> executor.execute(this::step));
-    membership.onProblem(failure -> executor.execute(this::step)).start();
+    membership.onProblem(failure -> executor.execute(this::step));
+    executor.execute(
+        () ->
+            health = closing ? health : FitnessWatch.of(client).follow(executor, this::onFitness));
     Futures.then(membership.gone(), executor, gone -> leave(), failure -> {});
     begin(1);
     return this;
+  }
+
+  /**
+   * Replaces the items for all members. Works without {@link #start}. The owner of a removed item
+   * gives it up, and only the necessary items move.
+   *
+   * @param names at most 10,000, and 1 MiB together. Each must be a valid name of a znode
+   * @throws IllegalArgumentException if there are too many, or for an invalid name
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public void setItems(Collection<String> names) throws InterruptedException {
+    Waits.forAnswer(client, toString(), () -> setItemsAsync(names));
+  }
+
+  /**
+   * {@return a future that completes when {@link #setItems} would return}
+   *
+   * @param names see {@link #setItems}
+   */
+  public CompletableFuture<Void> setItemsAsync(Collection<String> names) {
+    Set<String> wanted = Set.copyOf(names);
+    return updateItemsAsync(
+        all -> {
+          all.clear();
+          all.addAll(wanted);
+        });
+  }
+
+  /**
+   * Changes the items like {@link #setItems}, without losing the change of another client.
+   *
+   * @param change adds to the stored names or removes from them. It can run several times, and must
+   *     not wait
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public void updateItems(Consumer<Set<String>> change) throws InterruptedException {
+    Waits.forAnswer(client, toString(), () -> updateItemsAsync(change));
+  }
+
+  /**
+   * {@return a future that completes when {@link #updateItems} would return}
+   *
+   * @param change see {@link #updateItems}
+   */
+  public CompletableFuture<Void> updateItemsAsync(Consumer<Set<String>> change) {
+    String at = ZnodePath.child(path(), Division.ITEMS);
+    return new Attempts(client, "the items of " + path())
+        .repeat(
+            inTime ->
+                Futures.<@Nullable Znode>orIfGone(inTime.getAsync(at), null)
+                    .thenCompose(
+                        stored ->
+                            inTime.multiAsync(
+                                Parents.replace(at, stored, changed(stored, change)))))
+        .thenCompose(result -> shown(result.zxid()));
+  }
+
+  private static byte[] changed(@Nullable Znode stored, Consumer<Set<String>> change) {
+    Set<String> names = Division.itemsIn(stored);
+    change.accept(names);
+    Numbers.inRange("the number of items", names.size(), 0, Division.ITEMS_MAX);
+    names.forEach(name -> RecipePaths.validName(name, "name of an item"));
+    return (String.join("\n", names) + "\n").getBytes(UTF_8);
   }
 
   /** {@return the id of this member} */
@@ -255,7 +319,7 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
 
   /**
    * Returns why this member does not get its share: {@link ZnodeTakenException} if another one has
-   * its id, {@link ItemsMismatchException} if older ones divide another set, or a refusal.
+   * its id, or a refusal.
    */
   @Override
   public Optional<QuorateException> problem() {
@@ -270,8 +334,8 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
   }
 
   /**
-   * Waits until every item has an owner and this member its share; {@code onTaken} may not have run
-   * yet.
+   * Waits until the items are stored, each has an owner, and this member has its share; {@code
+   * onTaken} may not have run yet.
    *
    * @param timeout the longest time to wait
    * @throws WaitTimeoutException if that took too long; says what is missing
@@ -290,6 +354,10 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
   }
 
   private String missing() {
+    Known seen = known;
+    if (seen != null && !seen.hasItems() && problem().isEmpty()) {
+      return "no items are stored. Call setItems";
+    }
     ItemOwners now = owners();
     return "%d members own all but %d items; %s"
         .formatted(now.members().size(), now.free().size(), CurrentProblem.describe(problem()));
@@ -357,48 +425,31 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
   protected @Nullable ItemOwners update(
       long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
     tried.clear();
+    Map<String, Znode> children = new HashMap<>();
+    znodes.forEach((at, znode) -> children.put(at.equals(path()) ? "" : ZnodePath.name(at), znode));
     Known before = known;
+    Division now = changes.isEmpty() && before != null ? before.division() : Division.of(children);
+    Znode own = children.get(Division.MEMBER + id);
     known =
         new Known(
-            changes.isEmpty() && before != null
-                ? before.division()
-                : division(new TreeMap<>(znodes)),
-            zxid);
+            now, zxid, own == null ? 0 : own.stat().czxid(), children.containsKey(Division.ITEMS));
+    if (before == null || !before.division().members().equals(now.members())) {
+      calmDown();
+    }
     step();
     return null;
   }
 
-  private Division division(SortedMap<String, Znode> znodes) {
-    List<Seat> all = new ArrayList<>();
-    SortedMap<String, String> owners = new TreeMap<>();
-    znodes.forEach(
-        (at, znode) -> {
-          String name = at.equals(path()) ? "" : ZnodePath.name(at);
-          byte[] data = znode.data();
-          String text = data == null ? "" : new String(data, UTF_8);
-          if (name.startsWith(MEMBER)) {
-            all.add(new Seat(name.substring(MEMBER.length()), znode.stat().czxid(), text));
-          } else if (name.startsWith(ITEM) && set.names().contains(name.substring(ITEM.length()))) {
-            owners.put(name.substring(ITEM.length()), text);
-          }
-        });
-    all.sort(Comparator.comparingLong(Seat::czxid));
-    // A member with other items than the oldest one gets nothing until that one has left.
-    List<Seat> agreeing =
-        all.stream().filter(seat -> seat.summary().equals(all.get(0).summary())).toList();
-    agrees = all.isEmpty() || all.get(0).summary().equals(set.summary());
-    checked(
-        path(),
-        agrees
-            ? null
-            : new ItemsMismatchException(
-                "member '%s' of %s was given %s, but '%s', the oldest, %s"
-                    .formatted(id, path(), set.summary(), all.get(0).id(), all.get(0).summary())));
-    if (!agreeing.equals(seats)) {
-      seats = agreeing;
-      calmDown();
+  private void onFitness(Fitness now) {
+    if (!closing) {
+      if (!now.text().equals(membership.get())) {
+        var unused = membership.setAsync(now.text());
+      }
+      if (!hasJoined) {
+        hasJoined = true;
+        membership.start();
+      }
     }
-    return new Division(set.names(), agreeing.stream().map(Seat::id).toList(), owners);
   }
 
   /** Nothing moves until the members have been the same for a while. */
@@ -422,24 +473,31 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
   private void step() {
     Known now = known;
     if (now != null && !closing) {
+      for (OwnedItem item : owned()) {
+        if (!now.division().items().contains(item.name())) {
+          var unused = item.releaseAsync();
+        }
+      }
       if (calm) {
         keepToShare(now.division());
       }
-      tellIfDivided(now.division());
+      if (now.hasItems()) {
+        tellIfDivided(now.division());
+      }
     }
   }
 
   private void keepToShare(Division now) {
-    long ownCzxid = membership.czxid();
-    if (membership.problem().isPresent() || !agrees) {
+    if (membership.problem().isPresent()) {
       share = 0;
-    } else if (seats.stream().anyMatch(seat -> seat.id().equals(id) && seat.czxid() == ownCzxid)) {
+    } else if (hasSeat()) {
       share = now.share(id);
     } else {
       // It has joined, or is about to, and this view does not show it yet.
       return;
     }
     List<OwnedItem> mine = new ArrayList<>(owned());
+    mine.removeIf(item -> !now.items().contains(item.name()));
     if (mine.size() > share) {
       // What was taken last is given up first.
       mine.sort(Comparator.comparingLong(OwnedItem::fencingToken));
@@ -452,10 +510,15 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
   }
 
   private void tellIfDivided(Division now) {
-    if (!awaiting.isEmpty() && now.isDone() && agrees && owned().size() == now.share(id)) {
+    if (!awaiting.isEmpty() && now.isDone() && hasSeat() && owned().size() == now.share(id)) {
       awaiting.forEach(each -> each.complete(null));
       awaiting.clear();
     }
+  }
+
+  private boolean hasSeat() {
+    Known now = known;
+    return now != null && now.ownCzxid() != 0 && now.ownCzxid() == membership.czxid();
   }
 
   private void take(Division now, int atMost) {
@@ -474,11 +537,13 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
     asked.put(name, settled);
     Futures.then(
         untimed.createAsync(
-            ZnodePath.child(path(), ITEM + name), id.getBytes(UTF_8), CreateMode.EPHEMERAL),
+            ZnodePath.child(path(), Division.ITEM + name),
+            id.getBytes(UTF_8),
+            CreateMode.EPHEMERAL),
         executor,
         created -> {
           asked.remove(name);
-          checked(ITEM, null);
+          checked(Division.ITEM, null);
           Ephemeral znode = Ephemeral.of(created);
           ZnodeGrant grant =
               new ZnodeGrant(client, znode.path(), znode, znode.czxid(), null, List.of(), meters);
@@ -533,7 +598,7 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
             || Futures.isSessionEnd(failure)
             || failure instanceof ClientClosedException;
     if (!willChange) {
-      checked(ITEM, (QuorateException) failure);
+      checked(Division.ITEM, (QuorateException) failure);
       rest();
     }
   }
@@ -563,6 +628,7 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
       resting.close();
     }
     super.close();
+    health.close();
     List<CompletableFuture<Void>> ends = new ArrayList<>(asked.values());
     ends.add(membership.closeAsync());
     items.values().forEach(item -> ends.add(item.releaseAsync()));

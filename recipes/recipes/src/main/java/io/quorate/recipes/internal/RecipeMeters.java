@@ -30,7 +30,7 @@ public final class RecipeMeters {
 
   /**
    * @param recipe one word: lock, semaphore, leader, config, queue, discovery, value, ids, cache,
-   *     group, partitioner; or two: persistent-node, queue-line
+   *     group, partitioner, job; or two: persistent-node, queue-line
    */
   public RecipeMeters(MeterRegistry registry, String recipe) {
     this.registry = registry;

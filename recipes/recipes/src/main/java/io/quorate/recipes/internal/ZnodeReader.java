@@ -22,6 +22,14 @@ public interface ZnodeReader {
    */
   @Nullable Znode get(String path);
 
+  /** As {@link #get}, but larger data counts as none. So hostile data takes no memory. */
+  default @Nullable Znode getIfSmall(String path, int bytesMax) {
+    ZnodeStat stat = stat(path);
+    return stat != null && stat.dataLength() > bytesMax
+        ? new Znode(null, stat, stat.mzxid())
+        : get(path);
+  }
+
   /**
    * Returns the stat of a znode, or null if it is missing.
    *

@@ -5,12 +5,16 @@ import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.Retries;
 import io.quorate.recipes.internal.Setup;
+import io.quorate.recipes.job.AlreadyCommittedException;
+import io.quorate.recipes.job.JobRun;
+import io.quorate.recipes.job.internal.JobZnodes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
@@ -32,11 +36,17 @@ import javax.sql.DataSource;
  * holder waits for that transaction to end, and then sees its changes. It waits at most 5 s longer
  * than the {@link #idleTimeout}, and then gets {@link SQLTimeoutException}.
  *
+ * <p>With a {@link JobRun}, the transaction also records the planned time, so that a period takes
+ * effect only once. If an earlier attempt has committed, {@link #run} returns without running its
+ * task, and the other methods throw {@link AlreadyCommittedException}. A run has one transaction. A
+ * second one throws {@link IllegalStateException}.
+ *
  * <p>The supported databases are PostgreSQL, MySQL, MariaDB, SQLite and H2. With any other, the
  * methods throw {@link SQLFeatureNotSupportedException}.
  *
- * <p>Use this class with exclusive grants: a lock, a write lock, a leadership or a queue item. All
- * processes must use the same namespace. It is thread-safe. Keep one object for each database.
+ * <p>Use this class with exclusive grants: a lock, a write lock, a leadership, a run or a queue
+ * item. All processes must use the same namespace. It is thread-safe. Keep one object for each
+ * database.
  */
 public final class FencedTransactions {
   /** With strict isolation, only one of the transactions that wait for a row wins each round. */
@@ -189,12 +199,13 @@ public final class FencedTransactions {
    * @throws SQLException from the work or the database
    */
   public void run(Grant grant, Task task) throws SQLException {
-    call(
+    transact(
         grant,
         connection -> {
           task.run(connection);
-          return Boolean.TRUE;
-        });
+          return true;
+        },
+        connection -> false);
   }
 
   /**
@@ -210,6 +221,15 @@ public final class FencedTransactions {
    *     connection failed during the commit
    */
   public <T> T call(Grant grant, Work<T> work) throws SQLException {
+    return transact(
+        grant,
+        work,
+        connection -> {
+          throw new AlreadyCommittedException((JobRun) grant);
+        });
+  }
+
+  private <T> T transact(Grant grant, Work<T> work, Work<T> ifCommitted) throws SQLException {
     try (Loan loan = new Loan(dataSource)) {
       FenceTable table = loan.begin();
       long idleSeconds = idleTimeout.plusMillis(999).toSeconds();
@@ -219,8 +239,17 @@ public final class FencedTransactions {
         loan.set(table, "wait_timeout", idleSeconds);
       }
       prepare(table);
-      retry(table, () -> check(table, grant, idleTimeout.plus(WAIT_MARGIN)));
-      T result = work.apply(table.connection());
+      boolean isNew = retry(table, () -> check(table, grant, idleTimeout.plus(WAIT_MARGIN)));
+      T result = (isNew ? work : ifCommitted).apply(table.connection());
+      if (grant instanceof JobRun && !grant.isHeld()) {
+        // An interrupt may have ended the work early, and the next attempt would skip the rest.
+        throw new GrantLostException(
+            "The " + grant + " was cut off, so its transaction is rolled back.",
+            grant.path(),
+            0,
+            grant.fencingToken(),
+            0);
+      }
       table.connection().commit();
       loan.succeeded();
       return result;
@@ -228,19 +257,15 @@ public final class FencedTransactions {
   }
 
   private interface Attempt {
-    void run() throws SQLException;
+    boolean run() throws SQLException;
   }
 
-  private static void retry(FenceTable table, Attempt attempt) throws SQLException {
+  private static boolean retry(FenceTable table, Attempt attempt) throws SQLException {
     Retry retry =
         Retries.immediate(
             ATTEMPTS_MAX, failure -> isConflict(table, failure) && rollBack(table, failure));
     try {
-      retry.executeCallable(
-          () -> {
-            attempt.run();
-            return true;
-          });
+      return retry.executeCallable(attempt::run);
     } catch (SQLException | RuntimeException e) {
       throw e;
     } catch (Exception e) {
@@ -271,7 +296,8 @@ public final class FencedTransactions {
    * the transaction, because an earlier read can leave the transaction with an outdated snapshot.
    *
    * <p>This method uses only the given connection and never commits. It does not create the table,
-   * so call {@link #prepare} before the transaction. Roll back after any exception.
+   * so call {@link #prepare} before the transaction. Roll back after any exception. With a {@link
+   * JobRun}, commit only while it {@linkplain JobRun#isHeld is held}.
    *
    * @param connection the connection with the open transaction
    * @param grant the lock or leadership that protects the data
@@ -301,28 +327,63 @@ public final class FencedTransactions {
       throw new IllegalStateException(
           "expected a transaction, found a connection in auto-commit mode");
     }
-    check(FenceTable.on(connection), grant, timeout);
+    if (!check(FenceTable.on(connection), grant, timeout)) {
+      throw new AlreadyCommittedException((JobRun) grant);
+    }
   }
 
-  private void check(FenceTable table, Grant grant, Duration timeout) throws SQLException {
+  /** Returns false for a run of a job whose transaction an earlier attempt has committed. */
+  private boolean check(FenceTable table, Grant grant, Duration timeout) throws SQLException {
     setup.end();
     if (!verified.get()) {
       verify(table);
     }
     FenceTable limited = table.within(timeout);
-    long newest;
     try {
       limitIdleTime(table);
-      newest = limited.raise(FenceTable.key(grant.path()), grant.fencingToken());
+      if (grant instanceof JobRun run) {
+        return record(limited, run);
+      }
+      requireNewest(grant, limited.raise(FenceTable.key(grant.path()), grant.fencingToken()));
+      return true;
     } catch (SQLException e) {
       if (table.dialect().isQueryTimeout(e)) {
         throw timedOut(limited, grant, e);
       }
       throw explain(table.dialect(), e, "the fence of " + grant.path());
     }
+  }
+
+  private static void requireNewest(Grant grant, long newest) {
     if (newest > grant.fencingToken()) {
       throw lost(grant, newest);
     }
+  }
+
+  /**
+   * Fences a run, and stores its planned time in a further row. Raising a row to just below a
+   * number first shows whether it has that number already.
+   */
+  private static boolean record(FenceTable table, JobRun run) throws SQLException {
+    String fence = FenceTable.key(run.path());
+    long newest = table.raise(fence, run.fencingToken() - 1);
+    requireNewest(run, newest);
+    if (newest == run.fencingToken()) {
+      throw new IllegalStateException(
+          "The %s has committed a transaction already. A run can have only one.".formatted(run));
+    }
+    table.raise(fence, run.fencingToken());
+    String row =
+        FenceTable.key(run.path() + "/" + (run.isManual() ? JobZnodes.REQUEST : JobZnodes.STATE));
+    long planned = run.plannedTime().toEpochMilli();
+    long last = table.raise(row, planned - 1);
+    if (last > planned) {
+      throw new IllegalStateException(
+          "The %s cannot commit, because the row %s of quorate_fence has the later time %s. If a clock was wrong, delete that row."
+              .formatted(run, row, Instant.ofEpochMilli(last)));
+    }
+    table.raise(row, planned);
+    return last < planned;
   }
 
   private static SQLException timedOut(FenceTable table, Grant grant, SQLException cause) {
@@ -356,10 +417,11 @@ public final class FencedTransactions {
     }
   }
 
-  private void verify(FenceTable table) throws SQLException {
+  private boolean verify(FenceTable table) throws SQLException {
     try {
       table.verify();
       verified.set(true);
+      return true;
     } catch (SQLException e) {
       SQLException explained = explain(table.dialect(), e, "the table quorate_fence");
       if (explained instanceof SQLTransactionRollbackException

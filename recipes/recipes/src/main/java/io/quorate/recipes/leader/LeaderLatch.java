@@ -8,8 +8,10 @@ import io.quorate.client.UnavailableException;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.WaitTimeoutException;
+import io.quorate.recipes.internal.Announcements;
 import io.quorate.recipes.internal.Backoff;
 import io.quorate.recipes.internal.CurrentProblem;
+import io.quorate.recipes.internal.FitnessWatch;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ListenerChain;
 import io.quorate.recipes.internal.Numbers;
@@ -33,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -47,6 +50,10 @@ import org.slf4j.LoggerFactory;
  * <p>A process can be paused between any two instructions, so {@link #isLeader} may be outdated.
  * Protect the writes of a leader with the {@link Term}'s fencing token or guard.
  *
+ * <p>The participant with the highest {@link #rank} leads next. A process waits in the queue only
+ * while its health check passes, see {@code Quorate.health}. A leader whose check fails steps down
+ * when another participant has waited for 3 s. If all processes are unhealthy, one of them leads.
+ *
  * <p>Listeners run one at a time. The calls of {@link #onElected} and {@link #onDeposed} strictly
  * alternate.
  *
@@ -59,6 +66,9 @@ public final class LeaderLatch implements AutoCloseable {
 
   /** How long a wait that timed out may read the leader for its message. */
   private static final Duration TIME_TO_EXPLAIN = Duration.ofMillis(500);
+
+  /** An unhealthy leader must see the same waiter in so many looks, a second apart. */
+  private static final int LOOKS = 4;
 
   /** Looks for the own id among so many participants. */
   private static final int NAMESAKES = 20;
@@ -77,6 +87,8 @@ public final class LeaderLatch implements AutoCloseable {
 
   private volatile Duration handOver = Duration.ofSeconds(10);
   private volatile Duration lockDelay = Duration.ZERO;
+  private volatile int rank;
+  private volatile Duration minAge = Duration.ofSeconds(30);
   private volatile @Nullable Function<Term, TaskRun> whileLeading;
   private final Setup setup = new Setup();
   private volatile Subscription jvmAlive = () -> {};
@@ -87,7 +99,25 @@ public final class LeaderLatch implements AutoCloseable {
   // Confined to the serial executor.
   private final List<CompletableFuture<Term>> awaiting = new ArrayList<>();
   private @Nullable CompletableFuture<ZnodeGrant> attempt;
-  private Subscription retry = () -> {};
+
+  /** The label with which the attempt waits; null if it only takes a vacant leadership. */
+  private @Nullable String queuedAs;
+
+  /** Null until the first health check. */
+  private @Nullable Boolean isHealthy;
+
+  /** Its first session, which tells how new this process is; 0 until then. */
+  private long firstSession;
+
+  private boolean isMature;
+
+  /** Whether a term or an illness has ended lately. A deposed leader must not return at once. */
+  private boolean comesLast;
+
+  private boolean isPausing;
+  private boolean seeksSuccessor;
+  private Subscription health = () -> {};
+  private Subscription ageing = () -> {};
 
   /** The exception for later waiters; null until the close. */
   private @Nullable RuntimeException end;
@@ -169,6 +199,38 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   /**
+   * Prefers this participant at the next change of the leader. It never deposes a leader. Among
+   * equal ranks, the newest process that has reached the {@link #minAge} leads next. So a rolling
+   * deployment changes the leader at most twice if it stops the oldest process first.
+   *
+   * <p>Participants of other libraries and languages have no rank, and lead when their turn comes.
+   *
+   * @param number zero or more; zero by default
+   * @return this
+   * @throws IllegalArgumentException if the number is negative
+   */
+  public LeaderLatch rank(int number) {
+    setup.allow(this, "rank");
+    rank = Numbers.inRange("a rank", number, 0, Integer.MAX_VALUE);
+    return this;
+  }
+
+  /**
+   * Sets for how long this participant comes after the older ones of its {@link #rank}, so that a
+   * process in a crash loop is not preferred. After each of its terms, and after a failed health
+   * check, it comes last for this time.
+   *
+   * @param age zero or more; 30 s by default
+   * @return this
+   * @throws IllegalArgumentException if the time is negative
+   */
+  public LeaderLatch minAge(Duration age) {
+    setup.allow(this, "minAge");
+    minAge = Numbers.notNegative("the minimum age", age);
+    return this;
+  }
+
+  /**
    * Runs a task in each term. When the task returns, this process steps down and queues again,
    * after an exception with a pause.
    *
@@ -197,11 +259,7 @@ public final class LeaderLatch implements AutoCloseable {
     if (whileLeading != null) {
       jvmAlive = client.spi().keepJvmAlive("quorate-stands for " + path);
     }
-    executor.execute(
-        () -> {
-          reportNamesakes();
-          queue();
-        });
+    executor.execute(this::join);
     return this;
   }
 
@@ -327,7 +385,7 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   /**
-   * {@return all participants in the order in which they will lead, the leader first}
+   * {@return the leader and the healthy participants, in the order of their queue}
    *
    * @throws InterruptedException if the thread is interrupted while it waits
    */
@@ -337,11 +395,11 @@ public final class LeaderLatch implements AutoCloseable {
 
   /** {@return the result of {@link #participants} as a future} */
   public CompletableFuture<List<Participant>> participantsAsync() {
-    return participants(Integer.MAX_VALUE);
+    return participants(client, Integer.MAX_VALUE);
   }
 
-  private CompletableFuture<List<Participant>> participants(int most) {
-    return queue(client)
+  private CompletableFuture<List<Participant>> participants(QuorateClient asking, int most) {
+    return queue(asking)
         .read(all -> all.requests().stream().filter(LeaderLatch::mayLead).limit(most).toList())
         .thenApply(all -> all.stream().map(LeaderLatch::participant).toList());
   }
@@ -411,42 +469,175 @@ public final class LeaderLatch implements AutoCloseable {
 
   // ---- from here on confined to the serial executor ---------------------------------------------
 
-  /** Read before it queues itself, so that it does not find itself. */
-  private void reportNamesakes() {
-    Futures.then(
-        participants(NAMESAKES),
-        executor,
-        all ->
-            all.stream()
-                .filter(other -> other.id().equals(id))
-                .forEach(
-                    other ->
-                        LOG.warn(
-                            "The participant id '{}' in {} is also used by session {}. Ids should"
-                                + " be unique.",
-                            id,
-                            path,
-                            Zxid.format(other.sessionId()))),
-        failure -> {}); // queueing fails for the same reason, and reports it
+  private void join() {
+    if (end != null) {
+      return;
+    }
+    isMature = minAge.isZero();
+    age();
+    awaitSession();
+    health =
+        FitnessWatch.of(client)
+            .follow(
+                executor,
+                now -> {
+                  if (now.passes() && Boolean.FALSE.equals(isHealthy)) {
+                    demote();
+                  }
+                  isHealthy = now.passes();
+                  step();
+                });
   }
 
-  private void queue() {
-    if (end == null) {
-      AcquireRequest request =
-          new AcquireRequest(
-                  "leadership of " + path,
-                  path,
-                  RequestNames.PARTICIPANT,
-                  new LockPolicy(client, path, lockDelay),
-                  meters)
-              .data(id.getBytes(StandardCharsets.UTF_8));
-      attempt = LocalQueues.alone(client, request, Waits.ENDLESS);
-      Futures.then(attempt, executor, this::onGranted, this::onRefused);
+  private void demote() {
+    comesLast = true;
+    age();
+  }
+
+  private void age() {
+    ageing.close();
+    ageing =
+        later(
+            minAge,
+            () -> {
+              isMature = true;
+              comesLast = false;
+            });
+  }
+
+  /** Also looks for its own id. It has not queued yet, so it does not find itself. */
+  private void awaitSession() {
+    Futures.then(
+        participants(client.spi().withoutRequestTimeout(), NAMESAKES),
+        executor,
+        all -> {
+          all.stream().filter(other -> other.id().equals(id)).forEach(this::warnOfNamesake);
+          onAnswered();
+        },
+        failure -> {
+          if (failure instanceof ClientClosedException closed) {
+            leave(closed);
+          } else {
+            onAnswered(); // Queueing fails for the same reason, and reports it.
+          }
+        });
+  }
+
+  private void warnOfNamesake(Participant other) {
+    LOG.warn(
+        "The participant id '{}' in {} is also used by session {}. Ids should be unique.",
+        id,
+        path,
+        Zxid.format(other.sessionId()));
+  }
+
+  private void onAnswered() {
+    firstSession = Math.max(1, client.sessionId());
+    step();
+  }
+
+  private void step() {
+    if (end != null || isHealthy == null || firstSession == 0 || isPausing) {
+      return;
+    }
+    String label =
+        comesLast
+            ? RequestNames.ranked(0, false, 0)
+            : RequestNames.ranked(rank, isMature, firstSession);
+    Tenure present = tenure;
+    if (present != null) {
+      if (!isHealthy && !seeksSuccessor) {
+        seekSuccessor(present, "", 0);
+      }
+    } else if (attempt != null) {
+      if (queuedAs != null && !(isHealthy && label.equals(queuedAs))) {
+        attempt.cancel(false);
+      }
+    } else if (isHealthy) {
+      queuedAs = label;
+      queue(label, Waits.ENDLESS);
+    } else {
+      leadIfVacant();
     }
   }
 
-  private void queueAfter(Duration away) {
-    retry = client.spi().schedule(away, () -> executor.execute(this::queue));
+  private void queue(String label, Duration timeout) {
+    AcquireRequest request =
+        new AcquireRequest(
+                "leadership of " + path,
+                path,
+                label,
+                new LockPolicy(client, path, lockDelay),
+                meters)
+            .data(id.getBytes(StandardCharsets.UTF_8));
+    attempt = LocalQueues.alone(client, request, timeout);
+    Futures.then(attempt, executor, this::onGranted, this::onRefused);
+  }
+
+  /** An unhealthy process stays out of the queue, because the leader takes each waiter as fit. */
+  private void leadIfVacant() {
+    isPausing = true;
+    Futures.then(
+        queue(client).first(any -> true),
+        executor,
+        holder -> {
+          if (holder.isPresent() || end != null) {
+            stepAfter(FitnessWatch.INTERVAL);
+          } else {
+            isPausing = false;
+            queuedAs = null;
+            queue(RequestNames.PARTICIPANT, Duration.ZERO);
+          }
+        },
+        this::onRefused);
+  }
+
+  /**
+   * Steps down if the next waiter stays. After the failure of a shared database, it leaves the
+   * queue before the last look.
+   */
+  private void seekSuccessor(Tenure mine, String waiter, int looks) {
+    seeksSuccessor = mine.equals(tenure) && Boolean.FALSE.equals(isHealthy);
+    if (!seeksSuccessor) {
+      return;
+    }
+    Futures.then(
+        LockQueue.read(client, path)
+            .thenApply(LeaderLatch::nextWaiter)
+            .exceptionally(failure -> ""),
+        executor,
+        next -> {
+          int seen = next.isEmpty() ? 0 : next.equals(waiter) ? looks + 1 : 1;
+          if (seen >= LOOKS && Boolean.FALSE.equals(isHealthy)) {
+            LOG.warn("The {} is unhealthy, and hands over to another one.", this);
+            var unused = mine.releaseAsync();
+          }
+          later(FitnessWatch.INTERVAL, () -> seekSuccessor(mine, next, seen));
+        },
+        failure -> {});
+  }
+
+  private static String nextWaiter(LockQueue queue) {
+    return queue.requests().stream()
+        .filter(LeaderLatch::mayLead)
+        .skip(1)
+        .map(QueueEntry::name)
+        .findFirst()
+        .orElse("");
+  }
+
+  private void stepAfter(Duration away) {
+    isPausing = true;
+    later(away, () -> isPausing = false);
+  }
+
+  private Subscription later(Duration delay, Runnable action) {
+    Runnable then =
+        () -> {
+          action.run();
+          step();
+        };
+    return client.spi().schedule(delay, () -> executor.execute(then));
   }
 
   private void onGranted(ZnodeGrant grant) {
@@ -469,8 +660,10 @@ public final class LeaderLatch implements AutoCloseable {
     if (run != null) {
       mine.keepUntil(run.ended());
     }
+    CompletableFuture<Void> elected = onElected.tell(next, listeners);
+    announce(mine, elected);
     mine.begin(
-        onElected.tell(next, listeners),
+        elected,
         () -> {
           CompletableFuture<Void> told = onDeposed.tell(next, listeners);
           return run == null ? told : CompletableFuture.allOf(told, run.cancel());
@@ -478,16 +671,36 @@ public final class LeaderLatch implements AutoCloseable {
     Futures.then(mine.over(), executor, done -> onTermOver(mine), failure -> {});
     awaiting.forEach(waiter -> waiter.complete(next));
     awaiting.clear();
+    step();
+  }
+
+  /** Callers learn of a term after the application, and of its end before it. */
+  private void announce(Tenure mine, CompletableFuture<Void> elected) {
+    Announcements announcements = Announcements.of(client);
+    mine.beforeEnd(() -> announcements.end(path, mine.fencingToken()));
+    Futures.then(
+        elected,
+        executor,
+        done -> {
+          if (!mine.isAboutToEnd()) {
+            announcements.begin(path, mine.fencingToken());
+          }
+        },
+        failure -> {});
   }
 
   private void onTermOver(Tenure last) {
     tenure = null;
     term = null;
+    if (end != null) {
+      return;
+    }
+    demote();
     if (last.hasFailed()) {
-      queueAfter(pause.next());
+      stepAfter(pause.next());
     } else {
       pause.reset();
-      queue();
+      step();
     }
   }
 
@@ -497,9 +710,13 @@ public final class LeaderLatch implements AutoCloseable {
       left.complete(null);
     } else if (refusal instanceof ClientClosedException closed) {
       leave(closed);
+    } else if (refusal instanceof CancellationException) {
+      step();
+    } else if (refusal instanceof WaitTimeoutException || refusal instanceof UnavailableException) {
+      stepAfter(FitnessWatch.INTERVAL);
     } else {
       problem.set((QuorateException) refusal);
-      queueAfter(pause.next());
+      stepAfter(pause.next());
     }
   }
 
@@ -511,13 +728,14 @@ public final class LeaderLatch implements AutoCloseable {
     awaiting.forEach(waiter -> waiter.completeExceptionally(why));
     awaiting.clear();
     jvmAlive.close();
+    health.close();
+    ageing.close();
     Tenure present = tenure;
     if (present != null) {
       Futures.then(present.releaseAsync(), executor, left::complete, left::completeExceptionally);
     } else if (attempt != null) {
       attempt.cancel(false);
     } else {
-      retry.close();
       left.complete(null);
     }
   }

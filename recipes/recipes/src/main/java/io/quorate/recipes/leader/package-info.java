@@ -2,7 +2,7 @@
  * Leader election, which picks one of several processes to run a job. Each process starts a {@link
  * io.quorate.recipes.leader.LeaderLatch}.
  *
- * <p>One participant leads at a time, in the order of their arrival. A paused leader may not know
+ * <p>One participant leads at a time, and healthy ones are preferred. A paused leader may not know
  * that it has been replaced. Protect your writes with the fencing token of the {@link
  * io.quorate.recipes.leader.Term}.
  *

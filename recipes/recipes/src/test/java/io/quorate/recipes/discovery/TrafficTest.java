@@ -15,6 +15,7 @@ import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.recipes.discovery.internal.ServiceNames;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,6 +157,19 @@ class TrafficTest extends EnsembleFixture {
     open.close();
 
     ensemble.await("three confirmations", () -> get(hurried.drainAsync()).confirmed() == 3);
+  }
+
+  /** Otherwise a drain between the two would miss a caller that has not seen it. */
+  @Test
+  void caller_reportsBeforeItLoadsTheInstances() throws InterruptedException {
+    started(instance(client("host"), "a"));
+    QuorateClient client = client("caller");
+
+    long loadedZxid = caller(client).instances().zxid();
+
+    List<Reports.Filed<Callers.Confirmation>> reports =
+        get(RemoteTree.read(client, tree -> Callers.REPORTS.read(tree, service(), 9)));
+    assertThat(reports.get(0).stat().czxid()).isLessThanOrEqualTo(loadedZxid);
   }
 
   @Test

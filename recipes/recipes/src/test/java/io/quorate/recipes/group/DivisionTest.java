@@ -2,6 +2,7 @@ package io.quorate.recipes.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.recipes.group.internal.Division;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;

@@ -12,7 +12,6 @@ import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.GrantHistory;
 import java.time.Duration;
@@ -40,7 +39,9 @@ class SetPartitionerTest extends EnsembleFixture {
   }
 
   private SetPartitioner member(QuorateClient client, String id, int items) {
-    return Quorate.on(client).partitioner(path, id, items(items)).rebalanceAfter(Duration.ZERO);
+    SetPartitioner member = Quorate.on(client).partitioner(path, id);
+    get(member.setItemsAsync(items(items)));
+    return member.rebalanceAfter(Duration.ZERO);
   }
 
   private static List<String> names(SetPartitioner member) {
@@ -227,26 +228,23 @@ class SetPartitionerTest extends EnsembleFixture {
   }
 
   @Test
-  void anotherSetOfItems_getsNothingUntilTheOlderOnesHaveLeft() throws InterruptedException {
-    SetPartitioner old = member(client("a"), "a", 4).start();
-    old.await(LONG);
+  void itemsChangeAtRunTime_andNoOtherItemMoves() throws InterruptedException {
+    SetPartitioner a = member(client("a"), "a", 20).start();
+    SetPartitioner b = member(client("b"), "b", 20).start();
+    await("the shares", () -> a.owned().size() == 10 && b.owned().size() == 10);
+    Map<String, Long> before = tokens(a);
+    before.putAll(tokens(b));
+    SetPartitioner tool = Quorate.on(client("tool")).partitioner(path, "tool");
 
-    SetPartitioner changed = member(client("b"), "b", 6).start();
-    await("it to be told", () -> changed.problem().isPresent());
+    tool.updateItems(all -> all.add("tenant-21"));
 
-    assertThat(changed.problem().orElseThrow())
-        .isInstanceOf(ItemsMismatchException.class)
-        .hasMessageContaining("4 items")
-        .hasMessageContaining("6 items");
-    assertThatThrownBy(() -> changed.await(Duration.ofMillis(1)))
-        .isInstanceOf(WaitTimeoutException.class)
-        .hasMessageContaining("6 items");
-    assertThat(changed.owned()).isEmpty();
-    assertThat(old.owned()).hasSize(4);
-    old.close();
-    changed.await(LONG);
-    assertThat(names(changed)).isEqualTo(items(6));
-    assertThat(changed.problem()).isEmpty();
+    await("its owner", () -> a.find("tenant-21").or(() -> b.find("tenant-21")).isPresent());
+    OwnedItem added = a.find("tenant-21").or(() -> b.find("tenant-21")).orElseThrow();
+    tool.updateItems(all -> all.remove("tenant-21"));
+    await("its end", () -> !added.isHeld());
+    Map<String, Long> after = tokens(a);
+    after.putAll(tokens(b));
+    assertThat(after).isEqualTo(before);
   }
 
   @Test
@@ -265,7 +263,7 @@ class SetPartitionerTest extends EnsembleFixture {
   }
 
   @Test
-  void closed_leavesNothingBehind_butAContainerThatIsSwept() throws InterruptedException {
+  void closed_leavesOnlyTheItems() throws InterruptedException {
     QuorateClient client = client("a");
     SetPartitioner member = member(client, "a", 5).start();
     member.await(LONG);
@@ -273,18 +271,19 @@ class SetPartitionerTest extends EnsembleFixture {
 
     member.close();
 
-    assertThat(get(client.existsAsync(path)).map(stat -> stat.numChildren()).orElse(0)).isZero();
+    assertThat(client.children(path).names()).containsExactly("partition-items");
     assertThatThrownBy(() -> get(member.awaitAsync())).isInstanceOf(IllegalStateException.class);
   }
 
   @Test
   void membersThatComeOneAfterTheOther_takeTheirSharesAtOnce() throws InterruptedException {
+    var unused = member(client("tool"), "tool", 9);
     Queue<String> givenUp = new ConcurrentLinkedQueue<>();
     List<SetPartitioner> members = new ArrayList<>();
     for (String id : List.of("a", "b", "c")) {
       members.add(
           Quorate.on(client(id))
-              .partitioner(path, id, items(9))
+              .partitioner(path, id)
               .rebalanceAfter(Duration.ofMinutes(1))
               .onGivenUp(item -> givenUp.add(item.name()))
               .start());
@@ -345,13 +344,13 @@ class SetPartitionerTest extends EnsembleFixture {
   void whatCanNotBeDivided_isRefusedAtTheCall() {
     Quorate quorate = Quorate.on(client("a"));
 
-    assertThatThrownBy(() -> quorate.partitioner("/p", "a", List.of()))
+    assertThatThrownBy(() -> quorate.partitioner("/p", "a").setItems(items(10_001)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("1 to 10000");
-    assertThatThrownBy(() -> quorate.partitioner("/p", "a", List.of("x/y")))
+        .hasMessageContaining("10000");
+    assertThatThrownBy(() -> quorate.partitioner("/p", "a").setItems(List.of("x/y")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("x/y");
-    assertThatThrownBy(() -> quorate.partitioner("/p", "a", List.of("x")).awaitAsync())
+    assertThatThrownBy(() -> quorate.partitioner("/p", "a").awaitAsync())
         .isInstanceOf(IllegalStateException.class);
   }
 }

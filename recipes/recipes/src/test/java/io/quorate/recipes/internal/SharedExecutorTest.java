@@ -94,10 +94,8 @@ class SharedExecutorTest extends EnsembleFixture {
                   "partitioner",
                   (quorate, path) -> {
                     try (SetPartitioner member =
-                        quorate
-                            .partitioner(path, "a", List.of("x"))
-                            .handOver(Duration.ofDays(1))
-                            .start()) {
+                        quorate.partitioner(path, "a").handOver(Duration.ofDays(1)).start()) {
+                      member.setItems(List.of("x"));
                       member.await(LONG);
                     }
                   }),
@@ -162,7 +160,7 @@ class SharedExecutorTest extends EnsembleFixture {
     BlockingQueue<String> threads = new LinkedBlockingQueue<>();
     try (SetPartitioner partitioner =
             Quorate.on(client)
-                .partitioner(path + "/items", "a", List.of("x"))
+                .partitioner(path + "/items", "a")
                 .onTaken(item -> threads.add(Thread.currentThread().getName()))
                 .start();
         LeaderLatch latch =
@@ -171,6 +169,7 @@ class SharedExecutorTest extends EnsembleFixture {
                 .onElected(term -> threads.add(Thread.currentThread().getName()))
                 .start();
         Grant grant = Quorate.on(client).lock(path + "/lock").acquire(LONG)) {
+      partitioner.setItems(List.of("x"));
       grant.onLost(loss -> threads.add(Thread.currentThread().getName()));
       assertThat(take(threads)).isEqualTo("application");
       assertThat(take(threads)).isEqualTo("application");

@@ -200,8 +200,8 @@ class LeaderTrapsTest extends EnsembleFixture {
     ensemble.await("one leader", () -> latches.stream().filter(LeaderLatch::isLeader).count() == 1);
     int made = clients.get(0).join(clients.get(0).existsAsync(path)).orElseThrow().cversion();
     assertThat(made)
-        .as("12 requests created and 6 deleted, each with 4 aliases")
-        .isLessThanOrEqualTo(18 * 5);
+        .as("12 requests created, 6 deleted and twice 15 passed on, each with 4 aliases")
+        .isLessThanOrEqualTo((18 + 2 * 2 * 15) * 5);
   }
 
   @Test

@@ -52,18 +52,28 @@ public final class PostgresServer implements AutoCloseable {
         "UTF8",
         "--no-locale",
         "--no-sync");
+    start();
+    // The server detaches itself, so Ctrl-C does not reach it.
+    Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+  }
+
+  /** Stops the server without a checkpoint. */
+  public void crash() throws IOException, InterruptedException {
+    run("pg_ctl", "-D", directory.resolve("data").toString(), "-m", "immediate", "-w", "stop");
+  }
+
+  /** Starts the server, also after a {@link #crash}. */
+  public void start() throws IOException, InterruptedException {
     run(
         "pg_ctl",
         "-D",
-        data.toString(),
+        directory.resolve("data").toString(),
         "-l",
         directory.resolve("log").toString(),
         "-w",
         "-o",
         "-h 127.0.0.1 -F -c unix_socket_directories= -p " + port,
         "start");
-    // The server detaches itself, so Ctrl-C does not reach it.
-    Runtime.getRuntime().addShutdownHook(new Thread(this::close));
   }
 
   /** Searches Debian's packages, the newest first, and then the PATH. */
@@ -122,7 +132,7 @@ public final class PostgresServer implements AutoCloseable {
       return;
     }
     try {
-      run("pg_ctl", "-D", directory.resolve("data").toString(), "-m", "immediate", "-w", "stop");
+      crash();
       try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(file);

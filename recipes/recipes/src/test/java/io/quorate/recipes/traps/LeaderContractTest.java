@@ -23,6 +23,7 @@ class LeaderContractTest extends RecipeContract {
     LeaderLatch latch =
         Quorate.on(client)
             .leader(path, "node-" + ids.incrementAndGet())
+            .rank(Integer.MAX_VALUE - ids.get()) // in the order of arrival, so that nobody passes
             .onDeposed(term -> heard.run())
             .handOver(Duration.ofMillis(200))
             .start();

@@ -1,11 +1,15 @@
 package io.quorate.recipes.traps;
 
 import io.quorate.Quorate;
+import io.quorate.client.ClientClosedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.group.SetPartitioner;
+import io.quorate.recipes.internal.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 
@@ -20,12 +24,28 @@ class PartitionerContractTest extends RecipeContract {
   }
 
   private SetPartitioner member(QuorateClient client, String path, Runnable heard) {
-    return Quorate.on(client)
-        .partitioner(path, "member-" + ids.incrementAndGet(), List.of("item"))
+    SetPartitioner member = Quorate.on(client).partitioner(path, "member-" + ids.incrementAndGet());
+    storeItem(member);
+    return member
         .rebalanceAfter(Duration.ZERO)
         .handOver(Duration.ofMillis(200))
         .onGivenUp(item -> heard.run())
         .start();
+  }
+
+  /** A trap can hit this write too. */
+  private static void storeItem(SetPartitioner member) {
+    var unused =
+        member
+            .setItemsAsync(List.of("item"))
+            .exceptionallyAsync(
+                failure -> {
+                  if (!(Futures.unwrap(failure) instanceof ClientClosedException)) {
+                    storeItem(member);
+                  }
+                  return null;
+                },
+                CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS));
   }
 
   @Override

@@ -1,5 +1,9 @@
 package io.quorate.recipes.traps;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -12,7 +16,7 @@ import io.quorate.recipes.internal.disk.CopyFile;
 import io.quorate.server.embedded.FakeClock;
 import java.net.URL;
 import java.time.Clock;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
@@ -54,8 +58,10 @@ class WallClockTest {
         .should()
         .callMethod(System.class, "currentTimeMillis")
         .orShould()
+        .callMethodWhere(target(name("now")).and(target(owner(resideInAPackage("java.time..")))))
+        .orShould()
         .dependOnClassesThat()
-        .belongToAnyOf(Instant.class, Clock.class, Date.class)
+        .belongToAnyOf(Clock.class, InstantSource.class, Date.class)
         .because("deadlines are of the monotonic clock")
         .check(classes);
   }

@@ -4,6 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.spring.Leadership;
 import io.quorate.spring.QuorateProperties;
 import io.quorate.spring.internal.Actuator;
 import io.quorate.spring.internal.OptionalBeans;
@@ -256,8 +257,13 @@ final class SelfRegistration
             .warmUp(settings.warmUp())
             .keepIfMissing(settings.keepIfMissing())
             .drainTimeout(settings.drainTimeout());
+    if (service.equals(own.service()) && instance.id().equals(own.instance().id())) {
+      application.getBeanProvider(Leadership.class).stream()
+          .map(Leadership::path)
+          .forEach(started::leaderOf);
+    }
     Duration drainTime = settings.drainTime();
-    started = (drainTime == null ? started : started.minDrainTime(drainTime)).start();
+    (drainTime == null ? started : started.minDrainTime(drainTime)).start();
     LOG.info("Registering {} as an instance of {}.", instance.uri(), service);
     if (!quorate.client().spi().isOutOfReach() && !completes(started.awaitAsync(), TIMEOUT)) {
       LOG.warn("The servers have not confirmed the registration yet. The client keeps trying.");

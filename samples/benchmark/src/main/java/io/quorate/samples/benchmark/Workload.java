@@ -69,6 +69,7 @@ final class Workload {
         Side.QUORATE),
     /** The workloads of the {@link Timeline}. */
     ONE_WRITE("One write across a network", Unit.LATENCY, Side.ZOOKEEPER, Side.QUORATE),
+    JOBS("Scheduled jobs begin after their time", Unit.LATENCY, Side.QUORATE),
     FAILOVER("The leader fails", Unit.PAUSE, Side.CURATOR, Side.QUORATE),
     DISK_HANGS(
         "The longest write while one disk hangs",
@@ -175,6 +176,7 @@ final class Workload {
               CallWorkloads.all(),
               FleetWorkloads.all(),
               AskWorkloads.all(),
+              JobWorkloads.all(),
               RecipeWorkloads.all())
           .flatMap(Collection::stream)
           .sorted(Comparator.comparing((Workload each) -> each.group))

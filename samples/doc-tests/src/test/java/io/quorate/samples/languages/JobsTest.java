@@ -46,6 +46,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The examples of all languages do their jobs together with each other and with Java. */
 @Tag("programs")
@@ -161,6 +163,38 @@ class JobsTest {
     awaitSuccess(examples.run(Language.PYTHON.interpreter, "-c", setToken.formatted(0)));
     assertThat(awaitSuccess(examples.start(Language.PYTHON, "sqlite_fence")))
         .containsExactly("the balance is 80");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PYTHON", "NODE"})
+  void election_unhealthyProcessLeadsOnlyWithoutAHealthyOne(Language language) throws Exception {
+    Path sick = Files.createFile(directory.resolve("sick"));
+    Program candidate =
+        language == Language.PYTHON
+            ? examples.startCopy(
+                language,
+                "elect",
+                "export):",
+                "export, health=lambda: not __import__('os').path.exists('sick')):",
+                "it")
+            : examples.startCopy(
+                language,
+                "elect",
+                "async (term)",
+                "{ health: async () => !(await import('node:fs')).existsSync('sick') }, async"
+                    + " (term)",
+                "it");
+    long token = awaitToken(candidate);
+
+    try (LeaderLatch latch = java.leader(ELECTION, "java").start()) {
+      assertThat(latch.await(TIMEOUT).fencingToken()).isGreaterThan(token);
+      Files.delete(sick);
+      awaitRequests(ELECTION, 2);
+      Files.createFile(sick);
+      awaitRequests(ELECTION, 1);
+    }
+
+    awaitRequests(ELECTION, 1);
   }
 
   @Test

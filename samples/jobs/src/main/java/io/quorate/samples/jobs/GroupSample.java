@@ -62,10 +62,11 @@ public final class GroupSample {
       throws InterruptedException {
     SetPartitioner member =
         Quorate.on(client)
-            .partitioner("/jobs/shards", id, SHARDS)
+            .partitioner("/jobs/shards", id)
             .onTaken(item -> {}) // here the work for item.name() is begun,
             .onGivenUp(item -> {}) // and ended here: the item waits for it
             .start();
+    member.setItems(SHARDS);
     member.await(TIMEOUT);
     return member;
   }

@@ -32,9 +32,9 @@ public final class LeaderSample {
   }
 
   void run(QuorateClient one, QuorateClient two, QuorateClient three) throws InterruptedException {
-    try (LeaderLatch first = start(one, "node-1");
-        LeaderLatch second = start(two, "node-2");
-        LeaderLatch third = start(three, "node-3")) {
+    try (LeaderLatch first = start(one, "node-1", 0);
+        LeaderLatch second = start(two, "node-2", 2);
+        LeaderLatch third = start(three, "node-3", 1)) {
       long token = tokenOf(first);
       out.accept("queue     " + ids(third.participants()));
 
@@ -50,10 +50,11 @@ public final class LeaderSample {
     }
   }
 
-  private LeaderLatch start(QuorateClient client, String id) throws InterruptedException {
+  private LeaderLatch start(QuorateClient client, String id, int rank) throws InterruptedException {
     LeaderLatch latch =
         Quorate.on(client)
             .leader("/leaders/report", id)
+            .rank(rank) // without ranks, the newest process leads next
             .onElected(term -> told.add(id + " elected")) // start your jobs here,
             .onDeposed(
                 term ->

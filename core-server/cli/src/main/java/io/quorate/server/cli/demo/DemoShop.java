@@ -292,6 +292,10 @@ final class DemoShop implements AutoCloseable {
 
   private void bill(Quorate quorate, String name) throws InterruptedException {
     LeaderLatch election = quorate.leader("/leaders/billing", name).start();
+    quorate
+        .job("/jobs/revenue-report", Duration.ofSeconds(10), threads, run -> reportRevenue())
+        .retries(1, Duration.ofSeconds(2))
+        .start();
     for (int round = 0; round < BILLING_ROUNDS_MIN || !election.isLeader() || !oneIn(3); round++) {
       try (Grant prices = quorate.readWriteLock("/locks/prices").readLock().acquire()) {
         pause(1, 4);
@@ -301,6 +305,13 @@ final class DemoShop implements AutoCloseable {
       }
     }
     tell(name + " fails, and another one becomes the leader");
+  }
+
+  private void reportRevenue() throws IOException, InterruptedException {
+    pause(0.2, 3);
+    if (oneIn(12)) {
+      throw new IOException("the archive does not answer");
+    }
   }
 
   private void export(Quorate quorate, String name) throws InterruptedException {

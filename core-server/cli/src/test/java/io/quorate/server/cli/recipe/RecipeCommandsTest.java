@@ -12,6 +12,8 @@ import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Pick;
+import io.quorate.recipes.group.SetPartitioner;
+import io.quorate.recipes.job.RecurringJob;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.Acquirable;
 import io.quorate.recipes.queue.Item;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ForkJoinPool;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +66,38 @@ class RecipeCommandsTest {
         .hasLineCount(1)
         .contains("{\"holds\":true,\"kind\":\"lock\",\"client\":\"ann\"")
         .contains("\"token\":\"" + grant.fencingToken() + "\"");
+  }
+
+  @Test
+  void job_listsPausesAndRunsAJob() throws InterruptedException {
+    try (RecurringJob job =
+        ann.job("/jobs/report", after -> null, ForkJoinPool.commonPool(), run -> {}).start()) {
+      ensemble.await("the job", () -> succeed("job", "ls").contains("/jobs/report"));
+      assertThat(succeed("job", "ls", "/jobs")).containsPattern("/jobs/report +idle +- +never +1");
+
+      succeed("job", "pause", "/jobs/report");
+      assertThat(succeed("job", "run", "/jobs/report")).isEqualTo("requested\n");
+
+      ensemble.await("the run", () -> succeed("job", "show", "/jobs/report").contains("(manual)"));
+      assertThat(succeed("job", "show", "/jobs/report"))
+          .contains("paused")
+          .containsPattern("1 +succeeded +\\d+ ms +ann");
+      succeed("job", "resume", "/jobs/report");
+      assertThat(succeed("job", "show", "--json", "/jobs/report"))
+          .contains("\"isPaused\":false", "\"ending\":\"SUCCEEDED\"");
+    }
+  }
+
+  @Test
+  void partition_listsTheOwners() throws InterruptedException {
+    try (SetPartitioner member = ann.partitioner("/shards", "one")) {
+      member.setItems(List.of("s0", "s1"));
+      assertThat(succeed("partition", "ls", "/shards")).containsPattern("/shards +s0 +-");
+
+      member.start().await(TIMEOUT);
+
+      assertThat(succeed("partition", "ls", "/shards")).containsPattern("/shards +s1 +one");
+    }
   }
 
   @Test

@@ -149,7 +149,10 @@ class SharedConfigFolderTest {
     }
     if (!hasPolicy) {
       assertThat(seen()).isNotEqualTo(released);
-      client.ephemerals().forEach(path -> client.deleteAsync(path).join());
+      // The session also owns the report of the closed reader, which is being deleted.
+      client.ephemerals().stream()
+          .filter(path -> path.startsWith("/a/config/"))
+          .forEach(path -> client.deleteAsync(path).join());
       releases.rollbackTo(1).publish();
     }
 

@@ -74,7 +74,8 @@ class InstalledApplicationsTest {
       import io.quorate.recipes.*;
       import io.quorate.recipes.config.*;
       import io.quorate.recipes.discovery.*;
-      import java.time.Duration;
+      import io.quorate.recipes.job.*;
+      import java.time.*;
 
       public class Readme {
         public java.util.List<String> calls;
@@ -88,12 +89,14 @@ class InstalledApplicationsTest {
 
         void charge(Object connection, int invoice) { calls.add("charged"); }
         void retryLater(int invoice) {}
-        void start(long token) { calls.add("elected"); }
+        java.util.concurrent.Executor executor = java.util.concurrent.ForkJoinPool.commonPool();
+        void writeInvoices(Object connection, Instant day) {}
+        void start(Grant term) { calls.add("elected"); }
         void stop() {}
         void resize(int max) { calls.add("max " + max); }
         String send(java.net.URI uri) { calls.add(uri.toString()); return "ok"; }
 
-        public void run(Quorate quorate) throws Exception { %s %s %s %s }
+        public void run(Quorate quorate) throws Exception { %s %s %s %s %s }
       }
       """;
 
@@ -206,7 +209,7 @@ class InstalledApplicationsTest {
     List<String> examples = new ArrayList<>(blocks(readme, "java"));
     examples.removeIf(example -> example.startsWith("@Locked"));
     examples.replaceAll(example -> example.replaceFirst("Quorate quorate = .*", ""));
-    assertThat(examples).hasSize(4);
+    assertThat(examples).hasSize(5);
     Path folder = Files.createDirectory(root.resolve("classes of " + name));
     Path source =
         Files.writeString(folder.resolve("Readme.java"), PROGRAM.formatted(examples.toArray()));

@@ -20,7 +20,10 @@ import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.Callers;
+import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.job.JobRun;
+import io.quorate.recipes.job.RecurringJob;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.znode.Subtree;
@@ -36,6 +39,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -87,7 +93,22 @@ class TenantTest {
               "group", (q, path) -> ready(q.group(path, Codec.TEXT).join("a", "b").start()::await)),
           entry(
               "partitioner",
-              (q, path) -> ready(q.partitioner(path, "a", List.of("i")).start()::await)),
+              (q, path) -> {
+                SetPartitioner member = q.partitioner(path, "a").start();
+                member.setItems(List.of("i"));
+                ready(member::await);
+              }),
+          entry(
+              "job",
+              (q, path) -> {
+                CompletableFuture<JobRun> ran = new CompletableFuture<>();
+                try (RecurringJob job =
+                    q.job(path, Duration.ofMillis(50), ForkJoinPool.commonPool(), ran::complete)
+                        .onProblem(ran::completeExceptionally)
+                        .start()) {
+                  q.client().join(ran.orTimeout(LONG.toSeconds(), TimeUnit.SECONDS));
+                }
+              }),
           entry("atomicLong", (q, path) -> q.atomicLong(path).incrementAndGet()),
           entry("atomicValue", (q, path) -> q.atomicValue(path, Codec.TEXT, "a").set("b")),
           entry("ids", (q, path) -> q.ids(path, 10).next()),

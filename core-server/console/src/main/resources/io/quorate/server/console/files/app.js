@@ -7,6 +7,7 @@ import { Age, Outage, isOld } from './connection.js';
 import { hasDrafts } from './drafts.js';
 import { EditDialog } from './edit.js';
 import { Config } from './editor.js';
+import { Job, Jobs, Partitioner, Partitioners } from './jobs.js';
 import { Leaders, Lock, Locks } from './locks.js';
 import { Overview } from './overview.js';
 import { EditingSwitch, Heading, Icon, Notice, RECIPES, html, number, to } from './parts.js';
@@ -36,6 +37,10 @@ const VIEWS = new Map([
   ['lock', [Lock, 'locks']],
   ['leaders', [Leaders, 'leaders']],
   ['leader', [Lock, 'leaders']],
+  ['jobs', [Jobs, 'jobs']],
+  ['job', [Job, 'jobs']],
+  ['partitions', [Partitioners, 'partitions']],
+  ['partitioner', [Partitioner, 'partitions']],
   ['services', [Services, 'services']],
   ['service', [Service, 'services']],
   ['configuration', [Configs, 'configuration']],

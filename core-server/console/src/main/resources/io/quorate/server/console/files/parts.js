@@ -12,6 +12,8 @@ const PHONE = matchMedia('(max-width: 50rem)');
 export const RECIPES = {
   LOCK: { list: 'locks', one: 'lock', title: 'Locks' },
   ELECTION: { list: 'leaders', one: 'leader', title: 'Leaders' },
+  JOB: { list: 'jobs', one: 'job', title: 'Jobs' },
+  PARTITIONER: { list: 'partitions', one: 'partitioner', title: 'Partitions' },
   SERVICE: { list: 'services', one: 'service', title: 'Services' },
   CONFIG: { list: 'configuration', one: 'config', title: 'Configuration' },
   QUEUE: { list: 'queues', one: 'queue', title: 'Queues' },
@@ -77,6 +79,8 @@ const ICONS = {
   '': 'M3 3h6v7H3zM11 3h6v4h-6zM11 9h6v8h-6zM3 12h6v5H3z',
   locks: 'M4.5 9h11v8h-11zM7 9V6a3 3 0 0 1 6 0v3M10 12v2',
   leaders: 'M5 17.50V3M5 4h11l-2.5 3.50L16 11H5',
+  jobs: 'M10 3a7 7 0 1 0 0 14 7 7 0 0 0 0-14M10 6v4l3 2',
+  partitions: 'M3 3h14v14H3zM10 3v14M3 10h14',
   services: 'M3 3.50h14v5H3zM3 11.50h14v5H3zM6 6h1M6 14h1',
   configuration: 'M3 6h7M14 6h3M3 14h3M10 14h7M10 6a2 2 0 1 0 4 0 2 2 0 0 0-4 0M6 14a2 2 0 1 0 4 0 2 2 0 0 0-4 0',
   queues: 'M3 5v10M6.5 5v10M10 5v10M13 10h5M15.5 7.5 18 10l-2.5 2.5',

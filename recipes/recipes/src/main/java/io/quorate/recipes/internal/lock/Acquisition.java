@@ -204,6 +204,8 @@ final class Acquisition {
       fail(refused.reason());
     } else if (decision instanceof Decision.Wait wait) {
       waitFor(mine, wait);
+    } else {
+      requeue();
     }
   }
 

@@ -38,6 +38,9 @@ public sealed interface Decision {
    */
   record Wait(String name, Duration atLeast) implements Decision {}
 
+  /** The request lets the others go first, and queues again. So its token stays the highest. */
+  record Passed() implements Decision {}
+
   /** The request fails. */
   record Refused(RuntimeException reason) implements Decision {}
 }

@@ -51,11 +51,14 @@ public final class LockPolicy implements QueuePolicy {
     QueueWarnings.log(client, directory, queue, null);
     return CompletableFuture.completedFuture(
         blocker == null
-            ? grant(request)
+            ? grant(queue, request)
             : new Decision.Wait(blocker.name(), queue.minimumWaitFor(blocker)));
   }
 
-  private Decision grant(QueueEntry request) {
+  private Decision grant(LockQueue queue, QueueEntry request) {
+    if (queue.isOutranked(request)) {
+      return new Decision.Passed();
+    }
     if (lockDelay.isZero()) {
       return Decision.grant();
     }

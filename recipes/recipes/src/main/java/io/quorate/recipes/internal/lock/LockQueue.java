@@ -113,6 +113,14 @@ public final class LockQueue {
     return isPermit ? request : null; // it asks for more than the limit
   }
 
+  /** Returns whether a participant with a higher rank waits behind this one. */
+  boolean isOutranked(QueueEntry request) {
+    return RequestNames.isRanked(request.label())
+        && after(request).stream()
+            .filter(it -> it.isRequest() && RequestNames.isRanked(it.label()))
+            .anyMatch(it -> it.label().compareTo(request.label()) > 0);
+  }
+
   /** Returns whether the request with this name is in the queue, and is granted. */
   public boolean grants(String name) {
     QueueEntry request = find(name);

@@ -4,6 +4,7 @@ import io.quorate.recipes.internal.RecipePaths;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,10 @@ public final class RequestNames {
   public static final String READ = "read-";
   public static final String WRITE = "write-";
   public static final String PARTICIPANT = "participant-";
+
+  /** The label of a participant with a rank. The alphabetical order is that of the ranks. */
+  private static final Pattern RANKED =
+      Pattern.compile(PARTICIPANT + "[0-9a-f]{8}\\.[01]\\.[0-9a-f]{16}-");
 
   /** Begins the label of a request for a semaphore, which has a queue of its own. */
   private static final String PERMITS = "permits-";
@@ -59,6 +64,17 @@ public final class RequestNames {
   public static final String UNSAFE_BREAK = BROKEN_PREFIX + "unsafe";
 
   private RequestNames() {}
+
+  /**
+   * Returns the label of a participant. Each argument decides only if those before it are equal.
+   */
+  public static String ranked(int rank, boolean isMature, long sessionId) {
+    return "%s%08x.%d.%016x-".formatted(PARTICIPANT, rank, isMature ? 1 : 0, sessionId);
+  }
+
+  static boolean isRanked(String label) {
+    return label.startsWith(PARTICIPANT) && RANKED.matcher(label).matches();
+  }
 
   private static List<String> aliases(String... markers) {
     return List.of(markers).stream().map(marker -> ALIAS + marker).toList();

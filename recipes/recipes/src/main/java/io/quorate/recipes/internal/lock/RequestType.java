@@ -42,6 +42,8 @@ public enum RequestType {
       default -> {
         if (RequestNames.permitsOf(label) > 0) {
           yield PERMITS;
+        } else if (RequestNames.isRanked(label)) {
+          yield ELECTION;
         }
         RequestType marked = byMarker(label);
         if (marked != CURATOR_MUTEX) {

@@ -92,10 +92,20 @@ public final class Report<T> implements Subscription {
 
   /** As {@link #changed}, but without a pause. Use it if another process waits for the report. */
   public void flush() {
+    flush(() -> {});
+  }
+
+  /**
+   * Writes like {@link #flush()}, and then runs a task. It does not wait for the answer.
+   *
+   * @param next must not block. The servers handle its requests after the first write
+   */
+  public void flush(Runnable next) {
     executor.execute(
         () -> {
           urgent = true;
           step();
+          next.run();
         });
   }
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,8 @@ public final class Tenure extends ForwardingGrant {
   private Supplier<CompletableFuture<?>> tellEnd =
       () -> CompletableFuture.completedFuture(Boolean.TRUE);
   private Subscription overdue = () -> {};
+  private Supplier<CompletableFuture<?>> prepareEnd = tellEnd;
+  private @Nullable CompletableFuture<?> prepared;
 
   /**
    * @param executor the serial executor of the recipe
@@ -75,6 +78,16 @@ public final class Tenure extends ForwardingGrant {
     work = ended;
   }
 
+  /** Sets a step that precedes the end. A release waits for it, and a loss does not. */
+  public void beforeEnd(Supplier<CompletableFuture<?>> step) {
+    prepareEnd = step;
+  }
+
+  /** Whether the step of {@link #beforeEnd} has begun. Call it on the executor. */
+  public boolean isAboutToEnd() {
+    return prepared != null;
+  }
+
   /** Whether the work of {@link #keepUntil} still runs. */
   public boolean isWorking() {
     return !work.isDone();
@@ -96,7 +109,11 @@ public final class Tenure extends ForwardingGrant {
   }
 
   private void end() {
-    if (ending) {
+    if (prepared == null) {
+      prepared = prepareEnd.get();
+      Futures.then(prepared, executor, done -> end(), failure -> end());
+    }
+    if (ending || (grant.isHeld() && !prepared.isDone())) {
       return;
     }
     ending = true;

@@ -1,0 +1,147 @@
+// Scheduled jobs and partitioners.
+import { call, now, reload, toBase64, useShared } from './api.js';
+import {
+  Ago,
+  Badge,
+  EditHint,
+  Empty,
+  Section,
+  Table,
+  Tiles,
+  announce,
+  clock,
+  duration,
+  html,
+  number,
+} from './parts.js';
+import { Missing, RecipeDetail, RecipeList, pathColumn, pathOf } from './recipes.js';
+
+const TONES = { SUCCEEDED: 'good', FAILED: 'bad', LOST: 'weak', SKIPPED: 'weak' };
+const NEVER = Date.UTC(9999, 0);
+
+const time = (millis) => (millis > NEVER ? 'never' : clock(millis));
+const took = (millis) => (millis < 10_000 ? `${number(millis)} ms` : duration(millis));
+
+function resultOf({ ending, error, startMillis }) {
+  if (ending === 'SKIPPED') return `skipped until ${time(startMillis)}`;
+  return ending.toLowerCase() + (error && ` (${error})`);
+}
+
+function stateOf({ overdueMillis, isPaused, isRequested, runningSinceMillis, state }) {
+  if (overdueMillis < now()) return html`<${Badge} tone="bad">overdue<//>`;
+  if (runningSinceMillis) return html`<${Badge} tone="holds">running<//>`;
+  if (isPaused) return html`<${Badge} tone="weak">paused<//>`;
+  if (state.open) return html`<${Badge} tone="weak">to be repeated<//>`;
+  return html`<${Badge}>${isRequested ? 'run requested' : 'idle'}<//>`;
+}
+
+/** One bar for each attempt, the newest at the right. Its height shows the duration. */
+function Strip({ history }) {
+  const longest = Math.max(1, ...history.map((run) => run.durationMillis));
+  const label = history.length ? `Last runs: ${history.map(resultOf).join(', ')}` : 'No run yet';
+  return html`<svg class="strip" viewBox="0 0 160 24" role="img" aria-label=${label}>
+    ${history.map((run, index) => {
+      const height = 6 + (18 * run.durationMillis) / longest;
+      return html`<rect class=${TONES[run.ending]} x=${8 * index} y=${24 - height} width="6" height=${height} rx="1">
+        <title>${time(run.plannedMillis)}: ${resultOf(run)}, ${took(run.durationMillis)}</title>
+      </rect>`;
+    })}
+  </svg>`;
+}
+
+export const Jobs = ({ parameters }) => html`<${RecipeList} kind="JOB" parameters=${parameters}>
+  ${({ jobs }, noMatch) => html`<${Section}>
+    <${Table} rows=${jobs} id=${pathOf} pageSizes=${[20, 8]}
+      empty=${
+        noMatch ||
+        html`<${Empty} icon="jobs" title="There is no job."
+          code=${'quorate.job("/jobs/report", Duration.ofMinutes(5), executor, run -> report()).start();'}>
+        A job appears when a process starts it:
+      <//>`
+      }
+      columns=${[
+        pathColumn('Job', 'JOB'),
+        ['State', stateOf],
+        ['Last runs', (job) => html`<${Strip} history=${job.state.history} />`],
+        ['Next period', (job) => time(job.state.dueMillis), 'extra'],
+        ['Processes', (job) => job.runners, 'number extra'],
+      ]} />
+  <//>`}
+<//>`;
+
+export const Job = ({ parameters }) => html`<${RecipeDetail} kind="JOB" parameters=${parameters}
+  badge=${({ jobs: [job] }) => job && stateOf(job)}>
+  ${({ jobs: [job] }) => (job ? html`<${Runs} job=${job} />` : html`<${Missing} kind="JOB" noun="job" />`)}
+<//>`;
+
+function Controls({ job: { path, isPaused, isRequested } }) {
+  async function write(title, method, name, text) {
+    const { problem } = await call(`v1/znodes/${method}`, { path: `${path}/${name}`, valueBase64: toBase64(text) });
+    announce(problem ?? `Done: ${title}, ${path}`);
+    reload();
+  }
+  const [title, position] = isPaused ? ['Resume the job', ''] : ['Pause the job', 'paused'];
+  return (
+    useShared().editing &&
+    html`<div class="buttons">
+      <button disabled=${isRequested} onClick=${() => write('Run now', 'create', 'job-request', '')}>Run now</button>
+      <button onClick=${() => write(title, 'set', 'job-switch', position)}>${title}</button>
+    </div>`
+  );
+}
+
+function Runs({ job }) {
+  const { dueMillis, open, history } = job.state;
+  return html`<${Tiles} tiles=${[
+    { label: 'Next period', value: time(dueMillis), note: job.isPaused && 'paused', tone: 'weak' },
+    {
+      label: 'Present run',
+      value: job.runningSinceMillis && open ? open.runner : 'none',
+      note: job.runningSinceMillis > 0 && html`began <${Ago} millis=${job.runningSinceMillis} />`,
+    },
+    { label: 'Processes', value: number(job.runners) },
+  ]} />
+  <${Section} title="Last runs" tools=${html`<${Controls} job=${job} />`}>
+    <${Strip} history=${history} />
+    <${Table} rows=${history.toReversed()} id=${(run) => `${run.isManual} ${run.plannedMillis} ${run.attempt}`}
+      empty="The job has not run yet." columns=${[
+        ['Planned', (run) => time(run.plannedMillis) + (run.isManual ? ' (manual)' : '')],
+        ['Result', (run) => html`<${Badge} tone=${TONES[run.ending]}>${resultOf(run)}<//>`],
+        ['Attempt', (run) => run.attempt || '', 'number'],
+        ['Duration', (run) => TONES[run.ending] !== 'weak' && took(run.durationMillis), 'number'],
+        ['Process', (run) => run.runner, 'extra'],
+      ]} />
+    <${EditHint}>run, pause or resume the job<//>
+  <//>`;
+}
+
+export const Partitioners = ({ parameters }) => html`<${RecipeList} kind="PARTITIONER" parameters=${parameters}>
+  ${({ partitioners }, noMatch) => html`<${Section}>
+    <${Table} rows=${partitioners} id=${pathOf} pageSizes=${[20, 8]}
+      empty=${
+        noMatch ||
+        html`<${Empty} icon="partitions" title="There is no partitioner."
+          code=${'quorate.partitioner("/shards", "node-1").start().setItems(List.of("s0", "s1"));'}>
+        A partitioner appears with its items:
+      <//>`
+      }
+      columns=${[
+        pathColumn('Partitioner', 'PARTITIONER'),
+        ['Items', (it) => number(it.items), 'number'],
+        ['Without an owner', (it) => (it.free ? html`<${Badge} tone="weak">${number(it.free)}<//>` : 0), 'number'],
+        ['Members', (it) => number(it.members), 'number'],
+      ]} />
+  <//>`}
+<//>`;
+
+export const Partitioner = ({ parameters }) => html`<${RecipeDetail} kind="PARTITIONER" parameters=${parameters}>
+  ${({ partitioners: [it] }) =>
+    it
+      ? html`<${Section} title="Owners">
+        <${Table} rows=${Object.entries(it.owners)} id=${([item]) => item} empty="There is no item." columns=${[
+          ['Item', ([item]) => item],
+          ['Owner', ([, owner]) => owner || html`<${Badge} tone="weak">none<//>`],
+        ]} />
+      <//>`
+      : html`<${Missing} kind="PARTITIONER" noun="partitioner" />`}
+<//>`;

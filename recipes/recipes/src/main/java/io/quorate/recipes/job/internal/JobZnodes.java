@@ -1,0 +1,163 @@
+package io.quorate.recipes.job.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.client.Znode;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.CodecException;
+import io.quorate.recipes.Json;
+import io.quorate.recipes.internal.Fitness;
+import io.quorate.recipes.internal.ZnodeReader;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The znodes of one job.
+ *
+ * @param children by name
+ */
+public record JobZnodes(String path, Map<String, Znode> children) {
+  /** Has the {@link JobState}. */
+  public static final String STATE = "job-state";
+
+  /** Has {@link #PAUSED} or no data. Each start of a run checks its version. */
+  public static final String SWITCH = "job-switch";
+
+  /** Exists from the request of a manual run until its start. */
+  public static final String REQUEST = "job-request";
+
+  /** The ephemeral znode of a running attempt. Its czxid is the fencing token. */
+  public static final String RUN = "job-run";
+
+  /** Begins the name of each process's ephemeral znode, which has its {@link Fitness}. */
+  public static final String RUNNER = "runner-";
+
+  /** Replaces the fitness of a process that cannot start a run now. */
+  public static final String ABSENT = "ABSENT";
+
+  public static final String PAUSED = "paused";
+  public static final Codec<JobState> CODEC = Json.of(JobState.class);
+
+  private static final long OVERDUE_MILLIS = 60_000;
+  private static final int CHILDREN_MAX = 1_000;
+  private static final int STATE_BYTES_MAX = 32 << 10;
+
+  /**
+   * A job for people.
+   *
+   * @param state its progress. An open attempt waits for its repetition unless the job is running
+   * @param isDamaged whether the state cannot be read. The job is then overdue
+   * @param runningSinceMillis 0 unless it is running
+   * @param overdueMillis from when on it is overdue, unless a run begins
+   */
+  public record Status(
+      String path,
+      JobState state,
+      boolean isDamaged,
+      boolean isPaused,
+      boolean isRequested,
+      long runningSinceMillis,
+      long overdueMillis,
+      int runners) {
+    /** Returns the last attempt if it has failed, and will not be repeated. */
+    public Optional<JobState.Entry> failure() {
+      return state.history().stream()
+          .reduce((earlier, later) -> later)
+          .filter(last -> last.ending() == JobState.Ending.FAILED && state.open() == null);
+    }
+  }
+
+  public static boolean isAt(ZnodeReader tree, String path) {
+    return tree.stat(ZnodePath.child(path, STATE)) != null;
+  }
+
+  /** Returns empty if there is no job. */
+  public static Optional<Status> statusAt(ZnodeReader tree, String path) {
+    if (!isAt(tree, path)) {
+      return Optional.empty();
+    }
+    Map<String, Znode> children = new HashMap<>();
+    for (String name : List.of(RUN, STATE, SWITCH, REQUEST)) {
+      children.computeIfAbsent(
+          name, any -> tree.getIfSmall(ZnodePath.child(path, name), STATE_BYTES_MAX));
+    }
+    long runners =
+        tree.page(path, RUNNER, CHILDREN_MAX).stream().filter(it -> it.startsWith(RUNNER)).count();
+    try {
+      JobZnodes job = new JobZnodes(path, children);
+      return job.state().map(state -> job.status(state, (int) runners));
+    } catch (CodecException e) {
+      return Optional.of(
+          new Status(
+              path, JobState.first(0, JobState.NEVER), true, false, false, 0, 0, (int) runners));
+    }
+  }
+
+  private Status status(JobState state, int runners) {
+    Znode run = children.get(RUN);
+    JobState.Attempt open = state.open();
+    long due =
+        run == null && open != null
+            ? Math.min(state.dueMillis(), open.retryMillis())
+            : state.dueMillis();
+    return new Status(
+        path,
+        state,
+        false,
+        isPaused(),
+        children.containsKey(REQUEST),
+        run == null ? 0 : run.stat().ctimeMillis(),
+        isPaused() ? JobState.NEVER : due + OVERDUE_MILLIS,
+        runners);
+  }
+
+  /**
+   * Returns the progress; empty for a new job.
+   *
+   * @throws CodecException if it is damaged
+   */
+  public Optional<JobState> state() {
+    Znode stored = children.get(STATE);
+    if (stored == null) {
+      return Optional.empty();
+    }
+    JobState state = CODEC.decode(Objects.requireNonNullElse(stored.data(), new byte[0]));
+    return Optional.of(
+        children.containsKey(RUN) ? state : state.withoutRunner(stored.stat().mtimeMillis()));
+  }
+
+  public boolean isPaused() {
+    return textOf(SWITCH).equals(PAUSED);
+  }
+
+  /**
+   * Returns whether a runner should start the next run. The names are random, so the jobs spread
+   * over the processes. Two runners can disagree for a moment, but only one can create {@link
+   * #RUN}.
+   */
+  public boolean isTurnOf(String runner) {
+    List<String> free =
+        children.keySet().stream()
+            .filter(name -> name.startsWith(RUNNER) && !textOf(name).equals(ABSENT))
+            .toList();
+    return !children.containsKey(RUN)
+        && Fitness.able(free, this::textOf).stream()
+            .max(Comparator.naturalOrder())
+            .equals(Optional.of(runner));
+  }
+
+  public String pathOf(String name) {
+    return ZnodePath.child(path, name);
+  }
+
+  private String textOf(String name) {
+    Znode znode = children.get(name);
+    byte[] data = znode == null ? null : znode.data();
+    return data == null ? "" : new String(data, UTF_8);
+  }
+}
