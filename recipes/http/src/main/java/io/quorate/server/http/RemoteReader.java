@@ -87,7 +87,7 @@ final class RemoteReader implements Application {
     Supplier<CompletableFuture<Map<String, String>>> health =
         () -> send("health", null, this::healthOf);
     ThisProcess.of(session.client).setRequests(() -> requests);
-    reader.health(health).remote(checksHealth).follow(paths, paths);
+    reader.health(health).remote(checksHealth);
     Subscription losses = session.client.onSessionLost(loss -> session.close());
     renew();
     var unused =
@@ -232,6 +232,9 @@ final class RemoteReader implements Application {
   CompletableFuture<Polled> poll(ApiRequest request, int after, long waitMillis) {
     request.requireRecent();
     renew();
+    // Only a poll shows that the answer to "open" has arrived. A client repeats a slow "open", and
+    // the unused reader would fail each rollout by its silence.
+    reader.follow(paths, paths);
     wakeUp.complete(null);
     CompletableFuture<Void> due =
         tasks.higherKey(after) == null ? new CompletableFuture<>() : completedFuture(null);

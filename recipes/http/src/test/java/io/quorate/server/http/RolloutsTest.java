@@ -167,6 +167,25 @@ class RolloutsTest extends HttpFixture {
     assertThat(http.post("config/readers/poll", oldest).ok().has("task")).isFalse();
   }
 
+  /** A client repeats {@code open} at another server if the first one is slow. */
+  @Test
+  void readerThatNobodyPolls_takesNoPartInARollout() {
+    Caller http = start(1);
+    set(http, "1").join().ok();
+    new Reader(http, "name", "repeated");
+    Reader reader = new Reader(http, "name", "used", "validates", true).until("apply 1");
+    reader.answer();
+    Await.until(
+        "the report",
+        () -> http.get("config/status?path=/c").ok().findValuesAsText("state").contains("applied"));
+
+    CompletableFuture<Reply> release = set(http, "2", "ask", true);
+    reader.until("apply 2").answer();
+
+    release.join().ok();
+    assertThat(http.get("config/status?path=/c").ok().path("readers")).hasSize(1);
+  }
+
   @Test
   void refusal_stopsEachKindOfWrite_butNotAForcedOne() {
     Caller http = start(1);
@@ -369,6 +388,7 @@ class RolloutsTest extends HttpFixture {
 
     readers.forEach(it -> http.post("config/readers/close", "reader", it.id).ok());
     Reader growing = new Reader(http);
+    growing.poll(0).ok();
     for (int i = 0; i < 17; i++) {
       client.create("/c/" + i, new byte[1_000_000]);
     }
