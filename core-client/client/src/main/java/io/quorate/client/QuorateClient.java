@@ -355,7 +355,7 @@ public abstract class QuorateClient implements AutoCloseable {
 
   /**
    * Applies several operations as one transaction: either all or none. A read sees the changes of
-   * the operations before it.
+   * the operations before it. A transaction can change at most 1,024 znodes that have a history.
    *
    * @param ops the operations in the order in which they apply, 1 to 4096
    * @return the results of all operations
