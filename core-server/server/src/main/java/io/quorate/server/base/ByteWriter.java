@@ -17,8 +17,8 @@ public final class ByteWriter {
   static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-  /** Longer strings are checked by encoding and decoding them, instead of by a loop. */
-  private static final int SCANNED_CHARS_MAX = 256;
+  /** Longer strings are checked by decoding them, instead of by a loop. */
+  private static final int SCANNED_BYTES_MAX = 256;
 
   private byte[] bytes;
   private int length;
@@ -100,14 +100,15 @@ public final class ByteWriter {
    * UTF-8. It becomes an int -n and n UTF-16 code units.
    */
   public ByteWriter putString(String value) {
-    if (!isWellFormed(value)) {
+    byte[] utf8 = utf8OrNull(value);
+    if (utf8 == null) {
       putInt(-value.length());
       for (int i = 0; i < value.length(); i++) {
         putByte(value.charAt(i) >>> 8).putByte(value.charAt(i));
       }
       return this;
     }
-    return putBytes(value.getBytes(UTF_8));
+    return putBytes(utf8);
   }
 
   /** Overwrites an int. */
@@ -133,12 +134,19 @@ public final class ByteWriter {
 
   /** Whether a string has no unpaired surrogates, for which UTF-8 has no bytes. */
   public static boolean isWellFormed(String value) {
-    for (int i = 0; i < value.length(); i++) {
-      if (i == SCANNED_CHARS_MAX || Character.isSurrogate(value.charAt(i))) {
-        return new String(value.getBytes(UTF_8), UTF_8).equals(value);
+    return utf8OrNull(value) != null;
+  }
+
+  /** Returns the UTF-8 of a string, or null unless it {@linkplain #isWellFormed is well formed}. */
+  public static byte @Nullable [] utf8OrNull(String value) {
+    byte[] utf8 = value.getBytes(UTF_8);
+    for (int i = 0; i < utf8.length; i++) {
+      // The encoder replaces an unpaired surrogate by a question mark.
+      if (i == SCANNED_BYTES_MAX || utf8[i] == '?') {
+        return new String(utf8, UTF_8).equals(value) ? utf8 : null;
       }
     }
-    return true;
+    return utf8;
   }
 
   /** Grows once for {@code count} more bytes, if there is no room for them. */

@@ -45,12 +45,12 @@ public class TreeView {
   /** Finds the znode at a path; null if there is none. */
   public final @Nullable FoundZnode at(String path) {
     // The tree has only valid names. So only these invalid paths could be mistaken for a valid one.
-    if (!path.startsWith(ZnodePath.ROOT)
-        || (path.endsWith("/") && path.length() > 1)
-        || !ByteWriter.isWellFormed(path)) {
+    byte[] bytes = ByteWriter.utf8OrNull(path);
+    if (bytes == null
+        || !path.startsWith(ZnodePath.ROOT)
+        || (path.endsWith("/") && path.length() > 1)) {
       return null;
     }
-    byte[] bytes = path.getBytes(UTF_8);
     Object slot = find(bytes);
     return slot == null ? null : new FoundZnode(pages, bytes, slot);
   }

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.util.concurrent.Ticker;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.protocol.SocketFailure;
@@ -21,6 +22,7 @@ import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.client.PortMeters.Cause;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.stream.Stream;
@@ -58,6 +60,12 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
 
   /** Even ten thousand frames of this size may wait for the node. */
   private static final int SMALL_FRAME_BYTES = 4 << 10;
+
+  /** A shorter time to decode a frame costs its client no rest. */
+  private static final long REST_NANOS_MIN = 20_000_000;
+
+  /** A pause of the whole process must not delay a client for long. */
+  private static final long REST_NANOS_MAX = 500_000_000;
 
   /** Stands for a number of messages if the client waited for an answer. */
   private static final long NEVER_SILENT = -1;
@@ -107,6 +115,9 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
 
   /** Whether the client is not read because of {@link #untakenBytes}. */
   private boolean heldBack;
+
+  /** Whether the requests wait after a frame that took long to decode, see {@link #takeFrame}. */
+  private boolean resting;
 
   /** Whether the last message was sent, or the connection is closed. */
   private boolean finishing;
@@ -202,7 +213,8 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   @Override
   public final boolean takesMore() {
     long expected = account.unreadBytes() + (long) underWay * answerBytes;
-    return finishing || (expected <= config.outboundBytesMax() / ENOUGH && memory.allows(expected));
+    return finishing
+        || (!resting && expected <= config.outboundBytesMax() / ENOUGH && memory.allows(expected));
   }
 
   @Override
@@ -470,6 +482,34 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
       meters.received((int) (messages - before));
     }
     updateReading();
+  }
+
+  /**
+   * Decodes a frame. If that takes long, the requests of this client wait for the same time. The
+   * requests that arrived meanwhile then go first, and need not also wait until this one is
+   * applied.
+   */
+  final void takeFrame(ByteBuffer frame) {
+    if (frame.remaining() <= PIECE_BYTES) {
+      readFrame(frame);
+      return;
+    }
+    Ticker ticker = channel.eventLoop().ticker();
+    long startNanos = ticker.nanoTime();
+    readFrame(frame);
+    long nanos = Math.min(ticker.nanoTime() - startNanos, REST_NANOS_MAX);
+    if (nanos >= REST_NANOS_MIN && !resting) {
+      resting = true;
+      var unused = Threads.after(channel.eventLoop(), Duration.ofNanos(nanos), this::endRest);
+    }
+  }
+
+  private void endRest() {
+    resting = false;
+    if (heldBack) {
+      updateReading();
+    }
+    resume();
   }
 
   /** Counts the memory of unfinished frames and requests. Call it when that has changed. */

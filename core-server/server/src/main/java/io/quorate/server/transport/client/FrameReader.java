@@ -100,7 +100,7 @@ final class FrameReader {
       ByteBuffer body = in.nioBuffer(in.readerIndex(), length);
       in.skipBytes(length);
       length = -1;
-      socket.readFrame(body);
+      socket.takeFrame(body);
       return;
     }
     if (partial == null) {
@@ -113,7 +113,7 @@ final class FrameReader {
       partial = null;
       length = -1;
       try {
-        socket.readFrame(whole.nioBuffer());
+        socket.takeFrame(whole.nioBuffer());
       } finally {
         whole.release();
       }

@@ -130,6 +130,35 @@ class ClientBytesTest {
   }
 
   @Test
+  void frameThatTakesLongToDecode_letsOtherClientsGoFirst() {
+    EmbeddedChannel channel = channel();
+    channel.freezeTime();
+    feed(channel, Framing.magic(), 0, 4);
+    byte[] first = RawClient.frames(OPEN);
+    feed(channel, first, 0, first.length);
+    ClientConnection connection = inbox.nextOpened();
+    assertThat(inbox.nextMessage()).isEqualTo(OPEN);
+    connection.send(new ServerMessage.SessionOpened(1, new byte[16], 5_000, 1, 16, 1));
+    connection.flush();
+    ClientSocket socket = channel.pipeline().get(ClientSocket.class);
+    WriteOp large = new WriteOp.SetData("/a", new byte[100_000], WriteOp.ANY_VERSION);
+    byte[] write = RawClient.frames(new ClientMessage.Write(2, 1, 0, large));
+
+    feed(channel, write, 0, write.length);
+    assertThat(socket.takesMore()).isTrue();
+    inbox.onReceived = () -> channel.advanceTimeBy(100, TimeUnit.MILLISECONDS);
+    feed(channel, write, 0, write.length);
+    assertThat(socket.takesMore()).isFalse();
+
+    inbox.resumptions.set(0);
+    channel.advanceTimeBy(100, TimeUnit.MILLISECONDS);
+    channel.runPendingTasks();
+    assertThat(socket.takesMore()).isTrue();
+    assertThat(inbox.resumptions).hasPositiveValue();
+    channel.finishAndReleaseAll();
+  }
+
+  @Test
   void answerAfterALongTime_comesBeforeTheRefusalOfASilentClient() throws ProtocolException {
     EmbeddedChannel channel = channel();
     channel.freezeTime();

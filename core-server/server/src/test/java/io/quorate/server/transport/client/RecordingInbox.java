@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,13 @@ final class RecordingInbox implements ClientInbox {
 
   private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
   private final Map<Long, ClientConnection> connections = new ConcurrentHashMap<>();
+
+  /** Runs while a connection delivers a message. */
+  volatile Runnable onReceived = () -> {};
+
+  /** How often a connection has asked the node to go on. */
+  final AtomicInteger resumptions = new AtomicInteger();
+
   private final Executor loop;
   private final Map<Long, String> states = new ConcurrentHashMap<>();
   private final Queue<String> violations = new ConcurrentLinkedQueue<>();
@@ -86,7 +94,9 @@ final class RecordingInbox implements ClientInbox {
   }
 
   @Override
-  public void resumed(ClientConnection connection) {}
+  public void resumed(ClientConnection connection) {
+    resumptions.incrementAndGet();
+  }
 
   /** Never answers. */
   @Override
@@ -105,6 +115,7 @@ final class RecordingInbox implements ClientInbox {
     if (!"open".equals(states.get(connection.id()))) {
       violations.add("received while not open: " + connection);
     }
+    onReceived.run();
     add("received", connection, message, bytes);
   }
 

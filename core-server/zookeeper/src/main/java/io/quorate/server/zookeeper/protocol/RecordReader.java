@@ -110,8 +110,10 @@ final class RecordReader {
     return this;
   }
 
+  /** Reads an ACL. The usual one is shared, because a multi can have 20,000 of them. */
   List<Acl> acl() {
-    return list(() -> new Acl(int32(), aclIdentity()));
+    List<Acl> acl = list(() -> new Acl(int32(), aclIdentity()));
+    return acl.equals(Acl.OPEN) ? Acl.OPEN : acl;
   }
 
   /** Reads an identity. Only {@code auth} needs no id. */
