@@ -180,6 +180,9 @@ public final class RequestAdmission {
         authenticator.lacksIdentity(connection) && connection.client().speaksZooKeeper();
     if (authenticator.lacksIdentity(connection) && !authenticator.provesIdentityLater(connection)) {
       connections.refuse(connection, ErrorCode.AUTH_FAILED, authenticator.requirement());
+    } else if (!queue.isOpen(connection.client())) {
+      gate.abandoned(message);
+      connections.gone(connection);
     } else if (message instanceof ClientMessage.OpenSession open) {
       if (admits(connection, 0)) {
         gate.open(connection, open, awaitsLogin);

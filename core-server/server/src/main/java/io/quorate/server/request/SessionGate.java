@@ -202,6 +202,16 @@ final class SessionGate {
   }
 
   /**
+   * Takes the first message of a client that has left meanwhile. An attach only restarts the
+   * timeout of its session, because the client may have a newer connection by now.
+   */
+  void abandoned(ClientMessage first) {
+    if (first instanceof ClientMessage.AttachSession attach && takesSessions()) {
+      renew(attach.sessionId(), hash.of(attach.secret()), () -> true, () -> {});
+    }
+  }
+
+  /**
    * Lets the leader restart the timeout of a session, if the secret is right.
    *
    * @param then runs afterwards. If the secret matches an open session then, it has been renewed

@@ -157,6 +157,43 @@ class SingleNodeTest {
     assertThat(server.status().sessions()).isZero();
   }
 
+  /** After a failover, a request can wait in the socket for longer than its client waits. */
+  @Test
+  void requestForASession_whoseClientHasLeft_costsNoEntry_andCutsOffNoConnection() {
+    TestClient newer = open();
+    long zxid = server.status().appliedZxid();
+
+    abandon(TestClient.opening());
+    abandon(new ClientMessage.AttachSession(newer.sessionId(), newer.opened().secret(), 0));
+
+    assertThat(newer.isClosed()).isFalse();
+    assertThat(server.status().appliedZxid()).isEqualTo(zxid);
+    assertThat(server.status().connections()).isEqualTo(1);
+  }
+
+  @Test
+  void abandonedAttaches_keepTheirSessionAlive_ifTheSecretIsRight() {
+    TestClient trying = TestClient.open(ensemble, server, 3_000);
+    trying.drop();
+    for (int i = 0; i < 3; i++) {
+      ensemble.run(2_000);
+      abandon(new ClientMessage.AttachSession(trying.sessionId(), trying.opened().secret(), 0));
+    }
+    assertThat(server.status().sessions()).isEqualTo(1);
+
+    ensemble.run(2_000);
+    abandon(new ClientMessage.AttachSession(trying.sessionId(), new byte[16], 0));
+    ensemble.run(2_000);
+    assertThat(server.status().sessions()).isZero();
+  }
+
+  private void abandon(ClientMessage first) {
+    TestClient client = new TestClient(ensemble, server);
+    client.post(first);
+    client.drop();
+    ensemble.settle();
+  }
+
   @Test
   void openingThatItsClientTakesBack_leavesNoSession() {
     TestClient other = open();
