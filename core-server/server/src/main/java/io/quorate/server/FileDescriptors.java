@@ -71,7 +71,9 @@ final class FileDescriptors {
           needed);
     }
     int connections = (int) Math.min(clients, wantedClients);
-    return config.withClient(config.client().withConnectionsMax(connections, (int) pending));
+    int reserve = (int) Math.min(clients - connections, config.client().reservedConnections());
+    return config.withClient(
+        config.client().withConnectionsMax(connections, reserve, (int) pending));
   }
 
   /** Each segment stays open. The log is twice as long as usual if snapshots are delayed. */

@@ -17,11 +17,14 @@ class FileDescriptorsTest {
   private static final int OPEN = 60;
 
   @ParameterizedTest
-  @ValueSource(longs = {256, 1_024, 4_096, 1 << 20})
+  @ValueSource(longs = {256, 1_024, 4_096, 15_000, 1 << 20})
   void allPorts_leaveAReserve(long limit) {
     ClientConfig fitted = FileDescriptors.fit(ServerConfig.defaults(), limit, OPEN).client();
 
-    long connections = fitted.connectionsMax() + 4L * fitted.pendingConnectionsMax();
+    long connections =
+        fitted.connectionsMax()
+            + fitted.reservedConnections()
+            + 4L * fitted.pendingConnectionsMax();
     assertThat(limit - OPEN - connections).isGreaterThanOrEqualTo(150);
     assertThat(fitted.pendingConnectionsMax()).isBetween(4, 64);
     assertThat(fitted.connectionsMax()).isBetween(16, 10_000);

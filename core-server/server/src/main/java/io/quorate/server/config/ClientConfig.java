@@ -63,14 +63,16 @@ public record ClientConfig(
             value = "10_000",
             min = "1",
             max = "1_000_000",
-            doc = "Maximum client connections.")
+            doc =
+                "Client connections at which new clients are refused. Clients with a session get as"
+                    + " many again.")
         int connectionsMax,
     @Setting(
             name = "client.connections.per.address.max",
             value = "10_000",
             min = "1",
             max = "1_000_000",
-            doc = "Maximum client connections from one address.")
+            doc = "The same limit for the connections from one address.")
         int connectionsPerAddressMax,
     @Setting(
             name = "client.handshake.timeout",
@@ -107,6 +109,7 @@ public record ClientConfig(
     @Setting(name = "client.pending.bytes.max", form = Form.SIZE, value = "64MiB")
         long pendingBytesMax,
     @Setting(name = "client.socket.bytes.max") long socketBytesMax,
+    @Setting(name = "client.connections.reserve.max", value = "1_000_000") int reserveMax,
     @Setting(name = "port.pending.connections.max", value = "64", min = "1")
         int pendingConnectionsMax,
     @Setting(name = "client.idle.timeout", value = "1m") Duration idleTimeout,
@@ -115,21 +118,26 @@ public record ClientConfig(
 
   /** Returns a copy with another port. */
   public ClientConfig withPort(int newPort) {
-    return copy(newPort, connectionsMax, pendingBytesMax, pendingConnectionsMax);
+    return copy(newPort, connectionsMax, reserveMax, pendingBytesMax, pendingConnectionsMax);
+  }
+
+  /** Returns how many connections beyond {@link #connectionsMax} may attach a session. */
+  public int reservedConnections() {
+    return Math.min(connectionsMax, reserveMax);
   }
 
   /** Returns a copy with other limits for the connections of clients and for pending ones. */
-  public ClientConfig withConnectionsMax(int connections, int pendingConnections) {
-    return copy(port, connections, pendingBytesMax, pendingConnections);
+  public ClientConfig withConnectionsMax(int connections, int reserve, int pendingConnections) {
+    return copy(port, connections, reserve, pendingBytesMax, pendingConnections);
   }
 
   /** Returns a copy with another limit for the size of the waiting requests. */
   public ClientConfig withPendingBytesMax(long bytes) {
-    return copy(port, connectionsMax, bytes, pendingConnectionsMax);
+    return copy(port, connectionsMax, reserveMax, bytes, pendingConnectionsMax);
   }
 
   private ClientConfig copy(
-      int newPort, int connections, long pendingBytes, int pendingConnections) {
+      int newPort, int connections, int reserve, long pendingBytes, int pendingConnections) {
     return new ClientConfig(
         bind,
         newPort,
@@ -145,6 +153,7 @@ public record ClientConfig(
         outboundBytesMax,
         pendingBytes,
         socketBytesMax,
+        reserve,
         pendingConnections,
         idleTimeout,
         lingerTimeout);

@@ -4,7 +4,10 @@ package io.quorate.server.transport.client;
 public enum Admission {
   /** The connection is served. */
   ADMITTED,
-  /** There are too many connections. The client is told so in its own protocol. */
+  /**
+   * There are too many connections. The client is told so in its own protocol, unless it attaches a
+   * session and the reserve has room.
+   */
   SHED,
   /** The port requires TLS, and the client does not use it. A native client is told so. */
   UNENCRYPTED

@@ -39,7 +39,7 @@ public final class ClientListener implements AutoCloseable {
   static final long FAREWELL_MILLIS_MAX = 300;
 
   private static final long CLOSE_MILLIS_MAX = 1_000;
-  private static final int BACKLOG = 1_024;
+  private static final int BACKLOG = 4_096;
 
   /** Reads of up to 64 KiB from one socket in a turn. The turn waits for those of all sockets. */
   private static final int READS_MAX = 2;
@@ -70,7 +70,11 @@ public final class ClientListener implements AutoCloseable {
     this.config = security.config().client();
     this.loops = loops;
     this.meters = meters;
-    this.limits = new ConnectionLimits(config.connectionsMax(), config.connectionsPerAddressMax());
+    this.limits =
+        new ConnectionLimits(
+            config.connectionsMax(),
+            config.reservedConnections(),
+            config.connectionsPerAddressMax());
     this.pending =
         new PendingConnections(
             () -> limits.room() + config.pendingConnectionsMax(),
@@ -133,7 +137,10 @@ public final class ClientListener implements AutoCloseable {
       FaultHandler faults) {
     Invariant.check(!listeners.isEmpty(), "bind() comes before start()");
     security.follow(other.files());
-    ClientPort port = new ClientPort(inbox, security, meters, faults).relaying(members);
+    ClientPort port =
+        new ClientPort(inbox, security, meters, faults)
+            .relaying(members)
+            .withReserve(channel -> admit(channel, true));
     detector = new ProtocolDetector(port, other, http);
     return other.monitors(port, listeners.get(0).eventLoop());
   }
@@ -152,19 +159,21 @@ public final class ClientListener implements AutoCloseable {
     meters.opened();
     channel.closeFuture().addListener(closed -> meters.gone());
     channels.add(channel);
-    channel.pipeline().addLast(present.firstHandler(() -> admit(channel), tls));
+    Supplier<Admission> admission =
+        () -> admit(channel, false) ? Admission.ADMITTED : Admission.SHED;
+    channel.pipeline().addLast(present.firstHandler(admission, tls));
     pending.add(channel);
   }
 
   /** Decides about a connection whose first bytes have arrived. */
-  private Admission admit(SocketChannel channel) {
-    InetAddress address = channel.remoteAddress().getAddress();
-    Admission admission = limits.enter(address);
-    if (admission == Admission.ADMITTED) {
-      pending.remove(channel);
-      channel.closeFuture().addListener(closed -> limits.leave(address));
+  private boolean admit(Channel channel, boolean attaches) {
+    InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+    if (!limits.enter(address, attaches)) {
+      return false;
     }
-    return admission;
+    pending.remove(channel);
+    channel.closeFuture().addListener(closed -> limits.leave(address));
+    return true;
   }
 
   /**

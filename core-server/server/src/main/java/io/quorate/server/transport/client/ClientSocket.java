@@ -75,6 +75,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   private final String remoteAddress;
   private final String hostAddress;
   private final Admission admission;
+  private final ClientPort port;
   private final ClientInbox inbox;
   private final ClientConfig config;
 
@@ -145,6 +146,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     this.hostAddress = Remote.address(channel);
     this.verifiedIdentities = Remote.certified(channel);
     this.admission = admission;
+    this.port = port;
     this.inbox = port.inbox();
     this.config = port.config();
     this.unansweredMax = Math.max(1, config.pendingRequestsMax() / 2);
@@ -517,16 +519,32 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     account.setHeld(frames.heldBytes() + heldBytes());
   }
 
-  /** Tells the node about this client, whose protocol is known now, or refuses one too many. */
+  /**
+   * Tells the node about this client, whose protocol is known now. With too many connections, its
+   * first message decides.
+   */
   protected final void begin() {
     if (admission == Admission.ADMITTED) {
-      opened = true;
-      inbox.opened(this);
+      open();
     } else if (admission == Admission.UNENCRYPTED) {
       sendRefusal(
           ErrorCode.MALFORMED,
           "this port requires TLS, but the client sends plain text. Give the client the authority"
               + " of the servers (tls, --tls)");
+    }
+  }
+
+  private void open() {
+    opened = true;
+    inbox.opened(this);
+  }
+
+  /** Takes the first message of a connection beyond the limit. */
+  private void openOrShed(ClientMessage first) {
+    if (first instanceof ClientMessage.AttachSession
+        && channel.isActive()
+        && port.admitsToAttach(channel)) {
+      open();
     } else {
       refuse(
           Cause.TOO_MANY,
@@ -551,6 +569,9 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
    * @param bodyBytes size of the message on the wire
    */
   protected final void deliver(ClientMessage message, int bodyBytes) {
+    if (!opened && !finishing) {
+      openOrShed(message);
+    }
     if (finishing) {
       return;
     }

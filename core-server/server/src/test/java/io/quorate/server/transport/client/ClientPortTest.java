@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client port over loopback sockets. */
 @Tag("slow")
@@ -294,13 +295,41 @@ class ClientPortTest {
     }
   }
 
+  /** The survivors of a failover must take the clients of the dead server. */
+  @ParameterizedTest
+  @ValueSource(strings = {"client.connections.max", "client.connections.per.address.max"})
+  void clientsWithASession_getAsManyConnectionsAgain(String limit) throws IOException {
+    ClientMessage attach = new ClientMessage.AttachSession(7, new byte[16], 0);
+    try (TestClientPort port = new TestClientPort(limit, 1);
+        RawClient first = port.connect();
+        RawClient newcomer = port.connect();
+        RawClient moving = port.connect();
+        RawClient tooMany = port.connect()) {
+      open(port, first);
+      newcomer.begin(OPEN);
+      assertThat(newcomer.readRefused().code()).isEqualTo(ErrorCode.OVERLOADED);
+
+      moving.begin(attach);
+      port.inbox.nextOpened();
+      assertThat(port.inbox.nextMessage()).isInstanceOf(ClientMessage.AttachSession.class);
+
+      tooMany.begin(attach);
+      assertThat(tooMany.readRefused().code()).isEqualTo(ErrorCode.OVERLOADED);
+    }
+  }
+
   @Test
   void silentConnections_giveWayToAClient() throws IOException {
     try (TestClientPort port =
             new TestClientPort(
-                "client.connections.max", 1,
-                "port.pending.connections.max", 1,
-                "client.handshake.timeout", Duration.ofMinutes(10));
+                "client.connections.max",
+                1,
+                "client.connections.reserve.max",
+                0,
+                "port.pending.connections.max",
+                1,
+                "client.handshake.timeout",
+                Duration.ofMinutes(10));
         RawClient oldest = port.connect();
         RawClient silent = port.connect();
         RawClient client = port.connect()) {
