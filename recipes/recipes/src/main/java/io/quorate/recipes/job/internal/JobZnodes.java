@@ -45,6 +45,10 @@ public record JobZnodes(String path, Map<String, Znode> children) {
 
   private static final long OVERDUE_MILLIS = 60_000;
   private static final int CHILDREN_MAX = 1_000;
+
+  /** In name order, these include the znodes that begin with "job-". */
+  private static final int FIRST_CHILDREN = 16;
+
   private static final int STATE_BYTES_MAX = 32 << 10;
 
   /**
@@ -81,6 +85,8 @@ public record JobZnodes(String path, Map<String, Znode> children) {
     if (!isAt(tree, path)) {
       return Optional.empty();
     }
+    // One page is one point in time. Separate reads could take a new attempt for a lost one.
+    tree.prefetch(path, FIRST_CHILDREN);
     Map<String, Znode> children = new HashMap<>();
     for (String name : List.of(RUN, STATE, SWITCH, REQUEST)) {
       children.computeIfAbsent(
