@@ -226,9 +226,11 @@ class BrowserTest {
     browser.click("Pause the job");
     browser.awaitText("Done: Pause");
     browser.click("Run now");
-    check(browser, "\\(manual\\)");
+    browser.awaitText("Done: Run now");
+    // A manual run waits behind a failed period, which a paused job does not repeat.
     browser.click("Resume the job");
     browser.awaitText("Done: Resume");
+    check(browser, "\\(manual\\)");
     browser.click("Partitions");
     check(browser, "There is no partitioner");
 

@@ -105,7 +105,7 @@ class RecurringJobTest extends EnsembleFixture {
   @Test
   void processDiesDuringARun_anotherOneRepeatsIt() throws InterruptedException {
     QuorateClient dying = client("dying");
-    Quorate.on(dying).job(path, PERIOD, THREADS, this::hang).start();
+    Quorate.on(dying).job(path, PERIOD, THREADS, this::hang).catchUp(1_000).start();
     JobRun lost = take(runs);
     QuorateClient other = client("other");
 

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** Starts the examples of one test. Closing kills them. */
 final class Examples implements AutoCloseable {
-  static final Duration TTL = Duration.ofSeconds(4);
+  static final Duration TTL = Duration.ofSeconds(6);
 
   /** The servers shorten the leases of the examples, so that the tests wait less. */
   static final String SETTINGS =

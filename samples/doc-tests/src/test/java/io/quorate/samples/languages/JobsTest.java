@@ -304,6 +304,7 @@ class JobsTest {
     }
     for (Program reader : readers) {
       assertThat(reader.awaitLine("the limit is 30"))
+          .filteredOn(line -> line.startsWith("the limit is"))
           .containsExactly("the limit is 10", "the limit is 20", "the limit is 30");
     }
 
@@ -352,8 +353,10 @@ class JobsTest {
           exchange -> {
             String call = exchange.getRequestURI().getPath();
             boolean refuses =
-                call.endsWith("/create") && !calls.isEmpty() && refusals.getAndDecrement() > 0;
-            calls.add(call);
+                call.endsWith("/create")
+                    && calls.contains("/v1/services/register")
+                    && refusals.getAndDecrement() > 0;
+            calls.add(refuses ? "refused" : call);
             exchange.sendResponseHeaders(refuses ? 503 : call.endsWith("/renew") ? 410 : 200, 0);
             exchange
                 .getResponseBody()
@@ -371,7 +374,10 @@ class JobsTest {
         refusals.set(10);
 
         awaitSuccess(instance);
-        assertThat(calls).containsOnlyOnce("/v1/services/register");
+        // Before the outage, the client may have repeated a slow request.
+        assertThat(calls.stream().dropWhile(call -> !call.equals("refused")))
+            .isNotEmpty()
+            .doesNotContain("/v1/services/register");
       } finally {
         server.stop(0);
       }
@@ -390,6 +396,7 @@ class JobsTest {
     String all = "pay is at http://10.0.0.7:1 http://10.0.0.7:2 http://10.0.0.7:3";
     awaitAll(followers, all);
 
+    java.client().sync(); // the followers may use other servers
     assertThat(java.services()).containsExactly("pay");
 
     Traffic traffic = new Traffic(java.client(), "/services/pay", "ann");

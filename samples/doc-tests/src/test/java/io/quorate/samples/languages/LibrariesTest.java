@@ -313,7 +313,7 @@ class LibrariesTest {
   /** mike-marcacci/node-redlock 309: the loss was reported late, and as another error. */
   @Test
   void blockedEventLoop_keepsTheLockInPython_andFailsTheWorkInNode() throws Exception {
-    drivers.run("connect 4").send("a block @ go").await("a granted");
+    drivers.run("connect 6").send("a block @ go").await("a granted");
     acquire(drivers.only("node")).forEach(Grant::close);
     assertHeldFor(drivers.only("threads", "asyncio"), 1);
     Files.createFile(directory.resolve("go"));
@@ -384,10 +384,10 @@ class LibrariesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"closing, 5", "shielded, 1", "pool, 1", "leader, 1"})
+  @CsvSource({"closing, 7", "shielded, 1", "pool, 1", "leader, 1"})
   void cancelledCallInAnExecutor_keepsItsGrantUntilItReturns(String how, int seconds)
       throws Exception {
-    Drivers python = drivers.only("asyncio").run("connect 4");
+    Drivers python = drivers.only("asyncio").run("connect 6");
     python.send("a execute @ %s %<s".formatted(how)).await("a works");
     assertHeldFor(python.run("cancel a").await("a failed"), seconds);
     Files.createFile(directory.resolve(how));
@@ -488,14 +488,14 @@ class LibrariesTest {
   @Test
   void leader_returnsAfterALoss_andKeepsItsTermUntilItsWorkEnds() throws Exception {
     Path go = Files.createFile(directory.resolve("go"));
-    drivers.run("connect 4").send("a elect @ go").await("a elected");
+    drivers.run("connect 6").send("a elect @ go").await("a elected");
     Examples.send(Signal.STOP, drivers.programs());
     awaitRequests(drivers, 0);
     Examples.send(Signal.CONT, drivers.programs());
     drivers.await("a deposed").await("a elected");
 
     Files.delete(go);
-    assertHeldFor(drivers.run("stop a").await("a deposed"), 5);
+    assertHeldFor(drivers.run("stop a").await("a deposed"), 7);
     Files.createFile(go);
     awaitRequests(drivers.await("a ended"), 0);
   }

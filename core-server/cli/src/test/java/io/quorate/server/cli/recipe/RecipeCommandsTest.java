@@ -78,9 +78,9 @@ class RecipeCommandsTest {
       succeed("job", "pause", "/jobs/report");
       assertThat(succeed("job", "run", "/jobs/report")).isEqualTo("requested\n");
 
-      ensemble.await("the run", () -> succeed("job", "show", "/jobs/report").contains("(manual)"));
+      ensemble.await("the run", () -> succeed("job", "show", "/jobs/report").contains("succeeded"));
       assertThat(succeed("job", "show", "/jobs/report"))
-          .contains("paused")
+          .contains("paused", "(manual)")
           .containsPattern("1 +succeeded +\\d+ ms +ann");
       succeed("job", "resume", "/jobs/report");
       assertThat(succeed("job", "show", "--json", "/jobs/report"))
