@@ -55,7 +55,14 @@ final class FileDescriptors {
     int wantedClients = config.client().connectionsMax();
     long pending = Math.min(wantedPending, free / PENDING_PART / PORTS);
     long clients = free - Math.min(wantedSegments, free / SEGMENTS_PART) - PORTS * pending;
-    long needed = open + reserved + wantedSegments + (long) PORTS * wantedPending + wantedClients;
+    int wantedReserve = config.client().reservedConnections();
+    long needed =
+        open
+            + reserved
+            + wantedSegments
+            + (long) PORTS * wantedPending
+            + wantedClients
+            + wantedReserve;
     if (clients < CLIENTS_MIN || pending < 1) {
       throw new IllegalArgumentException(
           "This process may open only %d files, of which %d are open. Raise the limit (ulimit -n) to %d."
@@ -69,9 +76,16 @@ final class FileDescriptors {
           clients,
           wantedClients,
           needed);
+    } else if (clients < wantedClients + wantedReserve / 2) {
+      // Each of two survivors takes half of the clients of the third server.
+      LOG.warn(
+          "This process may open {} files, so a full server cannot take the clients of a failed"
+              + " one. Raise the limit (ulimit -n) to {}, or lower client.connections.max.",
+          limit,
+          needed);
     }
     int connections = (int) Math.min(clients, wantedClients);
-    int reserve = (int) Math.min(clients - connections, config.client().reservedConnections());
+    int reserve = (int) Math.min(clients - connections, wantedReserve);
     return config.withClient(
         config.client().withConnectionsMax(connections, reserve, (int) pending));
   }

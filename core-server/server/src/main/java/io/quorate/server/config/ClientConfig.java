@@ -64,15 +64,15 @@ public record ClientConfig(
             min = "1",
             max = "1_000_000",
             doc =
-                "Client connections at which new clients are refused. Clients with a session get as"
-                    + " many again.")
+                "Maximum connections for new clients. Clients that reconnect with a session can"
+                    + " raise the total to twice this number.")
         int connectionsMax,
     @Setting(
             name = "client.connections.per.address.max",
             value = "10_000",
             min = "1",
             max = "1_000_000",
-            doc = "The same limit for the connections from one address.")
+            doc = "Maximum connections for new clients from one address, with the same reserve.")
         int connectionsPerAddressMax,
     @Setting(
             name = "client.handshake.timeout",

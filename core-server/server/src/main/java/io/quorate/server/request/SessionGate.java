@@ -204,10 +204,12 @@ final class SessionGate {
   /**
    * Takes the first message of a client that has left meanwhile. An attach only restarts the
    * timeout of its session, because the client may have a newer connection by now.
+   *
+   * @param isRecent false once a renewal would only keep the locks of a dead client
    */
-  void abandoned(ClientMessage first) {
+  void abandoned(ClientMessage first, BooleanSupplier isRecent) {
     if (first instanceof ClientMessage.AttachSession attach && takesSessions()) {
-      renew(attach.sessionId(), hash.of(attach.secret()), () -> true, () -> {});
+      renew(attach.sessionId(), hash.of(attach.secret()), isRecent, () -> {});
     }
   }
 

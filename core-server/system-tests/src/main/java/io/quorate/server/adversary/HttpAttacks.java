@@ -434,11 +434,19 @@ final class HttpAttacks {
 
   private void readers() {
     create(TARGET, null);
-    for (String id : List.of("openReader", "publish")) {
-      byte[] request = bytesOf(call(id, "dryRun", true, "waitMillis", 0));
-      crowd.sendAndRead(size(2_000, 10), request, 1);
-      hold("after " + id);
-    }
+    List<String> readers = new ArrayList<>();
+    crowd.sendAndRead(
+        size(2_000, 10),
+        bytesOf(call("openReader")),
+        1,
+        answer -> readers.add(answer.json().path("reader").asText()));
+    readers.removeIf(String::isEmpty);
+    // A reader begins its work with its first poll.
+    crowd.send(readers.size(), i -> bytesOf(call("pollReader", "reader", readers.get(i))));
+    hold("after openReader");
+    crowd.sendAndRead(
+        size(2_000, 10), bytesOf(call("publish", "dryRun", true, "waitMillis", 0)), 1);
+    hold("after publish");
   }
 
   /** Each waiter sends two copies of its request, and one of them has a padded body. */

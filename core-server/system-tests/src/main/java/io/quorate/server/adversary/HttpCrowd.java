@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /** Hostile HTTP connections to one server. They read only when they are told to. */
@@ -68,6 +69,10 @@ final class HttpCrowd implements AutoCloseable {
 
   /** Sends bytes on new connections. Then reads answers from each, unless the server closes it. */
   void sendAndRead(int count, byte[] bytes, int answers) {
+    sendAndRead(count, bytes, answers, answer -> {});
+  }
+
+  void sendAndRead(int count, byte[] bytes, int answers, Consumer<RawConnection.Answer> each) {
     int first = connections.size();
     send(count, i -> bytes, /* reads= */ true);
     for (RawConnection connection : connections.subList(first, connections.size())) {
@@ -77,6 +82,7 @@ final class HttpCrowd implements AutoCloseable {
           if (answer.status() == 500) {
             throw new AssertionError("The server has failed: " + answer);
           }
+          each.accept(answer);
         }
       } catch (SocketTimeoutException e) {
         throw new AssertionError("The server at port " + port + " does not answer.", e);

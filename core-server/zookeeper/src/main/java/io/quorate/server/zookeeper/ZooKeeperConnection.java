@@ -102,6 +102,11 @@ public final class ZooKeeperConnection extends ClientSocket {
     }
 
     @Override
+    public void decode(ByteBuffer frame, Consumer<ByteBuffer> decoder) {
+      ZooKeeperConnection.this.decode(frame, decoder);
+    }
+
+    @Override
     public void later(Runnable task) {
       Channels.later(channel, task);
     }

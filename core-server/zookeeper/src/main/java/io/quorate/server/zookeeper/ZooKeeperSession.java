@@ -44,6 +44,9 @@ final class ZooKeeperSession {
     /** Sends a frame to the client. */
     void send(byte[] frame);
 
+    /** Passes a frame that has waited to its decoder, and charges the time to the client. */
+    void decode(ByteBuffer frame, Consumer<ByteBuffer> decoder);
+
     /** Runs a task after other connections had their turn. */
     void later(Runnable task);
 
@@ -390,7 +393,7 @@ final class ZooKeeperSession {
     while (!waiting.isEmpty() && mayBegin(waiting.element())) {
       ByteBuffer next = waiting.remove();
       waitingBytes -= OBJECT_BYTES + next.remaining();
-      begin(Request.read(next));
+      connection.decode(next, frame -> begin(Request.read(frame)));
     }
   }
 

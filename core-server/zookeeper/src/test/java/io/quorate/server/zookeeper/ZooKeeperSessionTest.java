@@ -36,6 +36,11 @@ class ZooKeeperSessionTest {
             public void send(byte[] frame) {}
 
             @Override
+            public void decode(ByteBuffer frame, Consumer<ByteBuffer> decoder) {
+              decoder.accept(frame);
+            }
+
+            @Override
             public void later(Runnable task) {
               task.run();
             }

@@ -194,7 +194,7 @@ public final class HttpApi implements HttpProtocol {
       return new Refusal(
           port, HttpProblem.Code.UNAVAILABLE.because("This server is shutting down."));
     }
-    if (admission == Admission.SHED) {
+    if (admission != Admission.ADMITTED) {
       port.meters().closed(PortMeters.Cause.TOO_MANY);
       return new Refusal(
           port,

@@ -254,7 +254,7 @@ final class RemoteReader implements Application {
               Map.Entry<Integer, Pending> next = tasks.higherEntry(after);
               return new Polled(
                   safeForMillis(request),
-                  ThisProcess.of(session.client).isReady(),
+                  (!isStarting || lastTask > 0) && ThisProcess.of(session.client).isReady(),
                   next == null ? null : taskOf(next.getKey(), next.getValue()));
             });
   }

@@ -5,9 +5,10 @@ public enum Admission {
   /** The connection is served. */
   ADMITTED,
   /**
-   * There are too many connections. The client is told so in its own protocol, unless it attaches a
-   * session and the reserve has room.
+   * There are too many connections, but this one is served if its first message attaches a session.
    */
+  ONLY_TO_ATTACH,
+  /** There are too many connections. The client is told so in its own protocol. */
   SHED,
   /** The port requires TLS, and the client does not use it. A native client is told so. */
   UNENCRYPTED

@@ -54,6 +54,12 @@ public final class ClientListener implements AutoCloseable {
   private final ConnectionLimits limits;
 
   /**
+   * Further room for clients that have a session, so that a full server can take those of a failed
+   * one.
+   */
+  private final ConnectionLimits reserve;
+
+  /**
    * The connections that have sent nothing yet, or that are being refused. They may use the room of
    * absent clients, and give way to newer ones. So they keep out neither a client nor a probe.
    */
@@ -70,14 +76,12 @@ public final class ClientListener implements AutoCloseable {
     this.config = security.config().client();
     this.loops = loops;
     this.meters = meters;
-    this.limits =
-        new ConnectionLimits(
-            config.connectionsMax(),
-            config.reservedConnections(),
-            config.connectionsPerAddressMax());
+    this.limits = new ConnectionLimits(config.connectionsMax(), config.connectionsPerAddressMax());
+    this.reserve =
+        new ConnectionLimits(config.reservedConnections(), config.connectionsPerAddressMax());
     this.pending =
         new PendingConnections(
-            () -> limits.room() + config.pendingConnectionsMax(),
+            () -> limits.room() + reserve.room() + config.pendingConnectionsMax(),
             evicted -> meters.closed(PortMeters.Cause.TOO_MANY));
     this.channels = new DefaultChannelGroup("client connections", loops.next(), true);
   }
@@ -137,10 +141,7 @@ public final class ClientListener implements AutoCloseable {
       FaultHandler faults) {
     Invariant.check(!listeners.isEmpty(), "bind() comes before start()");
     security.follow(other.files());
-    ClientPort port =
-        new ClientPort(inbox, security, meters, faults)
-            .relaying(members)
-            .withReserve(channel -> admit(channel, true));
+    ClientPort port = new ClientPort(inbox, security, meters, faults).relaying(members);
     detector = new ProtocolDetector(port, other, http);
     return other.monitors(port, listeners.get(0).eventLoop());
   }
@@ -159,20 +160,25 @@ public final class ClientListener implements AutoCloseable {
     meters.opened();
     channel.closeFuture().addListener(closed -> meters.gone());
     channels.add(channel);
-    Supplier<Admission> admission =
-        () -> admit(channel, false) ? Admission.ADMITTED : Admission.SHED;
-    channel.pipeline().addLast(present.firstHandler(admission, tls));
+    channel.pipeline().addLast(present.firstHandler(() -> admit(channel), tls));
     pending.add(channel);
   }
 
   /** Decides about a connection whose first bytes have arrived. */
-  private boolean admit(Channel channel, boolean attaches) {
-    InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-    if (!limits.enter(address, attaches)) {
+  private Admission admit(SocketChannel channel) {
+    if (enters(channel, limits)) {
+      return Admission.ADMITTED;
+    }
+    return enters(channel, reserve) ? Admission.ONLY_TO_ATTACH : Admission.SHED;
+  }
+
+  private boolean enters(SocketChannel channel, ConnectionLimits room) {
+    InetAddress address = channel.remoteAddress().getAddress();
+    if (room.enter(address) != Admission.ADMITTED) {
       return false;
     }
     pending.remove(channel);
-    channel.closeFuture().addListener(closed -> limits.leave(address));
+    channel.closeFuture().addListener(closed -> room.leave(address));
     return true;
   }
 

@@ -1,13 +1,11 @@
 package io.quorate.server.transport.client;
 
-import io.netty.channel.Channel;
 import io.quorate.server.base.FaultHandler;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.request.ClientInbox;
 import io.quorate.server.security.Security;
 import io.quorate.server.threads.Worker;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 
 /** The objects that all connections of the client port share. */
 public final class ClientPort {
@@ -19,7 +17,6 @@ public final class ClientPort {
   private final ClientMemory memory;
   private final Worker fileReader;
   private MemberStatuses members = MemberStatuses.NONE;
-  private Predicate<Channel> reserve = channel -> false;
   private long lastConnectionId;
 
   public ClientPort(ClientInbox inbox, Security security, PortMeters meters, FaultHandler faults) {
@@ -37,17 +34,6 @@ public final class ClientPort {
   ClientPort relaying(MemberStatuses statuses) {
     members = statuses;
     return this;
-  }
-
-  /** Sets the decision for {@link #admitsToAttach}. Called before the first connection. */
-  ClientPort withReserve(Predicate<Channel> admits) {
-    reserve = admits;
-    return this;
-  }
-
-  /** Admits a connection beyond the limit whose client has a session, if the reserve has room. */
-  boolean admitsToAttach(Channel channel) {
-    return reserve.test(channel);
   }
 
   MemberStatuses members() {

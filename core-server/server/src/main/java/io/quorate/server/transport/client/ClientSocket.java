@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,7 +76,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   private final String remoteAddress;
   private final String hostAddress;
   private final Admission admission;
-  private final ClientPort port;
+
   private final ClientInbox inbox;
   private final ClientConfig config;
 
@@ -117,7 +118,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   /** Whether the client is not read because of {@link #untakenBytes}. */
   private boolean heldBack;
 
-  /** Whether the requests wait after a frame that took long to decode, see {@link #takeFrame}. */
+  /** Whether the requests wait after a frame that took long to decode, see {@link #decode}. */
   private boolean resting;
 
   /** Whether the last message was sent, or the connection is closed. */
@@ -146,7 +147,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     this.hostAddress = Remote.address(channel);
     this.verifiedIdentities = Remote.certified(channel);
     this.admission = admission;
-    this.port = port;
+
     this.inbox = port.inbox();
     this.config = port.config();
     this.unansweredMax = Math.max(1, config.pendingRequestsMax() / 2);
@@ -486,19 +487,23 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     updateReading();
   }
 
+  final void takeFrame(ByteBuffer frame) {
+    decode(frame, this::readFrame);
+  }
+
   /**
    * Decodes a frame. If that takes long, the requests of this client wait for the same time. The
    * requests that arrived meanwhile then go first, and need not also wait until this one is
    * applied.
    */
-  final void takeFrame(ByteBuffer frame) {
+  protected final void decode(ByteBuffer frame, Consumer<ByteBuffer> decoder) {
     if (frame.remaining() <= PIECE_BYTES) {
-      readFrame(frame);
+      decoder.accept(frame);
       return;
     }
     Ticker ticker = channel.eventLoop().ticker();
     long startNanos = ticker.nanoTime();
-    readFrame(frame);
+    decoder.accept(frame);
     long nanos = Math.min(ticker.nanoTime() - startNanos, REST_NANOS_MAX);
     if (nanos >= REST_NANOS_MIN && !resting) {
       resting = true;
@@ -519,18 +524,17 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     account.setHeld(frames.heldBytes() + heldBytes());
   }
 
-  /**
-   * Tells the node about this client, whose protocol is known now. With too many connections, its
-   * first message decides.
-   */
+  /** Tells the node about this client, whose protocol is known now, or refuses one too many. */
   protected final void begin() {
-    if (admission == Admission.ADMITTED) {
-      open();
+    if (admission == Admission.SHED) {
+      shed();
     } else if (admission == Admission.UNENCRYPTED) {
       sendRefusal(
           ErrorCode.MALFORMED,
           "this port requires TLS, but the client sends plain text. Give the client the authority"
               + " of the servers (tls, --tls)");
+    } else if (admission == Admission.ADMITTED) {
+      open();
     }
   }
 
@@ -539,22 +543,15 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     inbox.opened(this);
   }
 
-  /** Takes the first message of a connection beyond the limit. */
-  private void openOrShed(ClientMessage first) {
-    if (first instanceof ClientMessage.AttachSession
-        && channel.isActive()
-        && port.admitsToAttach(channel)) {
-      open();
-    } else {
-      refuse(
-          Cause.TOO_MANY,
-          ErrorCode.OVERLOADED,
-          "too many connections: at most "
-              + config.connectionsMax()
-              + " in all and "
-              + config.connectionsPerAddressMax()
-              + " from one address");
-    }
+  private void shed() {
+    refuse(
+        Cause.TOO_MANY,
+        ErrorCode.OVERLOADED,
+        "too many connections: at most %d in all and %d from one address, and %d more for clients that have a session"
+            .formatted(
+                config.connectionsMax(),
+                config.connectionsPerAddressMax(),
+                config.reservedConnections()));
   }
 
   /** Whether the client has a session. */
@@ -569,8 +566,12 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
    * @param bodyBytes size of the message on the wire
    */
   protected final void deliver(ClientMessage message, int bodyBytes) {
-    if (!opened && !finishing) {
-      openOrShed(message);
+    if (admission == Admission.ONLY_TO_ATTACH && !opened && !finishing) {
+      if (message instanceof ClientMessage.AttachSession) {
+        open();
+      } else {
+        shed();
+      }
     }
     if (finishing) {
       return;

@@ -4,38 +4,27 @@ import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Limits the number of admitted connections, in total and for each address. Clients that attach a
- * session can also use a reserve, so that a full server still takes the clients of a failed one.
- * Thread-safe.
- */
+/** Limits the number of admitted connections, in total and for each address. Thread-safe. */
 final class ConnectionLimits {
   private final int max;
-  private final int reserve;
   private final int perAddressMax;
   private final Map<InetAddress, Integer> perAddress = new HashMap<>();
   private int admitted;
 
-  ConnectionLimits(int max, int reserve, int perAddressMax) {
+  ConnectionLimits(int max, int perAddressMax) {
     this.max = max;
-    this.reserve = reserve;
     this.perAddressMax = perAddressMax;
   }
 
-  /**
-   * Returns whether a connection is admitted. Call {@link #leave} at the end of an admitted one.
-   *
-   * @param attaches whether its client has a session already
-   */
-  synchronized boolean enter(InetAddress address, boolean attaches) {
+  /** Decides about a connection. Call {@link #leave} at the end of an admitted one. */
+  synchronized Admission enter(InetAddress address) {
     int fromThere = perAddress.getOrDefault(address, 0);
-    if (admitted >= (attaches ? max + reserve : max)
-        || fromThere >= (attaches ? 2 * perAddressMax : perAddressMax)) {
-      return false;
+    if (admitted >= max || fromThere >= perAddressMax) {
+      return Admission.SHED;
     }
     admitted++;
     perAddress.put(address, fromThere + 1);
-    return true;
+    return Admission.ADMITTED;
   }
 
   synchronized void leave(InetAddress address) {
@@ -45,6 +34,6 @@ final class ConnectionLimits {
 
   /** Returns how many more connections can be admitted. */
   synchronized int room() {
-    return max + reserve - admitted;
+    return max - admitted;
   }
 }

@@ -298,7 +298,7 @@ class ClientPortTest {
   /** The survivors of a failover must take the clients of the dead server. */
   @ParameterizedTest
   @ValueSource(strings = {"client.connections.max", "client.connections.per.address.max"})
-  void clientsWithASession_getAsManyConnectionsAgain(String limit) throws IOException {
+  void clientsWithASession_canUseAReserve(String limit) throws IOException {
     ClientMessage attach = new ClientMessage.AttachSession(7, new byte[16], 0);
     try (TestClientPort port = new TestClientPort(limit, 1);
         RawClient first = port.connect();
@@ -309,6 +309,8 @@ class ClientPortTest {
       newcomer.begin(OPEN);
       assertThat(newcomer.readRefused().code()).isEqualTo(ErrorCode.OVERLOADED);
 
+      newcomer.close();
+      Await.until("room in the reserve", () -> port.connections() == 3);
       moving.begin(attach);
       port.inbox.nextOpened();
       assertThat(port.inbox.nextMessage()).isInstanceOf(ClientMessage.AttachSession.class);

@@ -20,21 +20,21 @@ class ConnectionLimitsTest {
 
   @Test
   void oneAddress_getsNoMoreThanItsShare() {
-    ConnectionLimits limits = new ConnectionLimits(10, 10, 2);
-    assertThat(limits.enter(here, false)).isTrue();
-    assertThat(limits.enter(here, false)).isTrue();
-    assertThat(limits.enter(here, false)).isFalse();
-    assertThat(limits.enter(there, false)).isTrue();
+    ConnectionLimits limits = new ConnectionLimits(10, 2);
+    assertThat(limits.enter(here)).isEqualTo(Admission.ADMITTED);
+    assertThat(limits.enter(here)).isEqualTo(Admission.ADMITTED);
+    assertThat(limits.enter(here)).isEqualTo(Admission.SHED);
+    assertThat(limits.enter(there)).isEqualTo(Admission.ADMITTED);
     limits.leave(here);
-    assertThat(limits.enter(here, false)).isTrue();
+    assertThat(limits.enter(here)).isEqualTo(Admission.ADMITTED);
   }
 
   @Test
   void allAddresses_getNoMoreThanTheTotal() {
-    ConnectionLimits limits = new ConnectionLimits(1, 1, 1);
-    assertThat(limits.enter(here, false)).isTrue();
-    assertThat(limits.enter(there, false)).isFalse();
+    ConnectionLimits limits = new ConnectionLimits(1, 1);
+    assertThat(limits.enter(here)).isEqualTo(Admission.ADMITTED);
+    assertThat(limits.enter(there)).isEqualTo(Admission.SHED);
     limits.leave(here);
-    assertThat(limits.enter(there, false)).isTrue();
+    assertThat(limits.enter(there)).isEqualTo(Admission.ADMITTED);
   }
 }
