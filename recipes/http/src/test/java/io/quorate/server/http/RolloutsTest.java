@@ -320,8 +320,14 @@ class RolloutsTest extends HttpFixture {
 
     CompletableFuture<Reply> harmful = stage("3");
     reader.until("candidate 3").answer();
-    reader.until("health").answer("problem", "no connection");
-    reader.until("apply 1").answer();
+    reader.until("health");
+    // The first question can still belong to the aborted trial.
+    while (reader.describe().startsWith("health")) {
+      reader.answer("problem", "no connection");
+      Await.until("the next task", reader::fetch);
+    }
+    assertThat(reader.describe()).isEqualTo("apply 1");
+    reader.answer();
     assertThat(harmful.join().detail()).contains("no connection");
 
     CompletableFuture<Reply> overtaken = stage("4");
@@ -341,7 +347,7 @@ class RolloutsTest extends HttpFixture {
   /** apolloconfig/apollo#3452: dead processes stayed in the list. */
   @Test
   void deadClientWithoutAHealthCheck_failsItsStage_andLeavesTheStatus() {
-    Reader reader = running(start(1), "ttlMillis", 4_000);
+    Reader reader = running(start(1), "ttlMillis", 10_000);
     CompletableFuture<Reply> result = stage("2");
 
     reader.until("candidate 2").answer();

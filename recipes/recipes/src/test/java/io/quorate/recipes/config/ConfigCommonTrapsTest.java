@@ -237,7 +237,10 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
     QuorateClient inside =
         kept(
             ensemble.client(
-                ensemble.clientBuilder("a").sessionTimeout(SESSION).namespace("/räume/b c")));
+                ensemble
+                    .clientBuilder("a")
+                    .sessionTimeout(STEADY_SESSION)
+                    .namespace("/räume/b c")));
     path = "/größe %d\u4e2d/wert";
     try (Config<String> config = Quorate.on(inside).config(path, Codec.TEXT).start();
         ConfigTree tree = Quorate.on(inside).configTree("/größe %d\u4e2d").start();
@@ -273,6 +276,7 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
         ensemble.restart(id);
         ensemble.awaitServing();
       }
+      await("some updates", () -> load.isDone() || Integer.parseInt(writing.get()) > 10);
       stop.set(true);
       int written = get(load);
 
