@@ -96,6 +96,7 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
     this.#ensemble = opened.ensemble;
     if ('reader' in opened) return this.#serve({ ...opened, isStart: starting });
     this.warn(new Error(opened.warning));
+    if (starting) this.context.unready.delete(this); // Stored values need no rollout.
     const { values } = this.#withKept({ id: 0, kind: 'apply', values: opened.values });
     void this.#updates.run(() => this.#apply(values));
   }

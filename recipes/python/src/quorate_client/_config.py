@@ -159,6 +159,8 @@ class Config(Job, Generic[T]):
             self._kept = dict((self._last_valid and self._last_valid.source) or {})
         if "reader" not in opened.body:
             self._warn(opened.body["warning"])
+            if fields["starting"]:
+                runtime.unready.discard(self)  # Stored values need no rollout.
             return replace(self._updates, (self._with_kept({**opened.body, "kind": "apply"}), None))
         reader = _Reader(runtime, opened)
         if fields["starting"]:

@@ -35,6 +35,9 @@ final class FileDescriptors {
 
   private static final long CLIENTS_MIN = 16;
 
+  /** The largest value of {@code client.connections.max}, which needs no reserve. */
+  private static final int NO_LIMIT = 1_000_000;
+
   private FileDescriptors() {}
 
   /** Lowers the limits for connections to the descriptors that this process has. */
@@ -55,7 +58,7 @@ final class FileDescriptors {
     int wantedClients = config.client().connectionsMax();
     long pending = Math.min(wantedPending, free / PENDING_PART / PORTS);
     long clients = free - Math.min(wantedSegments, free / SEGMENTS_PART) - PORTS * pending;
-    int wantedReserve = config.client().reservedConnections();
+    int wantedReserve = Math.min(config.client().reservedConnections(), NO_LIMIT - wantedClients);
     long needed =
         open
             + reserved
@@ -85,7 +88,7 @@ final class FileDescriptors {
           needed);
     }
     int connections = (int) Math.min(clients, wantedClients);
-    int reserve = (int) Math.min(clients - connections, wantedReserve);
+    int reserve = (int) Math.min(clients - connections, config.client().reservedConnections());
     return config.withClient(
         config.client().withConnectionsMax(connections, reserve, (int) pending));
   }

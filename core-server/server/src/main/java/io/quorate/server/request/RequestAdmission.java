@@ -181,7 +181,7 @@ public final class RequestAdmission {
     if (authenticator.lacksIdentity(connection) && !authenticator.provesIdentityLater(connection)) {
       connections.refuse(connection, ErrorCode.AUTH_FAILED, authenticator.requirement());
     } else if (!queue.isOpen(connection.client())) {
-      long endNanos = clock.monotonicNanos() + limits.handshakeTimeout().toNanos();
+      long endNanos = connection.arrivedNanos() + limits.handshakeTimeout().toNanos();
       gate.abandoned(message, () -> clock.monotonicNanos() - endNanos < 0);
       connections.gone(connection);
     } else if (message instanceof ClientMessage.OpenSession open) {
