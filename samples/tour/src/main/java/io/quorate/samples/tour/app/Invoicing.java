@@ -5,6 +5,7 @@ import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
+import io.quorate.client.SessionLostException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.lock.DistributedLock;
 import java.nio.charset.StandardCharsets;
@@ -44,10 +45,13 @@ final class Invoicing implements Part {
 
   /** On a busy machine, a process that has just started can lose its short session. */
   private static void createInvoice(App app) throws InterruptedException {
-    while (app.client().exists(INVOICE).isEmpty()) {
+    while (true) {
       try {
         app.client().create(INVOICE, null);
-      } catch (NodeExistsException | OutcomeUnknownException e) {
+        return;
+      } catch (NodeExistsException e) {
+        return;
+      } catch (SessionLostException | OutcomeUnknownException e) {
         app.say("NOT_CREATED", e);
       }
     }
