@@ -5,6 +5,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -40,6 +41,8 @@ public final class ClientListener implements AutoCloseable {
 
   private static final long CLOSE_MILLIS_MAX = 1_000;
   private static final int BACKLOG = 4_096;
+  private static final int ACCEPTS_MIN = 16;
+  private static final int ACCEPTS_MAX = 256;
 
   /** Reads of up to 64 KiB from one socket in a turn. The turn waits for those of all sockets. */
   private static final int READS_MAX = 2;
@@ -110,6 +113,9 @@ public final class ClientListener implements AutoCloseable {
         ListeningPort.bootstrap(loops, channel -> accept(channel, tls))
             .group(loops.group())
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .option(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(acceptsPerTurn()))
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(
                 ChannelOption.RECVBUF_ALLOCATOR,
@@ -122,6 +128,15 @@ public final class ClientListener implements AutoCloseable {
     listeners.add(opened);
     channels.add(opened);
     return (InetSocketAddress) opened.localAddress();
+  }
+
+  /**
+   * Returns how many connections a port accepts in one turn. Turns are long during a failover, and
+   * clients give up if they wait in the backlog. But a small limit needs small batches, or these
+   * would displace {@link #pending} connections before their first read.
+   */
+  private int acceptsPerTurn() {
+    return Math.max(ACCEPTS_MIN, Math.min(ACCEPTS_MAX, config.connectionsMax() / ACCEPTS_MIN));
   }
 
   /**
@@ -174,7 +189,7 @@ public final class ClientListener implements AutoCloseable {
 
   private boolean enters(SocketChannel channel, ConnectionLimits room) {
     InetAddress address = channel.remoteAddress().getAddress();
-    if (room.enter(address) != Admission.ADMITTED) {
+    if (!room.tryEnter(address)) {
       return false;
     }
     pending.remove(channel);

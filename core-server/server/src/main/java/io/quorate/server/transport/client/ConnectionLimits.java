@@ -16,15 +16,15 @@ final class ConnectionLimits {
     this.perAddressMax = perAddressMax;
   }
 
-  /** Decides about a connection. Call {@link #leave} at the end of an admitted one. */
-  synchronized Admission enter(InetAddress address) {
+  /** Admits a connection if there is room. Call {@link #leave} at the end of an admitted one. */
+  synchronized boolean tryEnter(InetAddress address) {
     int fromThere = perAddress.getOrDefault(address, 0);
     if (admitted >= max || fromThere >= perAddressMax) {
-      return Admission.SHED;
+      return false;
     }
     admitted++;
     perAddress.put(address, fromThere + 1);
-    return Admission.ADMITTED;
+    return true;
   }
 
   synchronized void leave(InetAddress address) {

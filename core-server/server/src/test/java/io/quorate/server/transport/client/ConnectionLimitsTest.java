@@ -21,20 +21,20 @@ class ConnectionLimitsTest {
   @Test
   void oneAddress_getsNoMoreThanItsShare() {
     ConnectionLimits limits = new ConnectionLimits(10, 2);
-    assertThat(limits.enter(here)).isEqualTo(Admission.ADMITTED);
-    assertThat(limits.enter(here)).isEqualTo(Admission.ADMITTED);
-    assertThat(limits.enter(here)).isEqualTo(Admission.SHED);
-    assertThat(limits.enter(there)).isEqualTo(Admission.ADMITTED);
+    assertThat(limits.tryEnter(here)).isTrue();
+    assertThat(limits.tryEnter(here)).isTrue();
+    assertThat(limits.tryEnter(here)).isFalse();
+    assertThat(limits.tryEnter(there)).isTrue();
     limits.leave(here);
-    assertThat(limits.enter(here)).isEqualTo(Admission.ADMITTED);
+    assertThat(limits.tryEnter(here)).isTrue();
   }
 
   @Test
   void allAddresses_getNoMoreThanTheTotal() {
     ConnectionLimits limits = new ConnectionLimits(1, 1);
-    assertThat(limits.enter(here)).isEqualTo(Admission.ADMITTED);
-    assertThat(limits.enter(there)).isEqualTo(Admission.SHED);
+    assertThat(limits.tryEnter(here)).isTrue();
+    assertThat(limits.tryEnter(there)).isFalse();
     limits.leave(here);
-    assertThat(limits.enter(there)).isEqualTo(Admission.ADMITTED);
+    assertThat(limits.tryEnter(there)).isTrue();
   }
 }
