@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.StorageConfig;
 import java.lang.management.ManagementFactory;
@@ -35,9 +36,6 @@ final class FileDescriptors {
 
   private static final long CLIENTS_MIN = 16;
 
-  /** The largest value of {@code client.connections.max}, which needs no reserve. */
-  private static final int NO_LIMIT = 1_000_000;
-
   private FileDescriptors() {}
 
   /** Lowers the limits for connections to the descriptors that this process has. */
@@ -58,7 +56,8 @@ final class FileDescriptors {
     int wantedClients = config.client().connectionsMax();
     long pending = Math.min(wantedPending, free / PENDING_PART / PORTS);
     long clients = free - Math.min(wantedSegments, free / SEGMENTS_PART) - PORTS * pending;
-    int wantedReserve = Math.min(config.client().reservedConnections(), NO_LIMIT - wantedClients);
+    int wantedReserve =
+        Math.min(config.client().reservedConnections(), ClientConfig.NO_LIMIT - wantedClients);
     long needed =
         open
             + reserved
@@ -79,7 +78,8 @@ final class FileDescriptors {
           clients,
           wantedClients,
           needed);
-    } else if (clients < wantedClients + wantedReserve / 2) {
+    } else if (clients < wantedClients + wantedReserve / 2
+        && config.ensemble().servers().size() > 1) {
       // Each of two survivors takes half of the clients of the third server.
       LOG.warn(
           "This process may open {} files, so a full server cannot take the clients of a failed"

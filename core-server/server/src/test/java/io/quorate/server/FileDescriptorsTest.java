@@ -3,10 +3,14 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.quorate.client.LogLines;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.ServerConfig;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -28,6 +32,21 @@ class FileDescriptorsTest {
     assertThat(limit - OPEN - connections).isGreaterThanOrEqualTo(150);
     assertThat(fitted.pendingConnectionsMax()).isBetween(4, 64);
     assertThat(fitted.connectionsMax()).isBetween(16, 10_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 12000, 1", "3, 20000, 0", "1, 12000, 0"})
+  void limitThatLeavesNoRoomForAFailover_causesAWarning(int servers, long limit, int warnings) {
+    String members =
+        IntStream.rangeClosed(1, servers)
+            .mapToObj(id -> id + "@127.0.0.1:700" + id)
+            .collect(Collectors.joining(","));
+    ServerConfig config = ServerConfig.of("server.id", 1, "ensemble.servers", members);
+    try (LogLines log = new LogLines(FileDescriptors.class)) {
+      FileDescriptors.fit(config, limit, OPEN);
+
+      assertThat(log.lines()).hasSize(warnings).allMatch(it -> it.contains("clients of a failed"));
+    }
   }
 
   @Test

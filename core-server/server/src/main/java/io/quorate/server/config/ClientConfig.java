@@ -72,7 +72,9 @@ public record ClientConfig(
             value = "10_000",
             min = "1",
             max = "1_000_000",
-            doc = "Maximum connections for new clients from one address, with the same reserve.")
+            doc =
+                "Maximum connections for new clients from one address. Clients that reconnect with"
+                    + " a session can raise the total to twice this number.")
         int connectionsPerAddressMax,
     @Setting(
             name = "client.handshake.timeout",
@@ -114,6 +116,9 @@ public record ClientConfig(
         int pendingConnectionsMax,
     @Setting(name = "client.idle.timeout", value = "1m") Duration idleTimeout,
     @Setting(name = "client.linger.timeout", value = "1s") Duration lingerTimeout) {
+  /** The largest value of the limits for connections, which stands for no limit. */
+  public static final int NO_LIMIT = 1_000_000;
+
   private static final long SUSPEND_AFTER_NANOS_MAX = Duration.ofSeconds(20).toNanos();
 
   /** Returns a copy with another port. */

@@ -1,6 +1,7 @@
 package io.quorate.server.zookeeper.config;
 
 import io.quorate.server.base.Invariant;
+import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigKey;
 import io.quorate.server.config.ConfigParser;
@@ -68,7 +69,6 @@ public final class ZooCfg {
   private static final int TICK_MILLIS = 3_000;
   private static final int SESSION_TICKS_MIN = 2;
   private static final int SESSION_TICKS_MAX = 20;
-  private static final long NO_LIMIT = 1_000_000;
 
   static final String LOOPBACK = "127.0.0.1";
 
@@ -448,7 +448,7 @@ public final class ZooCfg {
 
   private void readTheRest() {
     LongUnaryOperator same = LongUnaryOperator.identity();
-    LongUnaryOperator orNoLimit = value -> value <= 0 ? NO_LIMIT : value;
+    LongUnaryOperator orNoLimit = value -> value <= 0 ? ClientConfig.NO_LIMIT : value;
     mapNumber("maxClientCnxns", "client.connections.per.address.max", "", orNoLimit);
     mapNumber("maxCnxns", "client.connections.max", "", orNoLimit);
     mapNumber("snapCount", "snapshot.every.commands", "", same);
