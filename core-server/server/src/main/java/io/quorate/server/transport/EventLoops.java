@@ -75,7 +75,8 @@ public final class EventLoops implements AutoCloseable {
   private static EventLoops start(String name, int threads, boolean epoll, int eventsMax) {
     IoHandlerFactory handlers =
         epoll
-            ? EpollIoHandler.newFactory(eventsMax, DefaultSelectStrategyFactory.INSTANCE)
+            ? SpreadDescriptors.in(
+                EpollIoHandler.newFactory(eventsMax, DefaultSelectStrategyFactory.INSTANCE))
             : NioIoHandler.newFactory();
     DefaultThreadFactory factory = new DefaultThreadFactory(name, true);
     return new EventLoops(new MultiThreadIoEventLoopGroup(threads, factory, handlers), epoll);
