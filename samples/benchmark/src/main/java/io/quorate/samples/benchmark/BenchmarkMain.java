@@ -54,6 +54,8 @@ final class BenchmarkMain {
   private int znodes = 1_000_000;
   private Path directory = Path.of("samples", "benchmark", "target", "run");
   private int soakMinutes;
+  private int swarmSize;
+  private List<Side> swarmSides = List.of();
   private boolean publish;
   private boolean timeline;
   private boolean shortForm;
@@ -96,6 +98,9 @@ final class BenchmarkMain {
     if (benchmark.timeline) {
       return benchmark.timeline();
     }
+    if (benchmark.swarmSize > 0) {
+      return benchmark.swarm();
+    }
     return benchmark.soakMinutes > 0 ? benchmark.soak() : benchmark.measure();
   }
 
@@ -111,6 +116,10 @@ final class BenchmarkMain {
         case "--znodes" -> znodes = positive(args[i], args[++i]);
         case "--dir" -> directory = Path.of(args[++i]);
         case "--soak" -> soakMinutes = positive(args[i], args[++i]);
+        case "--swarm", "--swarm-tls" -> {
+          swarmSides = args[i].equals("--swarm") ? Swarm.SIDES : Swarm.SIDES_WITH_TLS;
+          swarmSize = positive(args[i], args[++i]);
+        }
         case "--publish" -> publish = true;
         case "--targets" -> workloads.addAll(Target.workloads(false));
         case "--short" -> {
@@ -238,6 +247,26 @@ final class BenchmarkMain {
     }
     out.println();
     return 0;
+  }
+
+  /** Returns 1 if a client of Quorate's servers has lost its session. */
+  private int swarm() throws IOException, InterruptedException {
+    if (!workloads.isEmpty()) {
+      throw new IllegalArgumentException("a swarm takes no workload");
+    }
+    Map<Side, List<Swarm.Run>> runs = new EnumMap<>(Side.class);
+    boolean hasLost = false;
+    for (int round = 1; round <= rounds; round++) {
+      for (Side side : swarmSides) {
+        Path own = directory.resolve("swarm").resolve(side.name());
+        Swarm.Run run = Swarm.run(side, swarmSize, own, new Setup(znodes, Ensemble.FLAGS));
+        progress("%s: %s", side.title, run);
+        runs.computeIfAbsent(side, any -> new ArrayList<>()).add(run);
+        hasLost |= run.lost() > 0 && side != Side.ZOOKEEPER && side != Side.ZOOKEEPER_TLS;
+      }
+    }
+    out.printf("%n%n%s%n%s", conditions(), Swarm.table(swarmSize, runs));
+    return hasLost ? 1 : 0;
   }
 
   private int timeline() throws IOException, InterruptedException {

@@ -148,7 +148,10 @@ final class Ensemble implements AutoCloseable {
     }
   }
 
-  /** Writes the settings of ZooKeeper's sample file, without the admin server. */
+  /**
+   * Writes the settings of ZooKeeper's sample file, without the admin server. The limits for
+   * connections suit a large fleet on one address.
+   */
   private List<String> zooKeeper(Path home, int index) throws IOException {
     Path data = Files.createDirectories(home.resolve("data"));
     Files.writeString(data.resolve("myid"), Integer.toString(index + 1));
@@ -160,6 +163,8 @@ final class Ensemble implements AutoCloseable {
         initLimit=10
         syncLimit=5
         admin.enableServer=false
+        maxClientCnxns=0
+        clientPortListenBacklog=4096
         dataDir=%s
         clientPort=%d
         clientPortAddress=127.0.0.1
@@ -278,7 +283,7 @@ final class Ensemble implements AutoCloseable {
     Process leader = processes[index];
     switch (fault) {
       case KILLED -> {
-        leader.destroyForcibly().waitFor();
+        kill(index);
         return () -> startAgain(index);
       }
       case RESTARTED -> {
@@ -331,7 +336,13 @@ final class Ensemble implements AutoCloseable {
     return nanos;
   }
 
-  private void startAgain(int index) throws IOException, InterruptedException {
+  /** Kills a server with SIGKILL. */
+  void kill(int index) throws InterruptedException {
+    processes[index].destroyForcibly().waitFor();
+  }
+
+  /** Starts a killed server, and waits until all servers serve clients. */
+  void startAgain(int index) throws IOException, InterruptedException {
     start(index);
     awaitService();
   }

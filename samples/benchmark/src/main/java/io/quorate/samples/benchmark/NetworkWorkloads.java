@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /** Workloads in which an application waits for one lock or one change, across a network. */
 final class NetworkWorkloads {
@@ -22,6 +23,8 @@ final class NetworkWorkloads {
 
   private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int WAITERS = 6;
+  private static final int ORDER_CLIENTS = 6;
+  private static final int ORDER_THREADS = 192;
   private static final byte[] DATA = new byte[100];
 
   /** Lets the last messages of a write arrive before the next write begins. */
@@ -77,6 +80,11 @@ final class NetworkWorkloads {
             "from a change of configuration to the listener",
             1,
             RecipeWorkloads::config),
+        new Workload(
+            Group.ORDERS,
+            "lock-orders",
+            "a new name each time, 192 threads",
+            NetworkWorkloads::orders),
         new Workload(Group.CACHED, "lock-cached", "cached lock (mean)", NetworkWorkloads::cached),
         limited(
             Group.ONE_WRITE,
@@ -139,14 +147,21 @@ final class NetworkWorkloads {
   }
 
   private static Measured newNames(Round round) throws Exception {
+    return Crowd.run(round.nanos(), List.of(newName(round, AT_FOLLOWER, new AtomicLong())));
+  }
+
+  private static Measured orders(Round round) throws Exception {
     AtomicLong names = new AtomicLong();
-    Crowd.Operation operation =
-        () ->
-            use(
-                round
-                    .coordinator()
-                    .lock(AT_FOLLOWER, round.lockPath() + "-" + names.incrementAndGet()));
-    return Crowd.run(round.nanos(), List.of(operation));
+    return Crowd.run(
+        round.nanos(),
+        IntStream.range(0, ORDER_THREADS)
+            .mapToObj(thread -> newName(round, thread % ORDER_CLIENTS, names))
+            .toList());
+  }
+
+  private static Crowd.Operation newName(Round round, int client, AtomicLong names) {
+    return () ->
+        use(round.coordinator().lock(client, round.lockPath() + "-" + names.incrementAndGet()));
   }
 
   private static Measured cached(Round round) throws Exception {

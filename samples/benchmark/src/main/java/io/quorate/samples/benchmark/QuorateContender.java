@@ -71,7 +71,7 @@ final class QuorateContender implements TreeCoordinator {
   }
 
   /** Its threads are daemons that outlive each client. */
-  private static ClientPlatform sharedPlatform(ConnectionSecurity security) {
+  static ClientPlatform sharedPlatform(ConnectionSecurity security) {
     ClientPlatform jvm =
         ClientPlatform.ofJvm(
             new ClientIo("fleet", security) {

@@ -59,7 +59,7 @@ final class RawConnection implements AutoCloseable {
     sentNanos = new long[inFlight];
   }
 
-  private static InetSocketAddress parse(String address) {
+  static InetSocketAddress parse(String address) {
     int colon = address.lastIndexOf(':');
     return new InetSocketAddress(
         address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));

@@ -28,6 +28,7 @@ enum Side {
   HTTP("HTTP on Quorate"),
   QUORATE_TLS("Quorate with TLS"),
   ZOOKEEPER_TLS("ZooKeeper with TLS"),
+  ZOOKEEPER_ON_QUORATE_TLS("ZooKeeper's client on Quorate with TLS"),
   /** The least work for a replicated write: {@link LimitMain}. */
   LIMIT("limit");
 
@@ -45,7 +46,7 @@ enum Side {
 
   /** Returns whether the clients and the links between the servers use TLS. */
   boolean usesTls() {
-    return this == QUORATE_TLS || this == ZOOKEEPER_TLS;
+    return servers() == QUORATE_TLS || this == ZOOKEEPER_TLS;
   }
 
   /** Returns the side whose servers this side uses. */
@@ -53,6 +54,7 @@ enum Side {
     return switch (this) {
       case CURATOR -> ZOOKEEPER;
       case ZOOKEEPER_ON_QUORATE, HTTP -> QUORATE;
+      case ZOOKEEPER_ON_QUORATE_TLS -> QUORATE_TLS;
       default -> this;
     };
   }
@@ -60,7 +62,8 @@ enum Side {
   /** Returns the client library. It connects when it is first used. */
   Coordinator connect(List<String> servers) {
     return switch (this) {
-      case ZOOKEEPER, ZOOKEEPER_ON_QUORATE, ZOOKEEPER_TLS -> new ZooKeeperContender(servers);
+      case ZOOKEEPER, ZOOKEEPER_ON_QUORATE, ZOOKEEPER_TLS, ZOOKEEPER_ON_QUORATE_TLS ->
+          new ZooKeeperContender(servers);
       case CURATOR -> new CuratorContender(servers);
       case REDISSON -> new RedissonCoordinator(servers);
       case HTTP -> new HttpCoordinator(servers);

@@ -24,7 +24,8 @@ final class TlsChannel implements ByteChannel {
    */
   static final String TRUST = "benchmark.trust";
 
-  private static final @Nullable SSLContext CONTEXT = context(System.getProperty(TRUST, ""));
+  /** Trusts that authority; null for plain text. */
+  static final @Nullable SSLContext CONTEXT = context(System.getProperty(TRUST, ""));
 
   private final SocketChannel socket;
   private final SSLEngine engine;

@@ -67,6 +67,7 @@ final class Workload {
         Side.CURATOR,
         Side.REDISSON,
         Side.QUORATE),
+    ORDERS("A lock for each order", Unit.RATE, Side.REDISSON, Side.QUORATE),
     /** The workloads of the {@link Timeline}. */
     ONE_WRITE("One write across a network", Unit.LATENCY, Side.ZOOKEEPER, Side.QUORATE),
     JOBS("Scheduled jobs begin after their time", Unit.LATENCY, Side.QUORATE),
@@ -136,7 +137,7 @@ final class Workload {
 
     /** Whether the servers have a {@link Network} between them. */
     boolean isDelayed() {
-      return unit == Unit.LATENCY || this == CACHED || isBusy();
+      return unit == Unit.LATENCY || this == CACHED || this == ORDERS || isBusy();
     }
 
     /** Whether the group needs its own processes, because its many clients stay connected. */

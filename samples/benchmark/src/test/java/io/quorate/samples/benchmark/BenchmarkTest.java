@@ -225,8 +225,9 @@ class BenchmarkTest {
   @Test
   @Tag("long")
   void longWorkloadsWithANetwork_runOnAllSides(@TempDir Path directory) throws Exception {
-    assertThat(run(directory, "lock-paced hand-over-cold lock-960 lock-work"))
+    assertThat(run(directory, "lock-paced hand-over-cold lock-960 lock-work lock-orders"))
         .containsSubsequence(
+            "A lock for each order",
             "**Targets**",
             "ten locks per second",
             "free locks only",
@@ -280,6 +281,16 @@ class BenchmarkTest {
   void fleet_runsOnAllSides(@TempDir Path directory) throws Exception {
     assertThat(run(directory, "fleet-register-500 fleet-load-500"))
         .contains("|  | Quorate | Curator | etcd | lock: median ms |");
+  }
+
+  @Test
+  @Tag("long")
+  void smallSwarm_losesNoSessionOnAnySide(@TempDir Path directory) throws Exception {
+    for (String option : List.of("--swarm", "--swarm-tls")) {
+      assertThat(run(directory, option + " 30").lines())
+          .filteredOn(line -> line.endsWith(" s | 0 |"))
+          .hasSize(3);
+    }
   }
 
   @Test
