@@ -25,6 +25,9 @@ final class Stage {
   /** The shortest that servers with the usual election timeout grant. */
   private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(3);
 
+  /** No act waits for the end of the tour's own session, so it can outlast a busy machine. */
+  private static final Duration OWN_SESSION_TIMEOUT = Duration.ofSeconds(30);
+
   /** Much, for machines that are busy: whoever waits in vain has failed anyway. */
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -50,7 +53,7 @@ final class Stage {
     client =
         QuorateClient.builder(servers.connectString())
             .clientName(TOUR)
-            .sessionTimeout(SESSION_TIMEOUT)
+            .sessionTimeout(OWN_SESSION_TIMEOUT)
             .requestTimeout(TIMEOUT.multipliedBy(2))
             .build();
     apps =
