@@ -50,14 +50,14 @@ final class Swarm {
               List.of(SwarmMain.class.getName(), side.name(), ensemble.servers(), "" + size),
               log);
       try {
-        return new Swarm(clients, log).play(ensemble);
+        return new Swarm(clients, log).play(ensemble, size);
       } finally {
         clients.destroyForcibly().waitFor();
       }
     }
   }
 
-  private Run play(Ensemble ensemble) throws IOException, InterruptedException {
+  private Run play(Ensemble ensemble, int size) throws IOException, InterruptedException {
     double registered = ask(SwarmMain.Order.REGISTER);
     ask(SwarmMain.Order.REST);
     int follower = ensemble.leader() == 0 ? 1 : 0;
@@ -65,7 +65,20 @@ final class Swarm {
     ensemble.startAgain(follower);
     ask(SwarmMain.Order.REST);
     double afterLeader = kill(ensemble, ensemble.leader());
-    return new Run(registered, afterFollower, afterLeader, (int) ask(SwarmMain.Order.REST));
+    int lost = (int) ask(SwarmMain.Order.REST);
+    return new Run(
+        registered, afterFollower, afterLeader, Math.max(lost, size - countZnodes(ensemble)));
+  }
+
+  /** The znodes also show a loss that no client has noticed. */
+  private static int countZnodes(Ensemble ensemble) throws IOException, InterruptedException {
+    try (TreeCoordinator observer = new ZooKeeperContender(List.of(ensemble.servers()))) {
+      return observer.client(0).children(SwarmMain.ROOT).size();
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Exception e) { // The library has its own exceptions.
+      throw new IOException("The znodes of the swarm cannot be counted.", e);
+    }
   }
 
   private double kill(Ensemble ensemble, int server) throws IOException, InterruptedException {

@@ -107,6 +107,7 @@ final class SwarmMain {
         yield 0;
       }
       case COME_BACK -> {
+        await("a client that notices the kill", () -> census.changedNanos != clockNanos);
         await("a connection for each client", this::areAllBack);
         yield (census.changedNanos - clockNanos) / 1e9;
       }

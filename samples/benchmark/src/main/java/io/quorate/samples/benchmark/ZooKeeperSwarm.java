@@ -31,7 +31,8 @@ import javax.net.ssl.SSLEngine;
  * threads for each client.
  *
  * <p>They have the timing of that library. A client pings after a third of its session timeout, and
- * gives a server as long for the handshake. It pauses for up to a second before the next attempt.
+ * gives a server as long to answer a ping or a handshake. It pauses for up to a second before the
+ * next attempt.
  */
 final class ZooKeeperSwarm implements SwarmMain.Clients {
   private static final int TIMEOUT_MILLIS = (int) SwarmMain.SESSION_TIMEOUT.toMillis();
@@ -90,6 +91,7 @@ final class ZooKeeperSwarm implements SwarmMain.Clients {
     private int server;
     private long sessionId;
     private long lastZxid;
+    private boolean awaitsPong;
     private boolean isAttached;
     private boolean isRegistered;
     private boolean isLost;
@@ -135,7 +137,8 @@ final class ZooKeeperSwarm implements SwarmMain.Clients {
     }
 
     private void pingOrGiveUp(Channel channel) {
-      if (isAttached) {
+      if (isAttached && !awaitsPong) {
+        awaitsPong = true;
         send(channel, out -> out.writeInt(PING_XID).writeInt(PING));
       } else {
         var unused = channel.close();
@@ -166,6 +169,7 @@ final class ZooKeeperSwarm implements SwarmMain.Clients {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf in) {
+      awaitsPong = false;
       if (!isAttached) {
         answeredHandshake(context.channel(), in);
         return;
