@@ -132,11 +132,12 @@ public final class ClientListener implements AutoCloseable {
 
   /**
    * Returns how many connections a port accepts in one turn. Turns are long during a failover, and
-   * clients give up if they wait in the backlog. But a small limit needs small batches, or these
-   * would displace {@link #pending} connections before their first read.
+   * clients give up if they wait in the backlog. But a batch must fit into the room that a full
+   * server has for {@link #pending} connections, or it would displace them before their first read.
    */
   private int acceptsPerTurn() {
-    return Math.max(ACCEPTS_MIN, Math.min(ACCEPTS_MAX, config.connectionsMax() / ACCEPTS_MIN));
+    int room = config.reservedConnections() + config.pendingConnectionsMax();
+    return Math.max(ACCEPTS_MIN, Math.min(ACCEPTS_MAX, room / 4));
   }
 
   /**
