@@ -497,15 +497,17 @@ public final class QuorateServer implements AutoCloseable {
   private static ReplicaConfig replicaConfig(ServerConfig config) {
     Membership membership = MembersZnode.membershipOf(config.ensemble().servers());
     long electionNanos = config.ensemble().electionTimeout().toNanos();
-    ReplicaConfig defaults = ReplicaConfig.defaults(config.serverId(), membership);
-    long cacheBytes = config.withinBudget(defaults.limits().tailCacheBytesMax());
-    return defaults
-        .withStayingWhenRemoved(config.staysWhenRemoved())
-        .withNeedOfImport(config.ensemble().needsImport())
-        .withLimits(new ReplicaConfig.Limits(cacheBytes))
-        .withFoundingDelays(config.foundingDelay().toNanos(), config.restoreDelay().toNanos())
-        .withTimings(
-            config.ensemble().heartbeatInterval().toNanos(), electionNanos, 2 * electionNanos);
+    return new ReplicaConfig(
+        config.serverId(),
+        membership,
+        config.ensemble().heartbeatInterval().toNanos(),
+        electionNanos,
+        2 * electionNanos,
+        config.staysWhenRemoved(),
+        config.ensemble().needsImport(),
+        config.foundingDelay().toNanos(),
+        config.restoreDelay().toNanos(),
+        new ReplicaConfig.Limits(config.withinBudget(ReplicaConfig.Limits.TAIL_CACHE_BYTES)));
   }
 
   // ---- while it runs ---------------------------------------------------------------------------

@@ -31,8 +31,6 @@ public record ReplicaConfig(
     long foundingDelayNanos,
     long restoreDelayNanos,
     Limits limits) {
-  private static final long MILLI = 1_000_000L;
-
   /**
    * Sizes that only tests change, except the first.
    *
@@ -51,6 +49,9 @@ public record ReplicaConfig(
       int snapshotChunkBytes,
       int deliverEntriesMax,
       long counterMax) {
+    /** The size of the tail cache, unless the memory budget is small. */
+    public static final long TAIL_CACHE_BYTES = 32L << 20;
+
     /** Counters left when a leader begins to change the epoch. */
     private static final long COUNTER_RESERVE = 1L << 20;
 
@@ -88,96 +89,5 @@ public record ReplicaConfig(
   /** A server whose acknowledgements take this long counts as slow. */
   long fastSyncNanosMax() {
     return electionTimeoutMinNanos / 2;
-  }
-
-  /** The defaults of production, without a founding delay. */
-  public static ReplicaConfig defaults(int nodeId, Membership configured) {
-    return new ReplicaConfig(
-        nodeId,
-        configured,
-        100 * MILLI,
-        1_000 * MILLI,
-        2_000 * MILLI,
-        false,
-        false,
-        0,
-        0,
-        new Limits(32L << 20));
-  }
-
-  /** The same with other timings. */
-  public ReplicaConfig withTimings(
-      long newHeartbeatNanos, long newElectionTimeoutMinNanos, long newElectionTimeoutMaxNanos) {
-    return new ReplicaConfig(
-        nodeId,
-        configured,
-        newHeartbeatNanos,
-        newElectionTimeoutMinNanos,
-        newElectionTimeoutMaxNanos,
-        staysWhenRemoved,
-        needsImport,
-        foundingDelayNanos,
-        restoreDelayNanos,
-        limits);
-  }
-
-  /** The same with another {@code staysWhenRemoved}. */
-  public ReplicaConfig withStayingWhenRemoved(boolean stays) {
-    return new ReplicaConfig(
-        nodeId,
-        configured,
-        heartbeatNanos,
-        electionTimeoutMinNanos,
-        electionTimeoutMaxNanos,
-        stays,
-        needsImport,
-        foundingDelayNanos,
-        restoreDelayNanos,
-        limits);
-  }
-
-  /** The same with another {@code needsImport}. */
-  public ReplicaConfig withNeedOfImport(boolean needed) {
-    return new ReplicaConfig(
-        nodeId,
-        configured,
-        heartbeatNanos,
-        electionTimeoutMinNanos,
-        electionTimeoutMaxNanos,
-        staysWhenRemoved,
-        needed,
-        foundingDelayNanos,
-        restoreDelayNanos,
-        limits);
-  }
-
-  /** The same with other delays before a founding. */
-  public ReplicaConfig withFoundingDelays(long nanos, long afterRestoreNanos) {
-    return new ReplicaConfig(
-        nodeId,
-        configured,
-        heartbeatNanos,
-        electionTimeoutMinNanos,
-        electionTimeoutMaxNanos,
-        staysWhenRemoved,
-        needsImport,
-        nanos,
-        afterRestoreNanos,
-        limits);
-  }
-
-  /** The same with other limits. */
-  public ReplicaConfig withLimits(Limits newLimits) {
-    return new ReplicaConfig(
-        nodeId,
-        configured,
-        heartbeatNanos,
-        electionTimeoutMinNanos,
-        electionTimeoutMaxNanos,
-        staysWhenRemoved,
-        needsImport,
-        foundingDelayNanos,
-        restoreDelayNanos,
-        newLimits);
   }
 }

@@ -37,19 +37,13 @@ final class ReadPath {
   private final MembersZnode membersZnode;
   private long grownBytes;
 
-  ReadPath(
-      MembersZnode membersZnode,
-      AppliedState applied,
-      Resources resources,
-      Connections connections,
-      WatchRegistry watches,
-      Resumptions resumptions) {
-    this.applied = applied;
-    this.resources = resources;
-    this.connections = connections;
-    this.watches = watches;
-    this.resumptions = resumptions;
-    this.membersZnode = membersZnode;
+  ReadPath(RequestPath path) {
+    applied = path.server.applied();
+    resources = path.resources;
+    connections = path.connections;
+    watches = path.watches;
+    resumptions = path.resumptions;
+    membersZnode = path.membersZnode;
   }
 
   /**

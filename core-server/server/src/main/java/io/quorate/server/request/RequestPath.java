@@ -6,7 +6,6 @@ import io.quorate.server.access.Access;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.members.MemberChanges;
 import io.quorate.server.members.MembersZnode;
 import io.quorate.server.serving.ServerState;
 import io.quorate.server.status.Observers;
@@ -31,6 +30,7 @@ public final class RequestPath {
 
   final ServerConfig config;
   final ServerState server;
+  final MembersZnode membersZnode;
   final Proposals proposals;
   final NodeClock clock;
   final Observers observers;
@@ -49,7 +49,6 @@ public final class RequestPath {
   final ReadPath reads;
   final RequestQueue queue;
 
-  private final MembersZnode membersZnode;
   private final Replies replies;
   private final RequestAdmission admission;
   private final LeaderLoss leaderLoss;
@@ -81,19 +80,9 @@ public final class RequestPath {
         new ChangeHistory(config.watches().historyChangesMax(), config.watches().historyBytesMax());
     confirmations = new Confirmations(secrets.nextLong() >>> 1);
     readOnlyMode = new ReadOnlyMode(config, server, connections, secrets);
-    gate =
-        new SessionGate(
-            config,
-            server,
-            resources,
-            proposals,
-            connections,
-            secrets,
-            confirmations,
-            readOnlyMode);
-    MemberChanges changes = new MemberChanges(config, server, membersZnode);
+    gate = new SessionGate(this, secrets);
     expensive = new ExpensiveWrites(server, clock);
-    writes = new WritePath(config, server, resources, proposals, connections, changes, expensive);
+    writes = new WritePath(this);
     identityLimits = new IdentityLimits(config.auth(), server, clock);
     queue =
         new RequestQueue(
@@ -103,8 +92,7 @@ public final class RequestPath {
             this::expectedWork,
             expensive::takesMore);
     resumptions = new Resumptions(server.applied(), connections, watches, history, this::mayRead);
-    reads =
-        new ReadPath(membersZnode, server.applied(), resources, connections, watches, resumptions);
+    reads = new ReadPath(this);
     // With audited reads, no data may reach a client without a line in the audit log.
     long contentBytesMax = config.audit().reads() ? 0 : firingBytesMax;
     contents = new EventContents(server.applied(), watches, identityLimits, contentBytesMax);
@@ -148,8 +136,7 @@ public final class RequestPath {
 
   /** Returns a view of this server, which is valid during this call of the node. */
   public ServerView view() {
-    return new ServerView(
-        server, membersZnode, connections, watches, proposals, readOnlyMode.isOn(), clock);
+    return new ServerView(this);
   }
 
   private long answerBytes(RequestQueue.Request request) {

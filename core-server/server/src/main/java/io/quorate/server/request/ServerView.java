@@ -66,22 +66,15 @@ public final class ServerView {
       long sinceMillis,
       MessageCounts traffic) {}
 
-  ServerView(
-      ServerState server,
-      MembersZnode membersZnode,
-      Connections connections,
-      WatchRegistry watches,
-      Proposals proposals,
-      boolean readOnly,
-      NodeClock clock) {
-    this.server = server;
+  ServerView(RequestPath path) {
+    server = path.server;
     applied = server.applied();
-    this.membersZnode = membersZnode;
-    this.clock = clock;
-    this.connections = connections;
-    this.watches = watches;
-    this.proposals = proposals;
-    this.readOnly = readOnly;
+    membersZnode = path.membersZnode;
+    clock = path.clock;
+    connections = path.connections;
+    watches = path.watches;
+    proposals = path.proposals;
+    readOnly = path.readOnlyMode.isOn();
   }
 
   public Service service() {

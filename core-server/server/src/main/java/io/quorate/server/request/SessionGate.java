@@ -8,7 +8,6 @@ import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.ClientConfig;
-import io.quorate.server.config.ServerConfig;
 import io.quorate.server.serving.AppliedState;
 import io.quorate.server.serving.ServerState;
 import io.quorate.server.session.SessionInfo;
@@ -56,26 +55,18 @@ final class SessionGate {
   /** Sessions that their clients have lost, and whose end is proposed. */
   private final TreeSet<Long> ending = new TreeSet<>();
 
-  SessionGate(
-      ServerConfig config,
-      ServerState server,
-      Resources resources,
-      Proposals proposals,
-      Connections connections,
-      RandomSource secrets,
-      Confirmations confirmations,
-      ReadOnlyMode readOnlyMode) {
-    this.confirmations = confirmations;
-    this.readOnlyMode = readOnlyMode;
-    nodeId = config.serverId();
-    limits = config.client();
-    this.server = server;
+  SessionGate(RequestPath path, RandomSource secrets) {
+    nodeId = path.config.serverId();
+    limits = path.config.client();
+    server = path.server;
     applied = server.applied();
-    this.resources = resources;
-    this.proposals = proposals;
-    this.connections = connections;
+    resources = path.resources;
+    proposals = path.proposals;
+    connections = path.connections;
+    confirmations = path.confirmations;
+    readOnlyMode = path.readOnlyMode;
     this.secrets = secrets;
-    this.lastTag = secrets.nextLong();
+    lastTag = secrets.nextLong();
   }
 
   /**

@@ -8,7 +8,6 @@ import io.quorate.data.internal.Zxid;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
-import io.quorate.server.config.ServerConfig;
 import io.quorate.server.members.MemberChanges;
 import io.quorate.server.serving.AppliedState;
 import io.quorate.server.serving.ServerState;
@@ -43,24 +42,17 @@ final class WritePath {
   private final AdminWrites adminWrites;
   private final ExpensiveWrites expensive;
 
-  WritePath(
-      ServerConfig config,
-      ServerState server,
-      Resources resources,
-      Proposals proposals,
-      Connections connections,
-      MemberChanges memberChanges,
-      ExpensiveWrites expensive) {
-    this.server = server;
+  WritePath(RequestPath path) {
+    server = path.server;
     applied = server.applied();
-    this.resources = resources;
-    this.proposals = proposals;
-    enforcesQuotas = config.zooKeeper().enforcesQuotas();
-    writesInFlightMax = config.client().writesInFlightMax();
-    this.connections = connections;
-    this.memberChanges = memberChanges;
-    this.expensive = expensive;
-    adminWrites = new AdminWrites(config.auth());
+    resources = path.resources;
+    proposals = path.proposals;
+    connections = path.connections;
+    expensive = path.expensive;
+    enforcesQuotas = path.config.zooKeeper().enforcesQuotas();
+    writesInFlightMax = path.config.client().writesInFlightMax();
+    memberChanges = new MemberChanges(path.config, server, path.membersZnode);
+    adminWrites = new AdminWrites(path.config.auth());
   }
 
   void write(ClientState connection, ClientMessage.Write request, long expectedWork) {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,33 +83,11 @@ public final class Security implements AutoCloseable {
     logins = new Logins(config.auth(), thread + "-login", revocations, failedLogins);
     // Without tls.trust, every public authority could give identities to clients.
     boolean trusts = tls.trust() != null;
-    clientTls =
-        new TlsPort(
-            tls.clientMode(),
-            load(tls.files()),
-            trusts ? tls.clientCertificates() : Need.OFF,
-            tls,
-            revocations,
-            () -> "",
-            thread + "-client-tls");
-    adminTls =
-        new TlsPort(
-            tls.adminMode(),
-            load(tls.files()),
-            trusts ? Need.OPTIONAL : Need.OFF,
-            tls,
-            revocations,
-            () -> "",
-            thread + "-admin-tls");
-    peerTls =
-        new TlsPort(
-            tls.peerMode(),
-            load(tls.peerFiles()),
-            Need.REQUIRED,
-            tls,
-            revocations,
-            this::peerHazard,
-            thread + "-peer-tls");
+    Need ofClients = trusts ? tls.clientCertificates() : Need.OFF;
+    clientTls = port("client", tls.clientMode(), tls.files(), ofClients, () -> "");
+    Need ofAdmins = trusts ? Need.OPTIONAL : Need.OFF;
+    adminTls = port("admin", tls.adminMode(), tls.files(), ofAdmins, () -> "");
+    peerTls = port("peer", tls.peerMode(), tls.peerFiles(), Need.REQUIRED, this::peerHazard);
     // The peer port of a single server admits nobody until a member is added.
     boolean isAlone =
         config.ensemble().servers().size() == 1 && HostPort.isLoopback(config.ensemble().bind());
@@ -125,6 +104,13 @@ public final class Security implements AutoCloseable {
   /** Reads the files that the configuration names. Failed logins are not audited. */
   public Security(ServerConfig config) {
     this(config, (identities, reason) -> {});
+  }
+
+  private TlsPort port(
+      String name, Need mode, TlsFiles files, Need remoteCertificate, Supplier<String> hazard) {
+    String thread = "quorate-" + config.serverId() + "-" + name + "-tls";
+    return new TlsPort(
+        mode, load(files), remoteCertificate, config.tls(), revocations, hazard, thread);
   }
 
   private @Nullable Reloadable<Certificates> load(TlsFiles files) {

@@ -13,7 +13,7 @@ import io.quorate.server.base.FaultHandler;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
-import io.quorate.server.replication.ReplicaConfig;
+import io.quorate.server.replication.ReplicaConfigBuilder;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.storage.Storage;
 import io.quorate.server.storage.file.FileStorage;
@@ -62,7 +62,7 @@ class NodeRunnerTest {
           new NodeRunner(
               loop,
               ServerConfig.of(settings),
-              ReplicaConfig.defaults(1, alone),
+              new ReplicaConfigBuilder(1, alone).build(),
               storage,
               new RealClock(),
               random::nextLong,

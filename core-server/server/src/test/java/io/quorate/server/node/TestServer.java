@@ -9,7 +9,7 @@ import io.quorate.server.replication.Effect;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.replication.Replica;
-import io.quorate.server.replication.ReplicaConfig;
+import io.quorate.server.replication.ReplicaConfigBuilder;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.request.ClientConnection;
@@ -94,7 +94,8 @@ final class TestServer {
             () -> 0, // a snapshot comes after exactly as many entries as configured
             this::onFault,
             List.of(new Observer())::forEach);
-    Replica replica = new Replica(ReplicaConfig.defaults(id, ensemble.membership), random);
+    Replica replica =
+        new Replica(new ReplicaConfigBuilder(id, ensemble.membership).build(), random);
     node = new Node(ensemble.config.with("server.id", id), stateMachineVersionMax, replica, ports);
     Recovered recovered = worker.recover(rebuilt, random);
     node.start(recovered, rebuilt);

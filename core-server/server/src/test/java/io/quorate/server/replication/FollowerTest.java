@@ -22,7 +22,8 @@ class FollowerTest {
 
   private final List<LogEntry> history = new ArrayList<>();
   private final Replica replica =
-      new Replica(ReplicaConfig.defaults(2, MEMBERSHIP), new TestEnsemble.SeededRandom(1));
+      new Replica(
+          new ReplicaConfigBuilder(2, MEMBERSHIP).build(), new TestEnsemble.SeededRandom(1));
   private long now;
 
   /** (1,0) (1,1) (1,2) on disk; epoch 2 promised. */

@@ -34,7 +34,8 @@ class ReplicaStartTest {
   private static final long NOW = EpochClock.ORIGIN_MILLIS + 1_000;
 
   private static Replica replica(int id, Membership configured) {
-    return new Replica(ReplicaConfig.defaults(id, configured), new TestEnsemble.SeededRandom(SEED));
+    return new Replica(
+        new ReplicaConfigBuilder(id, configured).build(), new TestEnsemble.SeededRandom(SEED));
   }
 
   private static List<Effect> start(Replica replica, Recovered recovered) {

@@ -51,7 +51,7 @@ final class TestEnsemble {
   private final TreeSet<Direction> outdated = new TreeSet<>();
 
   private final Membership configured;
-  private final UnaryOperator<ReplicaConfig> configuration;
+  private final UnaryOperator<ReplicaConfigBuilder> configuration;
   private final RandomSource random;
   private final List<String> trace = new ArrayList<>();
   private final TreeMap<Long, Integer> leaders = new TreeMap<>();
@@ -67,12 +67,13 @@ final class TestEnsemble {
   private int resumed;
   private boolean verbose;
 
-  TestEnsemble(int servers, long seed, UnaryOperator<ReplicaConfig> configuration) {
+  TestEnsemble(int servers, long seed, UnaryOperator<ReplicaConfigBuilder> configuration) {
     this(servers, 0, seed, configuration);
   }
 
   /** Voters have the lower ids. */
-  TestEnsemble(int voters, int observers, long seed, UnaryOperator<ReplicaConfig> configuration) {
+  TestEnsemble(
+      int voters, int observers, long seed, UnaryOperator<ReplicaConfigBuilder> configuration) {
     int servers = voters + observers;
     this.configuration = configuration;
     random = new SeededRandom(seed);
@@ -185,8 +186,8 @@ final class TestEnsemble {
       listed.add(member(id, true));
     }
     listed.addAll(alsoListed.getOrDefault(id, List.of()));
-    ReplicaConfig config = ReplicaConfig.defaults(id, new Membership(0, listed));
-    node.up(new Replica(configuration.apply(config), random));
+    ReplicaConfigBuilder config = new ReplicaConfigBuilder(id, new Membership(0, listed));
+    node.up(new Replica(configuration.apply(config).build(), random));
     step(id, new Input.Start(node.disk().start(random)));
     connect();
   }

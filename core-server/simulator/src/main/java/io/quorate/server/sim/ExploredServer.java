@@ -12,6 +12,7 @@ import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaConfig;
+import io.quorate.server.replication.ReplicaConfigBuilder;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.storage.Storage;
 import io.quorate.server.storage.file.FileStorage;
@@ -121,10 +122,10 @@ final class ExploredServer {
     log.recovered(found.log());
     hardState = found.hardState();
     ReplicaConfig config =
-        ReplicaConfig.defaults(id, configured)
+        new ReplicaConfigBuilder(id, configured)
             .withTimings(60 * SimConfig.MILLI, 350 * SimConfig.MILLI, 700 * SimConfig.MILLI)
-            .withLimits(
-                new ReplicaConfig.Limits(CACHE_BYTES, 600, 2_000, 700, 7, Zxid.COUNTER_MAX));
+            .withLimits(new ReplicaConfig.Limits(CACHE_BYTES, 600, 2_000, 700, 7, Zxid.COUNTER_MAX))
+            .build();
     replica = new Replica(config, random);
     return new Input.Start(found);
   }

@@ -4,6 +4,7 @@ import io.quorate.data.internal.Zxid;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.ReplicaConfig;
+import io.quorate.server.replication.ReplicaConfigBuilder;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.storage.file.StorageOptions;
 import java.time.Duration;
@@ -60,10 +61,11 @@ final class MachineSettings {
 
   ReplicaConfig replicaConfig() {
     int windowBytes = hasSmallWindow(config) ? 2_000 : config.tailBytes() / 4;
-    return ReplicaConfig.defaults(id, configured)
+    return new ReplicaConfigBuilder(id, configured)
         .withTimings(HEARTBEAT_NANOS, ELECTION_MIN_NANOS, ELECTION_MAX_NANOS)
         .withLimits(
-            new ReplicaConfig.Limits(config.tailBytes(), 600, windowBytes, 700, 7, counterMax()));
+            new ReplicaConfig.Limits(config.tailBytes(), 600, windowBytes, 700, 7, counterMax()))
+        .build();
   }
 
   /** Whether a few writes fill the window of entries that a follower has not acknowledged. */

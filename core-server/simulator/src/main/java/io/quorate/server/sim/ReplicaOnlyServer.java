@@ -13,6 +13,7 @@ import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaConfig;
+import io.quorate.server.replication.ReplicaConfigBuilder;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.storage.Storage;
 import io.quorate.server.storage.file.FileStorage;
@@ -114,10 +115,11 @@ final class ReplicaOnlyServer {
 
   void start(Membership listed) {
     ReplicaConfig config =
-        ReplicaConfig.defaults(id, listed)
+        new ReplicaConfigBuilder(id, listed)
             .withTimings(100 * MILLI, 350 * MILLI, 700 * MILLI)
-            .withFoundingDelays(1_500 * MILLI, 0)
-            .withLimits(new ReplicaConfig.Limits(1 << 20, 64 << 10, 1 << 20, 512, 4_000, 1 << 20));
+            .withFoundingDelay(1_500 * MILLI)
+            .withLimits(new ReplicaConfig.Limits(1 << 20, 64 << 10, 1 << 20, 512, 4_000, 1 << 20))
+            .build();
     appliedZxid = Zxid.NONE;
     lastCommandZxid = Zxid.NONE;
     storage = new FileStorage(disk, id, new StorageOptions(16 << 10, 1), text -> {});

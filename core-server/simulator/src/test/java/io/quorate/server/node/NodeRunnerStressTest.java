@@ -12,7 +12,7 @@ import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
-import io.quorate.server.replication.ReplicaConfig;
+import io.quorate.server.replication.ReplicaConfigBuilder;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.sim.HistoryModel;
 import io.quorate.server.statemachine.StateMachine;
@@ -152,8 +152,9 @@ class NodeRunnerStressTest {
         new NodeRunner(
             loop,
             ServerConfig.of("snapshot.every.commands", 100),
-            ReplicaConfig.defaults(
-                1, new Membership(0, List.of(new EnsembleMember(1, true, 0, "localhost", 0)))),
+            new ReplicaConfigBuilder(
+                    1, new Membership(0, List.of(new EnsembleMember(1, true, 0, "localhost", 0))))
+                .build(),
             HookedStorage.over(disk, hook),
             new RealClock(),
             random.split()::nextLong,
