@@ -289,7 +289,8 @@ public final class NativeCodec {
       frame.setRefused(
           Wire.Refused.newBuilder()
               .setCode(refused.code().wireNumber())
-              .setReason(refused.reason()));
+              .setReason(refused.reason())
+              .setRetryMillis(refused.retryMillis()));
     } else if (message instanceof ServerMessage.Status status) {
       frame.setStatus(toWire(status.status()).setXid(status.xid()));
     } else {
@@ -316,7 +317,8 @@ public final class NativeCodec {
       case REFUSED ->
           new ServerMessage.Refused(
               WireValues.known(ErrorCode::ofWireNumber, frame.getRefused().getCode()),
-              frame.getRefused().getReason());
+              frame.getRefused().getReason(),
+              frame.getRefused().getRetryMillis());
       case STATUS ->
           new ServerMessage.Status(frame.getStatus().getXid(), fromWire(frame.getStatus()));
       case BODY_NOT_SET -> throw WireValues.unknown("message");

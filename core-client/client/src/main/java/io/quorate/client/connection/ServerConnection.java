@@ -206,24 +206,14 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Ses
       engine.setSSLParameters(parameters);
       added
           .pipeline()
-          .addFirst(
-              TlsHandshake.handlers(
-                  engine, ImmediateExecutor.INSTANCE, new Handshake(added.channel())));
+          .addFirst(TlsHandshake.handlers(engine, ImmediateExecutor.INSTANCE, new Handshake()));
     }
   }
 
   /** Receives the result of the TLS handshake of one channel. */
   private final class Handshake implements TlsHandshake.Outcome {
-    private final Channel encrypted;
-
-    Handshake(Channel encrypted) {
-      this.encrypted = encrypted;
-    }
-
     @Override
-    public void succeeded() {
-      begin(encrypted);
-    }
+    public void succeeded() {}
 
     @Override
     public void failed(String reason) {
@@ -233,16 +223,14 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Ses
     }
   }
 
+  /**
+   * Sends the magic and the login. The server answers a login only if it refuses it. TLS holds all
+   * messages back until it has verified the server.
+   */
   @Override
   public void channelActive(ChannelHandlerContext active) {
     connected = true;
-    if (tls == null) {
-      begin(active.channel());
-    }
-  }
-
-  /** Sends the magic and the login. The server answers a login only if it refuses it. */
-  private void begin(Channel to) {
+    Channel to = active.channel();
     var unused = to.write(Unpooled.wrappedBuffer(Framing.magic()), to.voidPromise());
     if (login != null) {
       write(new ClientMessage.Auth(0, login.scheme(), login.bytes()));

@@ -28,7 +28,7 @@ public final class SessionDriver implements SessionRunner {
      * Receives the safe deadline, before the outputs of each step.
      *
      * @param nanos until when the ensemble keeps the session
-     * @param contactNanos when the client sent the newest ping or write that this rests on
+     * @param contactNanos see {@link SessionMachine#contactNanos}
      */
     void safeUntil(long nanos, long contactNanos);
 

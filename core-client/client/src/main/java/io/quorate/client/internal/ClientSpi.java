@@ -170,8 +170,8 @@ public interface ClientSpi {
   long clusterId();
 
   /**
-   * Returns when the client sent the newest ping or write that a server has confirmed. The client
-   * has received the events of all changes before this time.
+   * Returns when the client sent the newest ping, write or attach that a server has confirmed. The
+   * client has received the events of all changes before this time.
    *
    * @return nanoseconds of {@link #nanoTime}; a time long ago before the first session
    */

@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 /**
  * The time until which the ensemble keeps the session, and the pings that extend it.
  *
- * <p>This is the time at which the client first sent the newest confirmed ping or write, plus 9/10
- * of the session timeout. It never decreases while the session lives.
+ * <p>This is the time at which the client first sent the newest confirmed ping, write or attach,
+ * plus 9/10 of the session timeout. It never decreases while the session lives.
  *
  * <p>Times are nanoseconds of the client's clock. The id of a ping is the time at which it was
  * sent.
@@ -42,7 +42,7 @@ final class SafeDeadline {
     return Math.min(endNanos, contactNanos + span(timeoutNanos));
   }
 
-  /** Returns when the newest confirmed ping or write was sent. */
+  /** Returns when the newest confirmed ping, write or attach was sent. */
   long contactNanos() {
     return contactNanos;
   }
@@ -59,7 +59,7 @@ final class SafeDeadline {
     endNanos = NEVER;
   }
 
-  /** Notes that a ping or write sent at {@code sentNanos} is confirmed. */
+  /** Notes that a ping, write or attach sent at {@code sentNanos} is confirmed. */
   void extend(long sentNanos) {
     contactNanos = Math.max(contactNanos, sentNanos);
   }
@@ -100,10 +100,12 @@ final class SafeDeadline {
 
   /**
    * Returns when to send a ping: each quarter of the timeout, or earlier if the safe time is short.
+   * An early ping would not help while another one is unanswered.
    */
   long nextPingNanos() {
+    long usual = lastPingNanos + timeoutNanos / 4;
     long often = Math.max(lastPingNanos + timeoutNanos / 20, untilNanos() - timeoutNanos / 2);
-    return Math.min(lastPingNanos + timeoutNanos / 4, often);
+    return awaitsPong() ? usual : Math.min(usual, often);
   }
 
   /** Returns when the connection counts as dead, because a ping has no response. */

@@ -37,15 +37,12 @@ final class ServerLink {
   private String server = "";
   private long retryAtNanos = LONG_AGO;
 
-  /** How long to wait for the connection, and again for the response to the handshake. */
-  private long attemptTimeoutNanos;
-
   private ResponseTimeout attempt = new ResponseTimeout(0, 0);
 
   /** The number of attempts that have timed out since the last connection. */
   private int timeouts;
 
-  private long lastStageNanos = ATTEMPT_NANOS_MAX;
+  private long connectNanos = ATTEMPT_NANOS_MAX;
   private long connectStartedNanos;
   private long handshakeSentNanos;
   private long downSinceNanos = LONG_AGO;
@@ -97,9 +94,9 @@ final class ServerLink {
     return downSinceNanos;
   }
 
-  /** Returns how long the slower stage of the last successful attempt took. */
-  long lastStageNanos() {
-    return lastStageNanos;
+  /** Returns how long it took to get the last connection. */
+  long connectNanos() {
+    return connectNanos;
   }
 
   /** Starts to connect to the next server. */
@@ -111,8 +108,7 @@ final class ServerLink {
     number++;
     server = rotation.next(now);
     connectStartedNanos = now;
-    attemptTimeoutNanos = attemptTimeoutNanos(timeoutNanos);
-    attempt = new ResponseTimeout(now, attemptTimeoutNanos);
+    attempt = new ResponseTimeout(now, attemptTimeoutNanos(timeoutNanos));
   }
 
   /**
@@ -123,16 +119,24 @@ final class ServerLink {
     long usual =
         Math.max(ATTEMPT_NANOS_MIN, Math.min(ATTEMPT_NANOS_MAX, timeoutNanos / (servers + 1)));
     if (timeouts == 0) {
-      return Math.min(usual, Math.max(QUICK_ATTEMPT_NANOS, 2 * lastStageNanos));
+      return Math.min(usual, Math.max(QUICK_ATTEMPT_NANOS, 2 * connectNanos));
     }
     long grown = usual * (1 + Math.min(timeouts / Math.max(servers, 2), 10));
     return Math.max(usual, Math.min(grown, timeoutNanos / 2));
   }
 
-  void startHandshake(long now) {
+  /**
+   * Gives the server as long as for a ping, because a busy one would otherwise have worked in vain.
+   * A part of the safe time stays for the next server.
+   *
+   * @param safeNanos the rest of the safe time; a whole timeout if there is no session
+   */
+  void startHandshake(long now, long timeoutNanos, long safeNanos) {
     stage = Stage.HANDSHAKE;
     handshakeSentNanos = now;
-    attempt = new ResponseTimeout(now, attemptTimeoutNanos);
+    connectNanos = now - connectStartedNanos;
+    long patientNanos = Math.min(timeoutNanos / 3, safeNanos / 3 * 2);
+    attempt = new ResponseTimeout(now, Math.max(patientNanos, attemptTimeoutNanos(timeoutNanos)));
   }
 
   /** Returns whether the attempt has timed out. */
@@ -147,7 +151,6 @@ final class ServerLink {
   void up(long now) {
     stage = Stage.UP;
     timeouts = 0;
-    lastStageNanos = Math.max(handshakeSentNanos - connectStartedNanos, now - handshakeSentNanos);
     rotation.connected(server);
   }
 
@@ -162,7 +165,8 @@ final class ServerLink {
    * @param refusal the answer of the server if it refused the session; otherwise null
    */
   void failed(String cause, SessionOutput.@Nullable Refusal refusal, long now) {
-    retryAtNanos = now + rotation.failed(server, cause, refusal, stage != Stage.CONNECTING);
+    retryAtNanos =
+        rotation.freeAt(now + rotation.failed(server, cause, refusal, stage != Stage.CONNECTING));
     goIdle(now);
   }
 

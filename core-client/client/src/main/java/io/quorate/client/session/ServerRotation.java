@@ -37,6 +37,9 @@ final class ServerRotation {
 
   private final Map<String, Long> avoidedUntil = new LinkedHashMap<>();
 
+  /** When the overloaded servers want this client back. Only a client without a session obeys. */
+  private final Map<String, Long> busyUntil = new LinkedHashMap<>();
+
   private int next;
 
   /** The number of failures since a server was useful. */
@@ -53,16 +56,32 @@ final class ServerRotation {
     }
   }
 
-  /** Returns the next server. Skips the avoided ones, unless there is no other. */
+  /** Returns the next server. Skips the busy and the avoided ones, unless there is no other. */
   String next(long now) {
     avoidedUntil.values().removeIf(until -> until <= now);
-    boolean hasChoice = avoidedUntil.size() < results.size();
+    busyUntil.values().removeIf(until -> until <= now);
+    boolean hasChoice = order.stream().anyMatch(this::isPreferred);
     String server;
     do {
       server = order.get(next);
       next = (next + 1) % order.size();
-    } while (hasChoice && avoidedUntil.containsKey(server));
+    } while (hasChoice && !isPreferred(server));
     return server;
+  }
+
+  private boolean isPreferred(String server) {
+    return !avoidedUntil.containsKey(server) && !busyUntil.containsKey(server);
+  }
+
+  void busy(String server, long untilNanos) {
+    busyUntil.put(server, untilNanos);
+  }
+
+  /** Returns the earliest time at which a server is not busy, but not one before {@code nanos}. */
+  long freeAt(long nanos) {
+    return busyUntil.size() < results.size()
+        ? nanos
+        : Math.max(nanos, Collections.min(busyUntil.values()));
   }
 
   /** Skips a silent server for a while. Each attempt there would cost a whole timeout. */
@@ -75,6 +94,7 @@ final class ServerRotation {
     results.put(server, "connected");
     refusal = null;
     foreign.clear();
+    busyUntil.clear();
   }
 
   /** Whether every server belongs to an ensemble that the client cannot use. */

@@ -77,6 +77,8 @@ public final class SessionMachine {
   /** The zxid of the last response on this connection. Later reads must not be older. */
   private long lastResponseZxid;
 
+  private long contactNanos;
+
   // ---- end of the client
   private boolean closing;
   private long closeDeadline = NEVER;
@@ -89,6 +91,7 @@ public final class SessionMachine {
     this.config = config;
     this.link = new ServerLink(config, random);
     this.safe = new SafeDeadline(config.timeoutMillis() * MILLI);
+    this.contactNanos = safe.contactNanos();
     // Not out::add, because each step has a new list.
     this.requests =
         new RequestPipeline(
@@ -102,6 +105,9 @@ public final class SessionMachine {
       lose("no contact confirmed by the ensemble for 9/10 of the session timeout", nowNanos);
     }
     handle(input, nowNanos);
+    if (link.isUp() && !watches.isResuming()) {
+      contactNanos = safe.contactNanos();
+    }
     if (!ended) {
       advance(nowNanos);
     }
@@ -119,7 +125,8 @@ public final class SessionMachine {
     }
     return switch (link.stage()) {
       case IDLE -> Math.min(next, link.retryAtNanos());
-      case CONNECTING, HANDSHAKE -> Math.min(next, link.attemptDeadline());
+      case CONNECTING -> Math.min(next, link.attemptDeadline());
+      case HANDSHAKE -> Math.min(Math.min(next, silence.nextCheckNanos()), link.attemptDeadline());
       case UP ->
           Math.min(
               Math.min(next, silence.nextCheckNanos()),
@@ -142,10 +149,11 @@ public final class SessionMachine {
   }
 
   /**
-   * Returns when the client sent the newest ping or write that {@link #safeUntilNanos} rests on.
+   * Returns when the client sent the newest confirmed ping, write or attach. It counts only after
+   * the watches are resumed, so the events of all earlier changes have arrived.
    */
   public long contactNanos() {
-    return safe.contactNanos();
+    return contactNanos;
   }
 
   /** Returns the part of a session timeout that a client may rely on. */
@@ -182,6 +190,9 @@ public final class SessionMachine {
       }
     } else if (input instanceof SessionInput.Disconnected disconnected) {
       if (disconnected.connection() == link.number() && !link.isIdle()) {
+        if (link.isUp()) {
+          silence.expectCrowd();
+        }
         connectionFailed(disconnected.cause(), null, now);
       }
     } else if (input instanceof SessionInput.Unread) {
@@ -220,6 +231,8 @@ public final class SessionMachine {
         sendRequests(now);
       }
       checkSilence(now);
+    } else if (link.stage() == ServerLink.Stage.HANDSHAKE) {
+      probeOrLeave(true, 0, now);
     }
     if (link.isIdle() && now >= link.retryAtNanos()) {
       link.connect(now, safe.timeoutNanos());
@@ -232,7 +245,11 @@ public final class SessionMachine {
       silence.caughtUp();
       return;
     }
-    switch (silence.check(now, safe.timeoutNanos(), queue.bytesInFlight())) {
+    probeOrLeave(queue.inFlight() > 0, queue.bytesInFlight(), now);
+  }
+
+  private void probeOrLeave(boolean isUrgent, long bytesInFlight, long now) {
+    switch (silence.check(now, safe.timeoutNanos(), bytesInFlight, isUrgent)) {
       case PROBE -> send(new ClientMessage.Ping(ClientMessage.Ping.PROBE, queue.confirmedUpTo()));
       case LEAVE -> timedOut("no response to a probe in time", now);
       case WAIT -> {}
@@ -252,7 +269,9 @@ public final class SessionMachine {
   // ---- connection -------------------------------------------------------------------------------
 
   private void startHandshake(long now) {
-    link.startHandshake(now);
+    link.startHandshake(
+        now, safe.timeoutNanos(), hasSession() ? safe.untilNanos() - now : safe.timeoutNanos());
+    silence.connectionUp(now, link.connectNanos());
     send(
         sessionId != 0
             ? new ClientMessage.AttachSession(sessionId, secret, lastZxid, clusterId)
@@ -304,7 +323,9 @@ public final class SessionMachine {
   }
 
   private void received(ServerMessage message, long now) {
-    if (link.isUp()) {
+    if (message instanceof ServerMessage.Pong pong && pong.pingId() == ClientMessage.Ping.PROBE) {
+      silence.probeAnswered();
+    } else if (link.isUp()) {
       if (message instanceof ServerMessage.Response response) {
         answered(response, now);
       } else if (message instanceof ServerMessage.Events events) {
@@ -340,6 +361,10 @@ public final class SessionMachine {
       lose(cause, now);
     } else {
       out.add(new SessionOutput.Disconnect());
+      if (sessionId == 0 && refused.retryMillis() > 0) {
+        long waitMillis = Math.min(refused.retryMillis(), ServerMessage.Refused.RETRY_MILLIS_MAX);
+        link.rotation.busy(link.server(), now + waitMillis * MILLI);
+      }
       connectionFailed(cause, new Refusal(link.server(), refused.code(), refused.reason()), now);
       if (sessionId != 0 && link.rotation.areAllForeign()) {
         lose(cause, now);
@@ -359,6 +384,10 @@ public final class SessionMachine {
         } else {
           leaveServer(cause, now);
         }
+      }
+      case CLOSING -> {
+        silence.expectCrowd();
+        leaveServer(cause, now);
       }
       default -> leaveServer(cause, now);
     }
@@ -425,12 +454,12 @@ public final class SessionMachine {
       changeState(SessionState.CONNECTED, link.server());
     }
     requests.sessionAttached(attached, now);
-    ping(now);
+    safe.extend(link.handshakeSentNanos()); // an attach passes through the log, like a write
   }
 
   private void connectionUp(long zxid, long now) {
     link.up(now);
-    silence.connectionUp(now, link.lastStageNanos());
+    silence.connectionUp(now, link.connectNanos());
     safe.connectionUp(now);
     lastZxid = zxid;
     lastResponseZxid = zxid;
@@ -488,11 +517,11 @@ public final class SessionMachine {
     lastResponseZxid = Math.max(lastResponseZxid, response.zxid());
     unreadable = 0;
     silence.answered(pending.firstSentNanos, now);
-    serverWasUseful();
     if (pending.isWrite() && isFromLog(result)) {
       safe.extend(pending.firstSentNanos);
     }
     requests.answered(response);
+    serverWasUseful();
     advanceTo(response.zxid());
     if (pending.request instanceof SessionRequest.CloseSession) {
       end(now);

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * server answers that at once. The server counts as silent if nothing at all arrives in the rest of
  * the limit. Only liveness depends on this class.
  *
+ * <p>Probes must add little to the load of a slow server. So the client waits for the whole limit
+ * before a probe if only a ping is unanswered, or if the server has just answered a probe.
+ *
  * <p>Times are nanoseconds of the client's clock.
  */
 final class SilenceDetector {
@@ -35,6 +38,9 @@ final class SilenceDetector {
   /** The wait for the probe; null if none was sent since the server was last heard. */
   private @Nullable ResponseTimeout probe;
 
+  /** Whether the last sign of life was the answer to a probe. */
+  private boolean hasAnsweredProbe;
+
   /** The shortest time in which this connection has answered. */
   private long roundTripNanos;
 
@@ -59,10 +65,23 @@ final class SilenceDetector {
     }
   }
 
+  /**
+   * Notes that a server has closed the connection. If it has died, all its clients now keep the
+   * other servers busy.
+   */
+  void expectCrowd() {
+    doublings = DOUBLINGS_MAX;
+  }
+
   /** Notes a sign of life. */
   void heard() {
     probeAtNanos = NEVER;
     probe = null;
+    hasAnsweredProbe = false;
+  }
+
+  void probeAnswered() {
+    hasAnsweredProbe = true;
   }
 
   /** Notes that the server owes the client no answer. */
@@ -71,8 +90,12 @@ final class SilenceDetector {
     doublings = 0;
   }
 
-  /** Judges a server that owes the client an answer. */
-  Verdict check(long now, long sessionTimeoutNanos, long bytesInFlight) {
+  /**
+   * Judges a server that owes the client an answer.
+   *
+   * @param isUrgent false if only a ping is unanswered
+   */
+  Verdict check(long now, long sessionTimeoutNanos, long bytesInFlight, boolean isUrgent) {
     if (probe != null) {
       if (!probe.checkTimeout(now)) {
         return Verdict.WAIT;
@@ -81,7 +104,8 @@ final class SilenceDetector {
       return Verdict.LEAVE;
     }
     long limit = Math.max(LIMIT_NANOS_MIN, sessionTimeoutNanos / 10) << doublings;
-    probeAtNanos = Math.min(probeAtNanos, now + limit / 4);
+    probeAtNanos =
+        Math.min(probeAtNanos, now + (isUrgent && !hasAnsweredProbe ? limit / 4 : limit));
     if (now < probeAtNanos) {
       return Verdict.WAIT;
     }

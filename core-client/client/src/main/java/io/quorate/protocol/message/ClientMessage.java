@@ -18,6 +18,10 @@ import java.util.OptionalInt;
  * requests of a connection must have different ones.
  */
 public sealed interface ClientMessage {
+  /** Returns whether this is a ping with the id {@link Ping#PROBE}. */
+  default boolean isProbe() {
+    return this instanceof Ping ping && ping.pingId() == Ping.PROBE;
+  }
 
   /**
    * Opens a new session.

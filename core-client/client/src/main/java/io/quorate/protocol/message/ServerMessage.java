@@ -61,8 +61,18 @@ public sealed interface ServerMessage {
   /**
    * The server refuses the session or the last request, and closes the connection. Another server
    * may still accept it, depending on the code.
+   *
+   * @param retryMillis how long a client without a session should leave this server alone; 0 if the
+   *     server does not say
    */
-  record Refused(ErrorCode code, String reason) implements ServerMessage {}
+  record Refused(ErrorCode code, String reason, int retryMillis) implements ServerMessage {
+    /** Clients that ignore their time must not keep the others away for long. */
+    public static final int RETRY_MILLIS_MAX = 10_000;
+
+    public Refused(ErrorCode code, String reason) {
+      this(code, reason, 0);
+    }
+  }
 
   /**
    * The answer to a ping. For a {@link ClientMessage.Ping#PROBE}, only the id is meaningful.
@@ -70,7 +80,10 @@ public sealed interface ServerMessage {
    * @param zxid the last entry that this server has applied. All events up to it were sent before
    * @param logTimeMillis the time of that entry on the clock of the leader
    */
-  record Pong(long pingId, long zxid, long logTimeMillis) implements ServerMessage {}
+  record Pong(long pingId, long zxid, long logTimeMillis) implements ServerMessage {
+    /** The answer to each probe. */
+    public static final Pong OF_PROBE = new Pong(ClientMessage.Ping.PROBE, 0, 0);
+  }
 
   /**
    * The answer to a request.

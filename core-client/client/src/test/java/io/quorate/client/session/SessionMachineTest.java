@@ -390,6 +390,8 @@ final class SessionMachineTest {
     tick();
     connected();
     now = machine.nextTickNanos();
+    tick(); // sends a probe
+    now = machine.nextTickNanos();
     tick();
     assertThat(last)
         .satisfiesExactly(
@@ -439,6 +441,8 @@ final class SessionMachineTest {
   void answerThatThisThreadWasTooLateToRead_isWaitedForOnceMore() {
     tick();
     connected();
+    now = machine.nextTickNanos();
+    tick(); // sends a probe
     now = machine.nextTickNanos() + 500 * MILLI; // as after class loading or a pause
     tick();
     assertThat(last).isEmpty();
@@ -456,7 +460,7 @@ final class SessionMachineTest {
       tick();
       ticks++;
     } while (count(SessionOutput.Connect.class) == 0);
-    assertThat(ticks).isEqualTo(2);
+    assertThat(ticks).as("the probe, one more wait, and the end").isEqualTo(3);
   }
 
   @ParameterizedTest
@@ -809,31 +813,46 @@ final class SessionMachineTest {
   }
 
   @Test
-  void writeThatWasSentTwice_extendsSafetyFromItsFirstSending() {
+  void writeThatWasSentTwice_extendsSafetyNoFurtherThanTheAttach() {
     open();
     now += 100 * MILLI;
-    long firstSent = now;
     write("w");
     long xid = onlyXid();
     now += 100 * MILLI;
     disconnect();
     attach();
+    long attached = machine.safeUntilNanos();
     now += 100 * MILLI;
     answer(xid);
-    assertThat(machine.safeUntilNanos()).isEqualTo(firstSent + SAFE);
+    assertThat(machine.safeUntilNanos()).isEqualTo(attached);
   }
 
   @Test
-  void readsAndAttaches_extendNothing() {
+  void reads_extendNothing() {
     open();
     long safe = machine.safeUntilNanos();
     now += 50 * MILLI;
     read("r", NEVER);
     long xid = sent(ClientMessage.Read.class).get(0).xid();
     receive(new ServerMessage.Response(xid, ++zxid, new OpResult.Data(null, STAT)));
-    disconnect();
-    attach();
     assertThat(machine.safeUntilNanos()).isEqualTo(safe);
+  }
+
+  @Test
+  void attach_extendsSafetyFromItsSending_onceItIsAnswered() {
+    open();
+    final long before = machine.safeUntilNanos();
+    now += 100 * MILLI;
+    disconnect();
+    connected();
+    final long sent = now;
+    now += 100 * MILLI;
+    tick();
+    assertThat(machine.safeUntilNanos()).isEqualTo(before);
+
+    receive(new ServerMessage.SessionAttached(machine.sessionId(), 10_000, zxid, 9, 1, 0));
+
+    assertThat(machine.safeUntilNanos()).isEqualTo(sent + SAFE);
   }
 
   @Test
@@ -1073,6 +1092,40 @@ final class SessionMachineTest {
     receive(new ServerMessage.Response(xid, zxid, new OpResult.Done()));
   }
 
+  /** Caches report their age by this time. */
+  @Test
+  void contact_movesOnlyWhenTheMissedEventsHaveArrived() {
+    open();
+    watch("add", 1);
+    done(sent(ClientMessage.AddWatch.class).get(0).xid());
+    final long before = machine.contactNanos();
+    now += 100 * MILLI;
+    disconnect();
+    attach();
+    long resume = sent(ClientMessage.ResumeWatches.class).get(0).xid();
+    assertThat(machine.contactNanos()).isEqualTo(before);
+    answerNextPing(zxid);
+    assertThat(machine.contactNanos()).isEqualTo(before);
+
+    resumed(resume, false);
+
+    assertThat(machine.contactNanos())
+        .isEqualTo(machine.safeUntilNanos() - SAFE)
+        .isGreaterThan(before);
+  }
+
+  @Test
+  void retryTimeOfAFaultyServer_isLimited() {
+    tick();
+    for (int i = 0; i < 10; i++) {
+      connected();
+      receive(new ServerMessage.Refused(ErrorCode.OVERLOADED, "full", Integer.MAX_VALUE));
+
+      assertThat(machine.nextTickNanos() - now).isLessThanOrEqualTo(10_000 * MILLI);
+      waitForConnect();
+    }
+  }
+
   @Test
   void resume_namesTheHeldWatchesAndThePointUpToWhichEventsWereHeard() {
     open();
@@ -1095,8 +1148,7 @@ final class SessionMachineTest {
             new ClientMessage.Registration(2, "/a", WatchKind.DATA));
     // A pong before the watches are restored changes nothing. The next resume starts at the same
     // zxid.
-    long ping = sent(ClientMessage.Ping.class).get(0).pingId();
-    receive(new ServerMessage.Pong(ping, 125, 0));
+    answerNextPing(125);
     disconnect();
     zxid = 130;
     attach();
@@ -1335,6 +1387,12 @@ final class SessionMachineTest {
     assertThat(completed()).doesNotContainKey("w"); // still on its way
   }
 
+  private void answerNextPing(long pongZxid) {
+    now += 2_500 * MILLI;
+    tick();
+    receive(new ServerMessage.Pong(sent(ClientMessage.Ping.class).get(0).pingId(), pongZxid, 0));
+  }
+
   @Test
   void resumesThatAreRefusedAgainAndAgain_areTriedMoreAndMoreSeldom() {
     open();
@@ -1343,10 +1401,9 @@ final class SessionMachineTest {
     List<Long> pauses = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
       attach();
-      // The client leaves this server, whatever else it answers.
-      long ping = sent(ClientMessage.Ping.class).get(0).pingId();
       final long xid = sent(ClientMessage.ResumeWatches.class).get(0).xid();
-      receive(new ServerMessage.Pong(ping, zxid, 0));
+      // The client leaves this server, whatever else it answers.
+      answerNextPing(zxid);
       fail(xid, ErrorCode.OVERLOADED);
       long failedAt = now;
       waitForConnect();

@@ -43,12 +43,14 @@ final class SilentServerTest {
   private long connection;
   private int completed;
   private int probes;
+  private int pings;
 
   // How the servers behave.
   private long roundTripMillis = 1;
   private long handshakeMillis;
   private long requestMillis;
   private long electionEndNanos;
+  private long fullUntilNanos;
 
   /** Whether a probe waits for the answers to earlier requests. */
   private boolean probesQueue;
@@ -94,6 +96,7 @@ final class SilentServerTest {
     if (message instanceof ClientMessage.Ping ping) {
       boolean probe = ping.pingId() == ClientMessage.Ping.PROBE;
       probes += probe ? 1 : 0;
+      pings += probe ? 0 : 1;
       long ready = probe ? now : withLeader;
       answer(
           probesQueue ? Math.max(ready, lastAnswerNanos) : ready,
@@ -104,6 +107,8 @@ final class SilentServerTest {
       respond(now, read.xid());
     } else if (message instanceof ClientMessage.Sync sync) {
       respond(withLeader, sync.xid());
+    } else if (now < fullUntilNanos) {
+      answer(now, new ServerMessage.Refused(ErrorCode.OVERLOADED, "full", 5_000));
     } else if (now < electionEndNanos) {
       answer(now, new ServerMessage.Refused(ErrorCode.NOT_SERVING, "no leader"));
     } else if (message instanceof ClientMessage.OpenSession) {
@@ -222,20 +227,31 @@ final class SilentServerTest {
   }
 
   @Test
-  void idleClient_leavesAFrozenServerASecondAfterItsNextPing() {
+  void idleClient_leavesAFrozenServerSoonAfterItsNextPing() {
     connect();
     freeze(server(), 60_000);
 
-    assertThat(runUntil(() -> attempts.size() > 1)).isBetween(3_500L, 3_600L);
+    assertThat(runUntil(() -> attempts.size() > 1)).isBetween(4_250L, 4_350L);
   }
 
   @Test
-  void frozenServerThatIsTriedAfterAnotherFailure_costsASecond() {
+  void frozenServerThatIsTriedAfterAReset_costsAThirdOfTheTimeout() {
     machine = machine("a", "b");
     connect();
     freeze(server().equals("a") ? "b" : "a", 60_000);
 
-    assertThat(reconnect()).isBetween(1_000L, 1_100L);
+    assertThat(reconnect()).isBetween(3_300L, 3_400L);
+  }
+
+  @Test
+  void twoFrozenServersThatAreTriedAfterAReset_costNoSession() {
+    connect();
+    now += 2_400 * MILLI; // just before the next ping
+    Stream.of("a", "b", "c")
+        .filter(other -> !other.equals(server()))
+        .forEach(other -> freeze(other, 60_000));
+
+    assertThat(reconnect()).isLessThan(6_000);
   }
 
   @Test
@@ -367,14 +383,50 @@ final class SilentServerTest {
   }
 
   @Test
-  void handshakeThatHasBecomeSlow_costsOneMoreAttemptOnce() {
+  void busyServerThatAnswersProbes_getsAThirdOfTheTimeoutForAHandshake() {
+    handshakeMillis = 3_200;
+
     connect();
-    handshakeMillis = 1_500;
+
+    assertThat(attempts).hasSize(1);
+    assertThat(probes).isLessThanOrEqualTo(3);
+  }
+
+  @Test
+  void afterAReset_aServerMayBeTooBusyToAcceptOrToAnswerProbes() {
+    connect();
+    Stream.of("a", "b", "c").forEach(server -> freeze(server, 3_200));
 
     reconnect();
-    assertThat(attempts).hasSize(3);
-    reconnect();
+
+    assertThat(attempts).hasSize(2);
+  }
+
+  @Test
+  void slowElection_getsFewPingsAndProbesFromAnIdleClient() {
+    connect();
+    electionEndNanos = now + 5_500 * MILLI;
+
+    runUntil(() -> now >= electionEndNanos);
+
+    assertThat(pings).isEqualTo(2);
+    assertThat(probes).isLessThanOrEqualTo(3);
+  }
+
+  @Test
+  void overloadedServers_areLeftAloneForTheTimeThatTheyName() {
+    fullUntilNanos = 5_000 * MILLI;
+
+    assertThat(connect()).isBetween(5_000L, 5_100L);
     assertThat(attempts).hasSize(4);
+  }
+
+  @Test
+  void clientWithASession_ignoresTheTimeThatOverloadedServersName() {
+    connect();
+    fullUntilNanos = now + 500 * MILLI;
+
+    assertThat(reconnect()).isLessThan(1_500);
   }
 
   @Test

@@ -16,7 +16,8 @@ import java.util.List;
  *   | layout  | kind | fields                                                       |
  *   |  = 1    |   1  | OpenSession    origin int, tag long, secretHash bytes,       |
  *   |         |      |                timeoutMillis long, clientName string         |
- *   |         |   2  | AttachSession  origin int, tag long, session long, secretHash |
+ *   |         |   2  | AttachSession  origin int, tag long, session long,           |
+ *   |         |      |                attachZxid long, secretHash bytes,            |
  *   |         |      |                promised: byte; if it is 1, also             |
  *   |         |      |                timeoutMillis long, clientName string        |
  *   |         |   3  | CloseSession   session long, attachZxid long                 |
@@ -57,7 +58,7 @@ public final class CommandCodec {
       out.putInt(open.origin()).putLong(open.tag()).putBytes(open.secretHash());
       out.putLong(open.timeoutMillis()).putString(open.clientName());
     } else if (command instanceof Command.AttachSession attach) {
-      out.putInt(attach.origin()).putLongs(attach.tag(), attach.sessionId());
+      out.putInt(attach.origin()).putLongs(attach.tag(), attach.sessionId(), attach.attachZxid());
       Command.AttachSession.Promised promised = attach.promised();
       out.putBytes(attach.secretHash()).putBoolean(promised != null);
       if (promised != null) {

@@ -45,6 +45,7 @@ final class CommandReader {
               in.readInt(),
               in.readLong(),
               in.readLong(),
+              in.readLong(),
               in.readBytes(),
               in.readBoolean()
                   ? new Command.AttachSession.Promised(in.readLong(), in.readString())

@@ -106,14 +106,18 @@ final class ApplyLoop {
     return waitingBytes >= WAITING_BYTES_MAX;
   }
 
-  /** Applies a slice; returns whether more can be applied at once. */
-  boolean run() {
+  /**
+   * Applies a slice; returns whether more can be applied at once.
+   *
+   * @param extraNanos how much longer than usual the slice may take
+   */
+  boolean run(long extraNanos) {
     if (applied.isLoading()) {
       return false;
     }
     long startNanos = now();
     appliedInTurn = 0;
-    boolean more = applySome(applied.machine(), startNanos);
+    boolean more = applySome(applied.machine(), startNanos + extraNanos);
     if (appliedInTurn > 0) {
       long nanos = now() - startNanos;
       ports.observers().forEach(each -> each.applyRan(appliedInTurn, nanos));
@@ -121,6 +125,9 @@ final class ApplyLoop {
     return more;
   }
 
+  /**
+   * @param startNanos the time from which the limits of a slice count
+   */
   private boolean applySome(StateMachine live, long startNanos) {
     boolean goesOn = fanOutCut;
     fanOutCut = false;

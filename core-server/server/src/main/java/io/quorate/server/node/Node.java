@@ -34,6 +34,7 @@ import io.quorate.server.status.NodeStatus;
 import io.quorate.server.status.Shortage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,9 @@ public final class Node {
 
   /** Time after which a turn closes no more connections. */
   private static final long LEAVING_NANOS_MAX = 1_500_000L;
+
+  /** Four steps of a turn get {@link #extraNanos}, so together a tenth of the election timeout. */
+  private static final int EXTRAS_PER_ELECTION_TIMEOUT = 40;
 
   private final ServerConfig config;
   private final NodePorts ports;
@@ -76,6 +80,11 @@ public final class Node {
   private boolean refusesGrowth;
 
   private boolean rootIsOpen;
+
+  /** Whether the last turn has left work for the next one, and when it ended. */
+  private boolean isBehind;
+
+  private long turnEndNanos;
 
   /**
    * @param stateMachineVersionMax newest version of the state machine that this server knows;
@@ -354,8 +363,9 @@ public final class Node {
    */
   public boolean endOfTurn() {
     boolean more = false;
+    long extraNanos = extraNanos();
     if (!server.hasStopped()) {
-      handleRequests();
+      handleRequests(REQUESTS_NANOS_MAX + extraNanos);
       server.noteRoom();
       duties.touched(proposals.takeHeardSessions());
       duties.advanceTimers();
@@ -364,7 +374,7 @@ public final class Node {
       propose();
       confirm();
       driver.flush();
-      more = driver.apply();
+      more = driver.apply(extraNanos);
       if (!applied.isLoading() && !server.hasStopped()) {
         replies.appliedUpTo(applied.zxid());
         snapshots.limitViews(applied.machine().views(), requests.resources().viewBytesMax(), now());
@@ -374,20 +384,32 @@ public final class Node {
       }
     }
     departure.advance();
-    more |= leave();
+    more |= inSlices(requests.connections()::leaveSome, LEAVING_NANOS_MAX + extraNanos);
     // Before the answers leave, so that a client that has one finds its effect in the status.
     driver.publishStatus();
-    more |= replies.flush();
+    more |= inSlices(replies::flush, extraNanos);
     more |= admission.hasNext();
     ports.observers().forEach(each -> each.turnEnded(server.status()));
-    return more && !server.hasStopped();
+    isBehind = more && !server.hasStopped();
+    turnEndNanos = now();
+    return isBehind;
   }
 
-  /** Closes a slice of the refused connections; returns whether there are more. */
-  private boolean leave() {
+  /**
+   * Returns how much longer each step of this turn may take: as long as the calls since the last
+   * turn, if that has left work. Nothing limits the time for reading the sockets. With fixed
+   * limits, an overloaded server would mostly read, and hardly answer.
+   */
+  private long extraNanos() {
+    long max = config.ensemble().electionTimeout().toNanos() / EXTRAS_PER_ELECTION_TIMEOUT;
+    return isBehind ? Math.min(now() - turnEndNanos, max) : 0;
+  }
+
+  /** Repeats a slice of work for a limited time; returns whether there is more of it. */
+  private boolean inSlices(BooleanSupplier slice, long nanosMax) {
     long startNanos = now();
-    for (int slices = 1; requests.connections().leaveSome(); slices++) {
-      if (slices >= config.watches().turnSlices() || now() - startNanos >= LEAVING_NANOS_MAX) {
+    for (int slices = 1; slice.getAsBoolean(); slices++) {
+      if (slices >= config.watches().turnSlices() || now() - startNanos >= nanosMax) {
         return true;
       }
     }
@@ -395,10 +417,14 @@ public final class Node {
   }
 
   /** Handles requests of clients for a limited time, because heartbeats must go out. */
-  private void handleRequests() {
+  private void handleRequests(long nanosMax) {
     long startNanos = now();
-    // One message may read a megabyte, so the clock is read after each.
-    while (admission.handleNext() && now() - startNanos < REQUESTS_NANOS_MAX) {}
+    int slices = 0;
+    // One message may read a megabyte, so the clock is read after each. All clients wait for a
+    // resumption, so it need not wait for the next turn.
+    while ((admission.handleNext()
+            || (++slices < config.watches().turnSlices() && replies.resumeSome()))
+        && now() - startNanos < nanosMax) {}
   }
 
   /**

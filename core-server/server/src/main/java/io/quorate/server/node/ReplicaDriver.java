@@ -167,8 +167,8 @@ final class ReplicaDriver {
   }
 
   /** Applies a slice of the committed entries; returns whether more can be applied at once. */
-  boolean apply() {
-    boolean more = applyLoop.run();
+  boolean apply(long extraNanos) {
+    boolean more = applyLoop.run(extraNanos);
     if (backlogIsFull != applyLoop.isFull()) {
       backlogIsFull = applyLoop.isFull();
       step(new Input.Backlog(backlogIsFull));

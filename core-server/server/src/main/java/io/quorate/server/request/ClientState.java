@@ -240,7 +240,9 @@ final class ClientState {
    */
   void enter(long newTag, byte @Nullable [] secret) {
     Invariant.check(
-        phase == Phase.NEW || phase == Phase.PROMISED, "a connection enters once, found %s", phase);
+        phase != Phase.BOUND && phase != Phase.OVER,
+        "a connection gets one session, found %s",
+        phase);
     phase = Phase.ENTERING;
     tag = newTag;
     newSecret = secret;

@@ -12,6 +12,12 @@ import io.quorate.server.status.Shortage;
  * clients are sent to other servers.
  */
 public final class LeaderLoss {
+  /**
+   * A late tick counts only so long. An overloaded server needs longer for an election, and if it
+   * sent its clients away, their return would only add to the load.
+   */
+  private static final long TICK_NANOS_MAX = 20_000_000L;
+
   private final ServerState server;
   private final Proposals proposals;
   private final NodeClock clock;
@@ -25,8 +31,10 @@ public final class LeaderLoss {
   private final Replies replies;
   private final long suspendAfterNanos;
 
-  /** When the leader was lost, on the node's monotonic clock; meaningful while {@link #lost}. */
-  private long lostAtNanos;
+  /** For how long the leader has been lost; meaningful while {@link #lost}. */
+  private long lostNanos;
+
+  private long lastTickNanos;
 
   private boolean lost;
 
@@ -71,7 +79,7 @@ public final class LeaderLoss {
     } else if (!lost) {
       lost = true;
       // The clients have already waited through the silence, but the election needs time as well.
-      lostAtNanos = clock.monotonicNanos() - Math.min(silentNanos, suspendAfterNanos / 2);
+      lostNanos = Math.min(silentNanos, suspendAfterNanos / 2);
     }
   }
 
@@ -79,7 +87,9 @@ public final class LeaderLoss {
   public void tick() {
     long nowNanos = clock.monotonicNanos();
     silentNanos = server.leaderSilentNanos();
-    boolean isLostForLong = lost && nowNanos - lostAtNanos >= suspendAfterNanos;
+    lostNanos += Math.max(0, Math.min(nowNanos - lastTickNanos, TICK_NANOS_MAX));
+    lastTickNanos = nowNanos;
+    boolean isLostForLong = lost && lostNanos >= suspendAfterNanos;
     boolean isBehind = !server.keepsUp();
     server.setSendsClientsAway(isLostForLong || isBehind);
     if (isLostForLong) {

@@ -143,16 +143,23 @@ public final class Replies {
    * watches. Returns whether there is more. The next entry must not be applied before.
    */
   public boolean fanOutSome() {
-    if (!resumptions.isEmpty()) {
-      ClientState resumed = resumptions.step(sliceWork);
-      if (resumed != null) {
-        drain(resumed);
-      }
-    } else if (fanOut.isOpen()) {
+    if (!resumeSome() && fanOut.isOpen()) {
       fanOut.step(sliceWork);
       answerUnlessWaiting();
     }
     return fanOut.isOpen() || !resumptions.isEmpty();
+  }
+
+  /** Continues with a client that resumes its watches; returns false if there is none. */
+  public boolean resumeSome() {
+    if (resumptions.isEmpty()) {
+      return false;
+    }
+    ClientState resumed = resumptions.step(sliceWork);
+    if (resumed != null) {
+      drain(resumed);
+    }
+    return true;
   }
 
   /** The state is about to be replaced. No connection has a session. */

@@ -149,6 +149,8 @@ public final class RequestAdmission {
         ClientState.Promise promise = connection.promise();
         if (promise != null) {
           logIn(connection, promise, message);
+        } else if (message.isProbe()) {
+          connections.send(connection, ServerMessage.Pong.OF_PROBE);
         } else if (message instanceof ClientMessage.CloseSession) {
           connections.end(connection); // the client does not need a session any more
         } else {
@@ -180,6 +182,10 @@ public final class RequestAdmission {
         authenticator.lacksIdentity(connection) && connection.client().speaksZooKeeper();
     if (authenticator.lacksIdentity(connection) && !authenticator.provesIdentityLater(connection)) {
       connections.refuse(connection, ErrorCode.AUTH_FAILED, authenticator.requirement());
+    } else if (message.isProbe()
+        && connection.arrivedNanos() - connection.firstArrivedNanos()
+            < limits.handshakeTimeout().toNanos()) {
+      connections.send(connection, ServerMessage.Pong.OF_PROBE); // it has overtaken the handshake
     } else if (!queue.isOpen(connection.client())) {
       long endNanos = connection.arrivedNanos() + limits.handshakeTimeout().toNanos();
       gate.abandoned(message, () -> clock.monotonicNanos() - endNanos < 0);
@@ -277,8 +283,14 @@ public final class RequestAdmission {
     } else if (message instanceof ClientMessage.Write write) {
       writes.write(connection, write, queue.expectedWork());
       replies.drain(connection);
+    } else if (message.isProbe()) {
+      connections.send(connection, ServerMessage.Pong.OF_PROBE);
     } else if (message instanceof ClientMessage.Ping ping) {
-      ping(connection, ping.pingId());
+      confirmations.add(
+          new Confirmations.Waiter(
+              connection::isBound,
+              connection.sessionId(),
+              () -> replies.pong(connection, ping.pingId())));
     } else if (message instanceof ClientMessage.Peek peek) {
       connections.send(connection, reads.peek(connection, peek));
     } else if (message instanceof ClientMessage.CloseSession close) {
@@ -290,16 +302,6 @@ public final class RequestAdmission {
       malformed(connection, "this connection has a session already", message);
     } else {
       read(connection, message);
-    }
-  }
-
-  private void ping(ClientState connection, long pingId) {
-    if (pingId == ClientMessage.Ping.PROBE) {
-      connections.send(connection, new ServerMessage.Pong(pingId, 0, 0));
-    } else {
-      confirmations.add(
-          new Confirmations.Waiter(
-              connection::isBound, connection.sessionId(), () -> replies.pong(connection, pingId)));
     }
   }
 

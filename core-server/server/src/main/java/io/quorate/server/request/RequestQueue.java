@@ -42,6 +42,9 @@ final class RequestQueue {
   /** A larger request never waits for a turn with room, because it occupies memory itself. */
   private static final int WAITING_BYTES_MAX = 128 << 10;
 
+  /** A new session counts as so many more bytes, so that attaches and other requests go first. */
+  private static final int OPENING_BYTES = 2 << 10;
+
   private static final Comparator<ClientQueue> EARLIEST = earliest(client -> client.bytes);
 
   /**
@@ -224,7 +227,8 @@ final class RequestQueue {
   private void weigh(ClientQueue client) {
     Request first = client.requests.element();
     client.answerBytes = answerBytes.applyAsLong(first);
-    client.bytes.weigh(share, first.bytes() + client.answerBytes);
+    int opening = first.message() instanceof ClientMessage.OpenSession ? OPENING_BYTES : 0;
+    client.bytes.weigh(share, first.bytes() + client.answerBytes + opening);
     client.work.weigh(workShare, work.applyAsLong(first));
   }
 

@@ -95,6 +95,9 @@ final class SessionGate {
       openToRead(connection, request);
       return;
     }
+    if (refusesAsFull(connection)) {
+      return;
+    }
     long timeoutMillis = limits.sessionTimeoutMillis(request.timeoutMillis());
     byte[] secret = SecretHash.newSecret(secrets);
     if (awaitsLogin) {
@@ -183,13 +186,23 @@ final class SessionGate {
           connection, ErrorCode.SESSION_SECRET_MISMATCH, "the session could not be attached");
       return;
     }
+    proposeAttach(connection, request.sessionId(), secretHash, null);
+  }
+
+  private void proposeAttach(
+      ClientState connection,
+      long id,
+      byte[] secretHash,
+      Command.AttachSession.@Nullable Promised opens) {
+    SessionInfo known = applied.machine().session(id);
+    long attachZxid = known == null ? id : known.attachZxid();
     long tag = ++lastTag;
     enter(
         connection,
         tag,
-        new Command.AttachSession(nodeId, tag, request.sessionId(), secretHash),
+        new Command.AttachSession(nodeId, tag, id, attachZxid, secretHash, opens),
         null,
-        request.sessionId());
+        id);
   }
 
   /**
@@ -254,11 +267,7 @@ final class SessionGate {
       connections.refuse(
           connection, shortage.code(), "sessions cannot be attached now: " + shortage.describe());
     } else {
-      long tag = ++lastTag;
-      Command attach =
-          new Command.AttachSession(
-              nodeId, tag, promise.sessionId(), promise.secretHash(), promise.opens());
-      enter(connection, tag, attach, null, promise.sessionId());
+      proposeAttach(connection, promise.sessionId(), promise.secretHash(), promise.opens());
     }
   }
 
@@ -279,6 +288,25 @@ final class SessionGate {
           }
           return isLate;
         });
+  }
+
+  /**
+   * A restarted server has room for connections. But if it opened more sessions, the others might
+   * not hold them all after the next failure. An admin gets in, to find the cause.
+   */
+  private boolean refusesAsFull(ClientState connection) {
+    int servers = server.membership().members().size();
+    if (servers == 1
+        || connection.identities().contains(Authenticator.SUPER)
+        || applied.machine().sessions().count() < (long) servers * limits.connectionsMax()) {
+      return false;
+    }
+    connections.refuse(
+        connection,
+        ErrorCode.OVERLOADED,
+        "too many sessions: at most %d for each of the %d servers (client.connections.max)"
+            .formatted(limits.connectionsMax(), servers));
+    return true;
   }
 
   private boolean refusesAsBehind(ClientState connection, long lastZxid) {
@@ -353,7 +381,15 @@ final class SessionGate {
     ClientState connection =
         command.origin() == nodeId ? connections.takeEntering(command.tag()) : null;
     if (result.answer() instanceof OpResult.Failure failure) {
-      if (connection != null) {
+      if (connection == null) {
+        return null;
+      }
+      if (failure.code() == ErrorCode.SESSION_MOVED
+          && connection.client().isListening()
+          && takesSessions()) {
+        // The client still waits here, so the attach that came first was an abandoned one.
+        proposeAttach(connection, command.sessionId(), command.secretHash(), null);
+      } else {
         connections.refuse(connection, failure.code(), "the session could not be attached");
       }
       return null;

@@ -6,9 +6,9 @@ import io.netty.channel.ChannelFutureListener;
 import io.quorate.server.threads.Worker;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +19,27 @@ import org.jspecify.annotations.Nullable;
  * <p>Its threads start when they are needed and end when they are idle. Thread-safe.
  */
 final class AddressQueues {
+  /** The order of the tasks of one address. */
+  enum Order {
+    OLDEST_FIRST,
+    /**
+     * For clients that give up after a time. In a long queue, the oldest task is the one whose
+     * client is about to leave, so none would finish in time.
+     */
+    NEWEST_FIRST
+  }
+
   private final Worker threads;
+  private final Order order;
 
   /** The waiting tasks of each address that is being served or pauses. Guarded by this. */
-  private final Map<String, Set<Task>> queues = new HashMap<>();
+  private final Map<String, NavigableMap<Long, Task>> queues = new HashMap<>();
+
+  private long lastNumber;
 
   /** Leaves its queue when its connection closes, so the limit on connections bounds the queues. */
   private final class Task implements ChannelFutureListener {
+    private final long number = ++lastNumber;
     private final Channel channel;
     private final String address;
     private final Supplier<Duration> work;
@@ -42,7 +56,8 @@ final class AddressQueues {
     }
   }
 
-  AddressQueues(String threadName, int threadCount) {
+  AddressQueues(String threadName, int threadCount, Order order) {
+    this.order = order;
     threads = new Worker(threadName, threadCount);
   }
 
@@ -56,14 +71,14 @@ final class AddressQueues {
     if (!queues.containsKey(task.address)) {
       serveAfter(Duration.ZERO, task.address);
     }
-    queues.computeIfAbsent(task.address, any -> new LinkedHashSet<>()).add(task);
+    queues.computeIfAbsent(task.address, any -> new TreeMap<>()).put(task.number, task);
     channel.closeFuture().addListener(task);
   }
 
   private synchronized void remove(Task task) {
-    Set<Task> queue = queues.get(task.address);
+    Map<Long, Task> queue = queues.get(task.address);
     if (queue != null) {
-      queue.remove(task);
+      queue.remove(task.number);
     }
   }
 
@@ -84,13 +99,14 @@ final class AddressQueues {
   }
 
   private synchronized @Nullable Task next(String address) {
-    Task task = queues.getOrDefault(address, Set.of()).stream().findFirst().orElse(null);
-    if (task == null) {
+    NavigableMap<Long, Task> queue = queues.get(address);
+    if (queue == null || queue.isEmpty()) {
       queues.remove(address);
-    } else {
-      remove(task);
-      task.channel.closeFuture().removeListener(task);
+      return null;
     }
+    Task task =
+        (order == Order.OLDEST_FIRST ? queue.pollFirstEntry() : queue.pollLastEntry()).getValue();
+    task.channel.closeFuture().removeListener(task);
     return task;
   }
 }

@@ -77,8 +77,8 @@ public final class Logins {
     signedTokens = keys == null ? null : new SignedTokens(keys, config);
     this.revocations = revocations;
     this.audit = audit;
-    queues = new AddressQueues(threadName, 2);
-    slowedQueues = new AddressQueues(threadName + "-slowed", 1);
+    queues = new AddressQueues(threadName, 2, AddressQueues.Order.OLDEST_FIRST);
+    slowedQueues = new AddressQueues(threadName + "-slowed", 1, AddressQueues.Order.OLDEST_FIRST);
   }
 
   Stream<Reloadable<?>> files() {

@@ -56,7 +56,7 @@ public final class TlsPort {
     this.certificates = certificates;
     this.remoteCertificate = remoteCertificate;
     this.config = config;
-    cryptography = new AddressQueues(threadName, 1);
+    cryptography = new AddressQueues(threadName, 1, AddressQueues.Order.NEWEST_FIRST);
     if (certificates != null && engine(certificates.get()).getEnabledCipherSuites().length == 0) {
       throw new IllegalArgumentException(
           "tls.ciphers: expected cipher suites that this JVM enables, found " + config.ciphers());

@@ -97,10 +97,16 @@ public final class SessionTable extends SessionsView {
     return session != null && hasSecret(session, secretHash);
   }
 
-  /** Moves a session to the connection that attaches it at {@code zxid}, or refuses. */
-  public void attach(long id, byte[] secretHash, long zxid) {
+  /**
+   * Moves a session to the connection that attaches it at {@code zxid}, or refuses.
+   *
+   * @param lastAttachZxid must be the session's last attach, so that a late one cannot undo a newer
+   *     one
+   */
+  public void attach(long id, byte[] secretHash, long lastAttachZxid, long zxid) {
     Session session = require(id);
     Refusal.unless(hasSecret(session, secretHash), ErrorCode.SESSION_SECRET_MISMATCH);
+    requireAttached(id, lastAttachZxid);
     Session mine = beginChange(session);
     mine.attachZxid = zxid;
     endChange(mine);

@@ -72,15 +72,18 @@ public sealed interface Command {
    * Moves a session to a connection of {@code origin}. From this zxid on, commands that name an
    * older attach are refused.
    *
+   * @param attachZxid the last attach that the origin knows. If there is a newer one, the command
+   *     fails with {@code SESSION_MOVED}, because its client may have left
    * @param promised opens the session first; null if it must exist
    */
   record AttachSession(
-      int origin, long tag, long sessionId, byte[] secretHash, @Nullable Promised promised)
+      int origin,
+      long tag,
+      long sessionId,
+      long attachZxid,
+      byte[] secretHash,
+      @Nullable Promised promised)
       implements Command {
-    /** Attaches an existing session. */
-    public AttachSession(int origin, long tag, long sessionId, byte[] secretHash) {
-      this(origin, tag, sessionId, secretHash, null);
-    }
 
     /** A session whose id and secret a server has told its client before the login. */
     public record Promised(long timeoutMillis, String clientName) {}

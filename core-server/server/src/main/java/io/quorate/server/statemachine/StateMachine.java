@@ -153,7 +153,7 @@ public final class StateMachine {
               attach.secretHash(),
               promised.clientName());
         }
-        sessions.attach(attach.sessionId(), attach.secretHash(), zxid);
+        sessions.attach(attach.sessionId(), attach.secretHash(), attach.attachZxid(), zxid);
         yield done(zxid, List.of());
       }
       case CLOSE_SESSION, EXPIRE_SESSION -> end(zxid, timeMillis, (Command.EndOfSession) command);

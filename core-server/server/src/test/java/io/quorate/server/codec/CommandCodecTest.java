@@ -49,12 +49,12 @@ class CommandCodecTest {
             new Command.OpenSession(2, 0x1122334455667788L, new byte[] {1, 2}, 6000, "b\u00e9"),
             "01 01 00000002 1122334455667788 00000002 0102 0000000000001770 00000003 62c3a9"),
         arguments(
-            new Command.AttachSession(-1, -2, 7, new byte[] {9}),
-            "01 02 ffffffff fffffffffffffffe 0000000000000007 00000001 09 00"),
+            new Command.AttachSession(-1, -2, 7, 8, new byte[] {9}, null),
+            "01 02 ffffffff fffffffffffffffe 0000000000000007 0000000000000008 00000001 09 00"),
         arguments(
             new Command.AttachSession(
-                1, 2, 7, new byte[] {9}, new Command.AttachSession.Promised(6000, "b")),
-            "01 02 00000001 0000000000000002 0000000000000007 00000001 09"
+                1, 2, 7, 7, new byte[] {9}, new Command.AttachSession.Promised(6000, "b")),
+            "01 02 00000001 0000000000000002 0000000000000007 0000000000000007 00000001 09"
                 + " 01 0000000000001770 00000001 62"),
         arguments(new Command.CloseSession(7, 8), "01 03 0000000000000007 0000000000000008"),
         arguments(new Command.ExpireSession(7, 8), "01 04 0000000000000007 0000000000000008"),

@@ -51,7 +51,7 @@ class SnapshotCodecTest {
         commands.add(new Command.ExpireSession(session[0], session[1]));
         sessions.remove(at);
       } else if (dice == 2) {
-        commands.add(new Command.AttachSession(1, zxid, session[0], SECRET));
+        commands.add(new Command.AttachSession(1, zxid, session[0], session[1], SECRET, null));
         session[1] = zxid;
       } else if (dice == 4) {
         List<Command.Sweep.Target> due =

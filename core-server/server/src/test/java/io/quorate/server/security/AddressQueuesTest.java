@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Addresses do not wait for each other. */
 class AddressQueuesTest {
-  private final AddressQueues queues = new AddressQueues("test", 1);
+  private AddressQueues queues = new AddressQueues("test", 1, AddressQueues.Order.OLDEST_FIRST);
   private final BlockingQueue<String> ran = new LinkedBlockingQueue<>();
 
   static EmbeddedChannel from(String address) {
@@ -63,5 +63,18 @@ class AddressQueuesTest {
     blocked.complete(Duration.ZERO);
 
     assertThat(List.of(ran.take(), ran.take(), ran.take())).containsExactly("a1", "b", "a2");
+  }
+
+  @Test
+  void newestFirst_servesTheClientsThatStillHaveTime() throws InterruptedException {
+    queues = new AddressQueues("test", 1, AddressQueues.Order.NEWEST_FIRST);
+    CompletableFuture<Duration> blocked = new CompletableFuture<>();
+    queues.add(from("10.0.0.9"), blocked::join);
+    add(from("10.0.0.1"), "old", Duration.ZERO);
+    add(from("10.0.0.1"), "new", Duration.ZERO);
+
+    blocked.complete(Duration.ZERO);
+
+    assertThat(List.of(ran.take(), ran.take())).containsExactly("new", "old");
   }
 }

@@ -159,10 +159,13 @@ class ExactlyOnceTest {
   void movedSession_refusesTheOldAttach_andKeepsItsAnswers() {
     ApplyResult first = write(1, 0, create("/a"));
     long attach =
-        subject.entry(new Command.AttachSession(2, 7, session, Subject.SECRET)).answerZxid();
+        subject
+            .entry(new Command.AttachSession(2, 7, session, session, Subject.SECRET, null))
+            .answerZxid();
     assertThat(info().attachZxid()).isEqualTo(attach).isEqualTo(subject.zxid());
     for (Command old :
         List.of(
+            new Command.AttachSession(1, 6, session, session, Subject.SECRET, null),
             UsualWrite.of(session, session, 1, 0, create("/a")),
             UsualWrite.of(session, session, 2, 0, create("/a")),
             overloaded(session, 2),
@@ -184,10 +187,12 @@ class ExactlyOnceTest {
     byte[] wrong = new byte[32];
     wrong[31] = 1;
     for (byte[] hash : new byte[][] {wrong, new byte[31], new byte[33], new byte[0]}) {
-      assertThat(subject.entry(new Command.AttachSession(1, 1, session, hash)).answer())
+      assertThat(
+              subject.entry(new Command.AttachSession(1, 1, session, session, hash, null)).answer())
           .isEqualTo(Subject.failure(SESSION_SECRET_MISMATCH));
     }
-    assertThat(subject.entry(new Command.AttachSession(1, 1, 99, Subject.SECRET)).answer())
+    assertThat(
+            subject.entry(new Command.AttachSession(1, 1, 99, 99, Subject.SECRET, null)).answer())
         .isEqualTo(Subject.failure(SESSION_EXPIRED));
     assertThat(info().attachZxid()).isEqualTo(session);
   }

@@ -55,7 +55,7 @@ class SessionEndTest {
         List.of(
             new Command.CloseSession(session, session),
             new Command.ExpireSession(session, session),
-            new Command.AttachSession(1, 1, session, Subject.SECRET),
+            new Command.AttachSession(1, 1, session, session, Subject.SECRET, null),
             UsualWrite.of(session, session, 7, 6, new WriteOp.Create("/late", null, EPHEMERAL)))) {
       assertThat(subject.entry(late).answer())
           .isEqualTo(Subject.failure(ErrorCode.SESSION_EXPIRED));
@@ -67,7 +67,8 @@ class SessionEndTest {
   @Test
   void expiry_isVoid_afterANewAttach() {
     subject.create("/e", EPHEMERAL);
-    subject.entry(new Command.AttachSession(1, 1, subject.session, Subject.SECRET));
+    subject.entry(
+        new Command.AttachSession(1, 1, subject.session, subject.session, Subject.SECRET, null));
     subject.entry(new Command.ExpireSession(subject.session, subject.session));
     assertThat(subject.last.changes()).isEmpty();
     assertThat(subject.stat("/e").ephemeralOwner()).isEqualTo(subject.session);

@@ -310,6 +310,9 @@ final class ReferenceModel {
     if (!Arrays.equals(session.secretHash, attach.secretHash())) {
       return OpResult.Failure.of(ErrorCode.SESSION_SECRET_MISMATCH);
     }
+    if (session.attachZxid != attach.attachZxid()) {
+      return OpResult.Failure.of(ErrorCode.SESSION_MOVED);
+    }
     session.attachZxid = zxid;
     return new OpResult.Done();
   }

@@ -5,6 +5,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
@@ -16,6 +17,7 @@ import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.TlsConfig;
 import io.quorate.server.request.ClientInbox;
+import io.quorate.server.request.ServerView;
 import io.quorate.server.security.Security;
 import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.EventLoops;
@@ -41,8 +43,7 @@ public final class ClientListener implements AutoCloseable {
 
   private static final long CLOSE_MILLIS_MAX = 1_000;
   private static final int BACKLOG = 4_096;
-  private static final int ACCEPTS_MIN = 16;
-  private static final int ACCEPTS_MAX = 256;
+  private static final int ACCEPTS_MAX = 64;
 
   /** Reads of up to 64 KiB from one socket in a turn. The turn waits for those of all sockets. */
   private static final int READS_MAX = 2;
@@ -54,13 +55,7 @@ public final class ClientListener implements AutoCloseable {
   private final Security security;
   private final ClientConfig config;
   private final EventLoops loops;
-  private final ConnectionLimits limits;
-
-  /**
-   * Further room for clients that have a session, so that a full server can take those of a failed
-   * one.
-   */
-  private final ConnectionLimits reserve;
+  private final ConnectionRoom room;
 
   /**
    * The connections that have sent nothing yet, or that are being refused. They may use the room of
@@ -71,6 +66,14 @@ public final class ClientListener implements AutoCloseable {
   private final PortMeters meters;
   private final ChannelGroup channels;
   private final List<Channel> listeners = new ArrayList<>();
+
+  /**
+   * Without this option, Netty's epoll transport accepts one connection in a turn, whatever the
+   * limit.
+   */
+  private final MaxMessagesRecvByteBufAllocator accepts =
+      new ServerChannelRecvByteBufAllocator().respectMaybeMoreData(false);
+
   private volatile @Nullable ProtocolDetector detector;
 
   /** Opens nothing before {@link #bind}. */
@@ -79,14 +82,13 @@ public final class ClientListener implements AutoCloseable {
     this.config = security.config().client();
     this.loops = loops;
     this.meters = meters;
-    this.limits = new ConnectionLimits(config.connectionsMax(), config.connectionsPerAddressMax());
-    this.reserve =
-        new ConnectionLimits(config.reservedConnections(), config.connectionsPerAddressMax());
+    this.room = new ConnectionRoom(config);
     this.pending =
         new PendingConnections(
-            () -> limits.room() + reserve.room() + config.pendingConnectionsMax(),
+            () -> room.left() + config.pendingConnectionsMax(),
             evicted -> meters.closed(PortMeters.Cause.TOO_MANY));
     this.channels = new DefaultChannelGroup("client connections", loops.next(), true);
+    accepts.maxMessagesPerRead(acceptsPerTurn(true));
   }
 
   /**
@@ -113,9 +115,7 @@ public final class ClientListener implements AutoCloseable {
         ListeningPort.bootstrap(loops, channel -> accept(channel, tls))
             .group(loops.group())
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
-            .option(
-                ChannelOption.RECVBUF_ALLOCATOR,
-                new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(acceptsPerTurn()))
+            .option(ChannelOption.RECVBUF_ALLOCATOR, accepts)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(
                 ChannelOption.RECVBUF_ALLOCATOR,
@@ -134,10 +134,13 @@ public final class ClientListener implements AutoCloseable {
    * Returns how many connections a port accepts in one turn. Turns are long during a failover, and
    * clients give up if they wait in the backlog. But a batch must fit into the room that a full
    * server has for {@link #pending} connections, or it would displace them before their first read.
+   *
+   * @param serves false during an election, which needs short turns. The clients would be refused
+   *     anyway
    */
-  private int acceptsPerTurn() {
-    int room = config.reservedConnections() + config.pendingConnectionsMax();
-    return Math.max(ACCEPTS_MIN, Math.min(ACCEPTS_MAX, room / 4));
+  private int acceptsPerTurn(boolean serves) {
+    int spare = config.reservedConnections() + config.pendingConnectionsMax();
+    return serves ? Math.max(1, Math.min(ACCEPTS_MAX, spare / 4)) : 1;
   }
 
   /**
@@ -178,24 +181,23 @@ public final class ClientListener implements AutoCloseable {
     channels.add(channel);
     channel.pipeline().addLast(present.firstHandler(() -> admit(channel), tls));
     pending.add(channel);
+    present
+        .inbox()
+        .ask(
+            view ->
+                accepts.maxMessagesPerRead(
+                    acceptsPerTurn(view.service() != ServerView.Service.NONE)));
   }
 
   /** Decides about a connection whose first bytes have arrived. */
   private Admission admit(SocketChannel channel) {
-    if (enters(channel, limits)) {
-      return Admission.ADMITTED;
-    }
-    return enters(channel, reserve) ? Admission.ONLY_TO_ATTACH : Admission.SHED;
-  }
-
-  private boolean enters(SocketChannel channel, ConnectionLimits room) {
     InetAddress address = channel.remoteAddress().getAddress();
-    if (!room.tryEnter(address)) {
-      return false;
+    Admission admission = room.enter(address);
+    if (admission != Admission.SHED) {
+      pending.remove(channel);
     }
-    pending.remove(channel);
-    channel.closeFuture().addListener(closed -> room.leave(address));
-    return true;
+    channel.closeFuture().addListener(closed -> room.leave(address, admission));
+    return admission;
   }
 
   /**

@@ -16,6 +16,7 @@ public final class ClientPort {
   private final FaultHandler faults;
   private final ClientMemory memory;
   private final Worker fileReader;
+  private final RetryTimes retries = new RetryTimes();
   private MemberStatuses members = MemberStatuses.NONE;
   private long lastConnectionId;
 
@@ -38,6 +39,10 @@ public final class ClientPort {
 
   MemberStatuses members() {
     return members;
+  }
+
+  RetryTimes retries() {
+    return retries;
   }
 
   long nextConnectionId() {

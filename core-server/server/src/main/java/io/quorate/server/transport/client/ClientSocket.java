@@ -567,7 +567,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
    */
   protected final void deliver(ClientMessage message, int bodyBytes) {
     if (admission == Admission.ONLY_TO_ATTACH && !opened && !finishing) {
-      if (message instanceof ClientMessage.AttachSession) {
+      if (admission.serves(message)) {
         open();
       } else {
         shed();

@@ -18,11 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /** One native client. */
 public final class NativeConnection extends ClientSocket {
-  /** A client opens its session and may give up, but sends nothing else before an answer. */
+  /**
+   * A client opens its session and may give up, and otherwise sends only probes before an answer.
+   */
   private static final int MESSAGES_DURING_LOGIN_MAX = 2;
 
   private final Logins logins;
   private final MemberStatuses members;
+  private final RetryTimes retries;
   private final Channel channel;
   private boolean first = true;
 
@@ -33,6 +36,7 @@ public final class NativeConnection extends ClientSocket {
     super(port, channel, admission, true);
     this.logins = port.security().logins();
     this.members = port.members();
+    this.retries = port.retries();
     this.channel = channel;
   }
 
@@ -59,9 +63,20 @@ public final class NativeConnection extends ClientSocket {
 
   @Override
   protected void write(ServerMessage message, ByteBuf out) {
-    byte[] body = NativeCodec.encode(message);
+    byte[] body = NativeCodec.encode(withRetryTime(message));
     out.ensureWritable(Framing.LENGTH_BYTES + body.length);
     out.writeInt(body.length).writeBytes(body);
+  }
+
+  private ServerMessage withRetryTime(ServerMessage message) {
+    return message instanceof ServerMessage.Refused refused
+            && refused.code() == ErrorCode.OVERLOADED
+            && !isEstablished()
+        ? new ServerMessage.Refused(
+            refused.code(),
+            refused.reason(),
+            retries.nextMillis(channel.eventLoop().ticker().nanoTime()))
+        : message;
   }
 
   @Override
@@ -99,6 +114,8 @@ public final class NativeConnection extends ClientSocket {
       logIn(login);
     } else if (afterLogin == null) {
       deliver(message, bytes);
+    } else if (message.isProbe()) {
+      answerProbe();
     } else if (afterLogin.size() < MESSAGES_DURING_LOGIN_MAX) {
       afterLogin.add(() -> deliver(message, bytes));
     } else {
@@ -106,6 +123,18 @@ public final class NativeConnection extends ClientSocket {
           Cause.MALFORMED, ErrorCode.MALFORMED, "expected no request before the session is open");
     }
     first = false;
+  }
+
+  /** A slow login must not look like a frozen server. */
+  private void answerProbe() {
+    if (channel.isWritable()) {
+      byte[] body = NativeCodec.encode(ServerMessage.Pong.OF_PROBE);
+      sendNow(
+          ByteBuffer.allocate(Framing.LENGTH_BYTES + body.length)
+              .putInt(body.length)
+              .put(body)
+              .array());
+    }
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.protocol.Framing;
 import io.quorate.protocol.LogLimit;
 import io.quorate.server.config.Need;
+import io.quorate.server.request.ClientInbox;
 import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.PendingConnections;
@@ -60,6 +61,10 @@ final class ProtocolDetector {
                 reportTls(
                     channel,
                     "more than " + max + " handshakes are open (client.tls.handshakes.max)"));
+  }
+
+  ClientInbox inbox() {
+    return port.inbox();
   }
 
   /**

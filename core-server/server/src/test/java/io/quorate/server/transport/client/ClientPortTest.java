@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -291,6 +292,61 @@ class ClientPortTest {
       Await.until("room again", () -> port.connections() == 1);
       try (RawClient fourth = port.connect()) {
         open(port, fourth);
+      }
+    }
+  }
+
+  @Test
+  void connectionBeyondTheLimit_isToldWhenToReturn() throws IOException {
+    try (TestClientPort port = new TestClientPort("client.connections.max", 1);
+        RawClient first = port.connect();
+        RawClient second = port.connect()) {
+      open(port, first);
+
+      second.begin(OPEN);
+
+      assertThat(second.readRefused().retryMillis()).isPositive();
+    }
+  }
+
+  @Test
+  void probes_areAnsweredDuringALogin() throws IOException {
+    ClientMessage login =
+        new ClientMessage.Auth(0, "password", "ann:wrong".getBytes(StandardCharsets.UTF_8));
+    ClientMessage probe = new ClientMessage.Ping(ClientMessage.Ping.PROBE, 0);
+    try (TestClientPort port = new TestClientPort();
+        RawClient client = port.connect()) {
+      client.write(Framing.magic());
+
+      client.write(RawClient.frames(login, OPEN, probe, probe, probe));
+
+      assertThat(List.of(client.read(), client.read(), client.read()))
+          .containsOnly(ServerMessage.Pong.OF_PROBE);
+      assertThat(client.readRefused().code()).isEqualTo(ErrorCode.AUTH_FAILED);
+    }
+  }
+
+  /** The turns of a busy server are long, and clients give up if they wait in the backlog. */
+  @Test
+  void waitingConnections_areAcceptedInOneTurn() throws IOException {
+    List<RawClient> crowd = new ArrayList<>();
+    try (TestClientPort port = new TestClientPort()) {
+      CompletableFuture<Double> acceptedAtFirstMessage = new CompletableFuture<>();
+      port.inbox.onReceived = () -> acceptedAtFirstMessage.complete(port.connections());
+      CompletableFuture<Boolean> resumed = port.pause();
+      try {
+        for (int i = 0; i < 30; i++) {
+          crowd.add(port.connect());
+          crowd.get(i).begin(OPEN);
+        }
+      } finally {
+        resumed.complete(true);
+      }
+
+      assertThat(acceptedAtFirstMessage.join()).isEqualTo(30);
+    } finally {
+      for (RawClient client : crowd) {
+        client.close();
       }
     }
   }

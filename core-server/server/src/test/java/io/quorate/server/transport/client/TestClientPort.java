@@ -11,6 +11,7 @@ import io.quorate.server.transport.client.PortMeters.Cause;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 
 /** A whole client port on one event loop, as in a server. The test plays the node. */
 final class TestClientPort implements AutoCloseable {
@@ -37,6 +38,21 @@ final class TestClientPort implements AutoCloseable {
   /** Without certificates, it has no thread to close. */
   static Security security(Object... settings) {
     return new Security(ServerConfig.of("insecure", "yes").with(settings));
+  }
+
+  /** Stops the event loop until the returned future is completed. */
+  CompletableFuture<Boolean> pause() {
+    CompletableFuture<Boolean> paused = new CompletableFuture<>();
+    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+    loops
+        .next()
+        .execute(
+            () -> {
+              paused.complete(true);
+              resumed.join();
+            });
+    paused.join();
+    return resumed;
   }
 
   RawClient connect() throws IOException {
