@@ -1,6 +1,7 @@
 package io.quorate.server.sim;
 
 import io.quorate.client.session.SessionState;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.replication.HardState;
@@ -77,6 +78,12 @@ abstract class Checker {
 
   /** A message from this session has reached a serving leader. */
   void heard(Machine leader, long session) {}
+
+  /** The attach of a session has reached a server. */
+  void attachArrived(ClientNetwork.Connection connection, long session) {}
+
+  /** A server closes a connection that has had this session. */
+  void sentAway(ClientNetwork.Connection connection, long session, ErrorCode why) {}
 
   /** A client has asked a server to end a session that it has lost. */
   void givenUp(long session) {}

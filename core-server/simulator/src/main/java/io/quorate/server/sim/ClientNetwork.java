@@ -1,13 +1,19 @@
 package io.quorate.server.sim;
 
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.request.ClientConnection;
+import io.quorate.server.transport.client.Admission;
+import io.quorate.server.transport.client.ConnectionRoom;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +24,8 @@ final class ClientNetwork {
   /** The host of all clients. */
   static final String HOST = "127.0.0.1";
 
+  private static final InetAddress ADDRESS = InetAddress.getLoopbackAddress();
+
   private final Scheduler scheduler;
   private final SimConfig config;
   private final Xoshiro256 random;
@@ -25,6 +33,7 @@ final class ClientNetwork {
   private final List<Checker> checkers;
   private final List<Connection> connections = new ArrayList<>();
   private final long[] refusesUntil;
+  private final Map<Integer, ConnectionRoom> rooms = new HashMap<>();
   private final int[][] toServer;
   private final int[][] toClient;
   private long nextId = 1;
@@ -47,6 +56,11 @@ final class ClientNetwork {
     private final List<byte[]> queued = new ArrayList<>();
     private long serverIncarnation;
     private boolean serverOpen;
+
+    /** Whether the node knows this connection. */
+    private boolean opened;
+
+    private Admission admission = Admission.SHED;
     private boolean clientOpen = true;
     private @Nullable Pipe up;
     private @Nullable Pipe down;
@@ -121,7 +135,10 @@ final class ClientNetwork {
                   endAtClient("connection closed by server");
                 }
               });
-      machine().process().clientOpened(this);
+      admission = room().enter(ADDRESS);
+      if (admission == Admission.ADMITTED) {
+        open();
+      }
       if (!clientOpen) {
         up.end(); // the client has already given up
         return;
@@ -135,6 +152,30 @@ final class ClientNetwork {
           });
     }
 
+    private ConnectionRoom room() {
+      return rooms.computeIfAbsent(
+          server, any -> new ConnectionRoom(machine().settings().nodeConfig().client()));
+    }
+
+    private void open() {
+      opened = true;
+      machine().process().clientOpened(this);
+    }
+
+    /**
+     * Like the real transport, decides by the first message of a client that is beyond the limit.
+     */
+    private boolean admits(ClientMessage message) {
+      if (!opened && admission.serves(message)) {
+        scheduler.coverage().hit(CoveragePoint.RESERVE_USED);
+        open();
+      } else if (!opened) {
+        send(new ServerMessage.Refused(ErrorCode.OVERLOADED, "too many connections"));
+        close();
+      }
+      return opened;
+    }
+
     private void arrivedAtServer(byte[] bytes) {
       if (!serverOpen || machine().incarnation() != serverIncarnation) {
         if (machine().isUp()) {
@@ -144,7 +185,12 @@ final class ClientNetwork {
       }
       try {
         ClientMessage message = NativeCodec.decodeClient(ByteBuffer.wrap(bytes));
-        if (message instanceof ClientMessage.Write write && session != 0) {
+        if (!admits(message)) {
+          return;
+        }
+        if (message instanceof ClientMessage.AttachSession attach) {
+          checkers.forEach(checker -> checker.attachArrived(this, attach.sessionId()));
+        } else if (message instanceof ClientMessage.Write write && session != 0) {
           machine().process().writeArrived(session, write.number());
         } else if (message instanceof ClientMessage.EndLostSession end) {
           checkers.forEach(checker -> checker.givenUp(end.sessionId()));
@@ -167,7 +213,10 @@ final class ClientNetwork {
         serverOpen = false;
         queued.clear();
         if (machine().incarnation() == serverIncarnation) {
-          machine().process().clientClosed(this);
+          room().leave(ADDRESS, admission);
+          if (opened) {
+            machine().process().clientClosed(this);
+          }
         }
       }
     }
@@ -204,6 +253,15 @@ final class ClientNetwork {
       }
     }
 
+    boolean isOpenAtClient() {
+      return clientOpen;
+    }
+
+    /** Whether the server has got the end of the connection, or has died since. */
+    boolean hasEndedAtServer() {
+      return !serverOpen || machine().incarnation() != serverIncarnation;
+    }
+
     // --- the server's side
 
     @Override
@@ -228,6 +286,8 @@ final class ClientNetwork {
         session = opened.sessionId();
       } else if (message instanceof ServerMessage.SessionAttached attached) {
         session = attached.sessionId();
+      } else if (message instanceof ServerMessage.Refused refused && session != 0) {
+        checkers.forEach(checker -> checker.sentAway(this, session, refused.code()));
       } else if (message instanceof ServerMessage.Response response && session != 0) {
         for (Checker checker : checkers) {
           checker.responded(server, session, response);
@@ -240,6 +300,11 @@ final class ClientNetwork {
 
     @Override
     public void taken(int bytes) {}
+
+    @Override
+    public boolean isListening() {
+      return serverOpen;
+    }
 
     @Override
     public void flush() {
@@ -289,6 +354,7 @@ final class ClientNetwork {
 
   /** Handles the death of a server process. If {@code silently}, its clients are not notified. */
   void died(int server, boolean silently) {
+    rooms.remove(server);
     for (Connection connection : List.copyOf(connections)) {
       if (connection.server == server && connection.serverOpen) {
         connection.serverOpen = false;

@@ -148,6 +148,8 @@ enum CoveragePoint {
   SICK_MINORITY,
   /** The same without a healthy majority. */
   SICK_MAJORITY,
+  /** A session was attached through the reserve of a full server. */
+  RESERVE_USED,
   /** Another program filled the disk of a server. */
   DISK_FILLED,
   /** A process ended because its disk was full to the last byte. */

@@ -74,6 +74,11 @@ enum Fault {
   HUNG_DISK(8),
   /** See {@link SickDisks}. It occurs only in its own preset. */
   SICK_DISKS(1),
+  /**
+   * A process of a healthy ensemble dies for a session timeout. It occurs only in the preset {@link
+   * Preset#CROWD}.
+   */
+  FAILOVER(1),
   /** A server's state is corrupted without its knowledge. */
   ALTERATION(4),
   /** Another program fills disks for a while, either into the reserve or completely. */

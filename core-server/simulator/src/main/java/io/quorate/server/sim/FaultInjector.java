@@ -88,6 +88,7 @@ final class FaultInjector {
       case SLOW_DISK -> slowDisk();
       case HUNG_DISK -> hungDisk();
       case SICK_DISKS -> act(StepKind.SICK_DISKS, simulation.sickDisks().draw(random, config));
+      case FAILOVER -> failover();
       case ALTERATION -> alteration();
       case FULL_DISK -> fullDisk();
       case CHANGE_OF_MEMBERS -> act(StepKind.CHANGE_MEMBERS, any().id(), random.nextLong());
@@ -160,6 +161,18 @@ final class FaultInjector {
     Machine machine = any();
     if (machine.isUp()) {
       act(StepKind.CRASH, machine.id(), power(random.chance(1, 2)), millis(downTime()));
+    }
+  }
+
+  private void failover() {
+    List<Machine> members = simulation.members();
+    if (config.voters() > 1
+        && members.stream().allMatch(one -> one.isUp() && one.node().status().serving())) {
+      act(
+          StepKind.CRASH,
+          members.get(random.below(members.size())).id(),
+          power(false),
+          config.sessionTimeoutMillis());
     }
   }
 

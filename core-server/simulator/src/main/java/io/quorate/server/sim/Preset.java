@@ -50,6 +50,11 @@ enum Preset {
   LIMITS,
   /** Disks are slow or hang, clients die, and nothing else goes wrong. The members stay. */
   SICK_DISK,
+  /**
+   * Twice as many clients as the servers admit, and one server after the other dies. The members
+   * stay.
+   */
+  CROWD,
   /** A random subset of everything. */
   SWARM;
 
@@ -187,10 +192,12 @@ enum Preset {
               .with(Fault.DEPOSE, 9)
               .with(Fault.WIPE, 15);
       case SICK_DISK -> draw.with(Fault.SICK_DISKS, 1).with(Fault.CLIENT_DEATH, 6);
+      case CROWD -> draw.with(Fault.FAILOVER, 1);
       case SWARM -> {
         for (Fault fault : Fault.values()) {
           if (fault != Fault.CHANGE_OF_MEMBERS
               && fault != Fault.SICK_DISKS
+              && fault != Fault.FAILOVER
               && random.chance(1, 2)) {
             draw.with(fault, fault.usualSeconds);
           }
@@ -200,7 +207,7 @@ enum Preset {
     boolean syncPhaseOnly = this == SYNC_STORM || (this == SWARM && random.chance(1, 5));
     boolean upgrade = this == DIVERGENCE || (this == SWARM && random.chance(1, 4));
     boolean nearLimits = this == LIMITS || (this == SWARM && random.chance(1, 6));
-    if (this != SICK_DISK) {
+    if (this != SICK_DISK && this != CROWD) {
       draw.intervals.put(
           Fault.CHANGE_OF_MEMBERS, Fault.CHANGE_OF_MEMBERS.usualSeconds * SimConfig.SECOND);
     }

@@ -483,6 +483,41 @@ record ServerMutant(Mutant mutant, Preset preset) {
               "data = new Attachments.Signed(\"\", data).encode();",
               Preset.CALM),
           mutation(
+              "abandoned-attach-cuts",
+              SERVER + "session/SessionTable.java",
+              "requireAttached(id, lastAttachZxid);",
+              "",
+              Preset.NET),
+          mutation(
+              "abandoned-attach-repeated",
+              SERVER + "request/SessionGate.java",
+              "if (connection == null) {\n        return null;",
+              """
+              if (connection == null) {
+                if (command.origin() == nodeId
+                    && failure.code() == ErrorCode.SESSION_MOVED
+                    && takesSessions()) {
+                  long id = command.sessionId();
+                  long last = applied.machine().session(id).attachZxid();
+                  proposals.add(
+                      new Command.AttachSession(nodeId, ++lastTag, id, last, command.secretHash(), null));
+                }
+                return null;
+              """,
+              Preset.NET),
+          mutation(
+              "no-room-for-attaches",
+              SERVER + "transport/client/ConnectionRoom.java",
+              "reserve.tryEnter(address) ?",
+              "false ?",
+              Preset.CROWD),
+          mutation(
+              "sessions-outgrow-servers",
+              SERVER + "request/SessionGate.java",
+              "servers == 1",
+              "true",
+              Preset.CROWD),
+          mutation(
               "history-floor-ignored",
               SERVER + "watch/ChangeHistory.java",
               "return floor <= zxid;",

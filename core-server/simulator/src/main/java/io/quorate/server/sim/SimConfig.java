@@ -72,6 +72,11 @@ record SimConfig(
 
   private static final int SPARES_MAX = 2;
 
+  private static final int CROWD_CONNECTIONS_MAX = 2;
+
+  /** Long enough for an election. */
+  private static final long CROWD_TIMEOUT_MILLIS = 4_000;
+
   /** More than the log of any run. */
   static final int LARGE_TAIL_BYTES = 1 << 20;
 
@@ -115,10 +120,10 @@ record SimConfig(
         servers + spares,
         observerIds(shape, servers, observers),
         spares,
-        (int) random.between(2, 5),
+        preset == Preset.CROWD ? 2 * CROWD_CONNECTIONS_MAX * servers : (int) random.between(2, 5),
         (int) random.between(150, 450),
         (int) (random.chance(1, 3) ? 1 : random.between(2, 12)),
-        random.between(1_500, 4_000),
+        preset == Preset.CROWD ? CROWD_TIMEOUT_MILLIS : random.between(1_500, 4_000),
         segmentBytes,
         (int) random.between(5, 50),
         KEPT[Xoshiro256.named(seed, "kept/" + preset.name()).below(KEPT.length)],
@@ -201,6 +206,11 @@ record SimConfig(
 
   boolean isVoter(int id) {
     return (observerIds & 1 << id) == 0;
+  }
+
+  /** Returns how many connections each server admits without its reserve. */
+  int connectionsMax() {
+    return preset == Preset.CROWD ? CROWD_CONNECTIONS_MAX : 10_000;
   }
 
   int voters() {

@@ -84,6 +84,9 @@ public final class SimEnvironment {
       Function<SimEnvironment, Application> program,
       @Nullable PrintStream log) {
     Preset faults = preset == null ? Preset.ofSeed(seed) : Preset.ofName(preset);
+    if (faults == Preset.CROWD) {
+      faults = Preset.SESSION; // the application needs its sessions
+    }
     RunResult result = Simulation.run(SimConfig.draw(faults, seed), seed, program, log);
     Violation violation = result.violation();
     return new Outcome(

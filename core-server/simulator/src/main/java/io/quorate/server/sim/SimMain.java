@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   --minutes M       as many seeds as begin in M minutes
  *   --from S          the first of them
  *   --preset P        calm, net, crash, disk, clock, sync-storm, session, slow-disk, sick-disk, rot, divergence,
- *                     low-disk, wire, damage, losses, limits, swarm; all: in turn (default)
+ *                     low-disk, wire, damage, losses, limits, crowd, swarm; all: in turn (default)
  *   --mutant M        with a deliberate mistake, see ServerMutant
  *   --threads T       seeds at a time; 1 (default) or more
  *   --keep-going      do not stop at the first failure

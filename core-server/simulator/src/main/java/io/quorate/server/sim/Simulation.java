@@ -60,6 +60,7 @@ final class Simulation {
   private final ClientNetwork clientNetwork;
   private final FaultInjector faults;
   private final SickDisks sickDisks;
+  private final FullServersKeepSessions fullServers;
   private final StalledLeaders stalledLeaders = new StalledLeaders();
   private final Xoshiro256 random;
   private final ExpiryNotTooLate expiryNotTooLate;
@@ -132,6 +133,9 @@ final class Simulation {
     checkers.add(new SlowDisksCostNoSession(this));
     checkers.add(new SlowDisksElect(this));
     checkers.add(new LostSessionsEnd(this));
+    checkers.add(new AbandonedAttachesCutNothing());
+    fullServers = new FullServersKeepSessions(config);
+    checkers.add(fullServers);
     checkers.add(stalledLeaders);
     for (int i = 0; i < config.clients(); i++) {
       clients.add(new SimClient(this, scheduler, config, i));
@@ -242,6 +246,10 @@ final class Simulation {
     }
     faults.stop();
     sickDisks.stop();
+    fullServers.stop();
+    while (clients.size() > config.connectionsMax()) { // one server may have to serve all that stay
+      clients.remove(clients.size() - 1).fallSilent();
+    }
     lostSinceNanos = scheduler.now();
   }
 
