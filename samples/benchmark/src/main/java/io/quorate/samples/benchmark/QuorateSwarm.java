@@ -6,15 +6,15 @@ import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.connection.ClientPlatform;
 import io.quorate.data.CreateMode;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.HashMap;
+import java.util.Map;
 import javax.net.ssl.SSLContext;
-import org.jspecify.annotations.Nullable;
 
-/** Quorate's own clients for a {@link Swarm}. They share one I/O thread. */
+/** Quorate's own clients for a {@link Swarm}. They share their threads. */
 final class QuorateSwarm implements SwarmMain.Clients {
   private final String servers;
   private final SwarmMain.Census census;
-  private @Nullable ClientPlatform platform;
+  private final Map<Integer, ClientPlatform> platforms = new HashMap<>();
 
   QuorateSwarm(String servers, SwarmMain.Census census) throws InterruptedException {
     this.servers = servers;
@@ -41,9 +41,9 @@ final class QuorateSwarm implements SwarmMain.Clients {
             .spi()
             .platform(
                 security ->
-                    platform =
-                        Objects.requireNonNullElseGet(
-                            platform, () -> QuorateContender.sharedPlatform(security)))
+                    platforms.computeIfAbsent(
+                        number % SwarmMain.THREADS,
+                        any -> QuorateContender.sharedPlatform(security)))
             .build();
     Member member = new Member(client);
     client.onStateChange(member::update);

@@ -43,8 +43,10 @@ final class Swarm {
           side.start(
               setup,
               List.of(
+                  // Few collections, because each one stops the whole fleet.
+                  "-Xms2g",
                   "-Xmx2g",
-                  "-XX:+UseG1GC",
+                  "-XX:+UseSerialGC",
                   "-Dlog.level=ERROR", // each client would warn about its dead server
                   "-D" + TlsChannel.TRUST + "=" + (side.usesTls() ? directory + "/ca.crt" : "")),
               List.of(SwarmMain.class.getName(), side.name(), ensemble.servers(), "" + size),

@@ -21,8 +21,11 @@ final class SwarmMain {
   static final String WATCHED = "/swarm-config";
   static final int DATA_BYTES = 200;
 
-  /** So many clients start at a time, as in a rolling deployment. */
-  private static final int STARTING_MAX = 1_000;
+  /** On a single I/O thread, the clients of a killed server would mostly wait for each other. */
+  static final int THREADS = 2;
+
+  /** One such part of the fleet starts at a time, as in a rolling deployment. */
+  private static final int PARTS = 15;
 
   private static final Duration WAIT_MAX = Duration.ofMinutes(3);
 
@@ -118,7 +121,7 @@ final class SwarmMain {
     long startNanos = System.nanoTime();
     for (int i = 0; i < size; i++) {
       int started = i;
-      await("a registration", () -> started - census.registered.get() < STARTING_MAX);
+      await("a registration", () -> started - census.registered.get() < Math.max(1, size / PARTS));
       clients.start(i);
     }
     await("all registrations", () -> census.registered.get() == size);

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
@@ -27,8 +28,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Clients in ZooKeeper's protocol for a {@link Swarm}, on one thread. ZooKeeper's library needs two
- * threads for each client.
+ * Clients in ZooKeeper's protocol for a {@link Swarm}, on a few threads. ZooKeeper's library needs
+ * two threads for each client.
  *
  * <p>They have the timing of that library. A client pings after a third of its session timeout, and
  * gives a server as long to answer a ping or a handshake. It pauses for up to a second before the
@@ -54,11 +55,9 @@ final class ZooKeeperSwarm implements SwarmMain.Clients {
   private static final int ALL_PERMISSIONS = 31;
   private static final int PERSISTENT_WATCH = 0;
 
-  private final EventLoop loop =
+  private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(
-              1, new DefaultThreadFactory("swarm", true), NioIoHandler.newFactory())
-          .next();
-  private final SplittableRandom random = new SplittableRandom(1);
+          SwarmMain.THREADS, new DefaultThreadFactory("swarm", true), NioIoHandler.newFactory());
   private final List<InetSocketAddress> servers;
   private final SwarmMain.Census census;
 
@@ -76,17 +75,20 @@ final class ZooKeeperSwarm implements SwarmMain.Clients {
 
   @Override
   public void start(int number) {
-    loop.execute(new Client(number)::connect);
+    Client client = new Client(number);
+    client.loop.execute(client::connect);
   }
 
   private static ByteBuf putText(ByteBuf out, String text) {
     return out.writeInt(text.length()).writeBytes(text.getBytes(UTF_8));
   }
 
-  /** One session. Confined to the event loop. */
+  /** One session. Confined to its event loop. */
   @ChannelHandler.Sharable
   private final class Client extends SimpleChannelInboundHandler<ByteBuf> {
+    private final EventLoop loop = loops.next();
     private final int number;
+    private final SplittableRandom random;
     private final byte[] password = new byte[16];
     private int server;
     private long sessionId;
@@ -98,6 +100,7 @@ final class ZooKeeperSwarm implements SwarmMain.Clients {
 
     Client(int number) {
       this.number = number;
+      random = new SplittableRandom(number);
       server = number % servers.size();
     }
 
