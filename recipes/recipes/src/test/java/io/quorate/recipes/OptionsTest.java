@@ -516,7 +516,10 @@ class OptionsTest extends EnsembleFixture {
             .option(
                 "join",
                 it -> it.join("me", "up"),
-                it -> it.members().find("me").filter(me -> "up".equals(me.value())).isPresent())
+                it -> {
+                  it.await(LONG); // the problem can be known before the members
+                  return it.members().find("me").filter(me -> "up".equals(me.value())).isPresent();
+                })
             .called("onChange", Group::onChange)
             .called("onProblem", Group::onProblem),
         new Case<SetPartitioner>(

@@ -454,7 +454,11 @@ public final class SessionMachine {
       changeState(SessionState.CONNECTED, link.server());
     }
     requests.sessionAttached(attached, now);
-    safe.extend(link.handshakeSentNanos()); // an attach passes through the log, like a write
+    // An attach passes through the log, like a write. But if no server takes the watches, attaches
+    // alone must not keep a session in which nothing works.
+    if (contactNanos == safe.contactNanos()) {
+      safe.extend(link.handshakeSentNanos());
+    }
   }
 
   private void connectionUp(long zxid, long now) {

@@ -1115,6 +1115,25 @@ final class SessionMachineTest {
   }
 
   @Test
+  void sessionWhoseWatchesNoServerTakes_isNotKeptByItsAttaches() {
+    open();
+    watch("add", 1);
+    done(sent(ClientMessage.AddWatch.class).get(0).xid());
+    now += 100 * MILLI;
+    disconnect();
+    attach();
+    final long safe = machine.safeUntilNanos();
+    long resume = sent(ClientMessage.ResumeWatches.class).get(0).xid();
+    now += 100 * MILLI;
+    receive(new ServerMessage.Response(resume, zxid, OpResult.Failure.of(ErrorCode.OVERLOADED)));
+    waitForConnect();
+
+    attach();
+
+    assertThat(machine.safeUntilNanos()).isEqualTo(safe);
+  }
+
+  @Test
   void retryTimeOfAFaultyServer_isLimited() {
     tick();
     for (int i = 0; i < 10; i++) {

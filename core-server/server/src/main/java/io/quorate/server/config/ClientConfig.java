@@ -65,8 +65,8 @@ public record ClientConfig(
             max = "1_000_000",
             doc =
                 "Maximum connections for new clients. Clients that reconnect with a session can"
-                    + " raise the total to twice this number. An ensemble has at most this many"
-                    + " sessions per server.")
+                    + " raise the total to twice this number. An ensemble of N > 1 servers opens at"
+                    + " most N times as many sessions.")
         int connectionsMax,
     @Setting(
             name = "client.connections.per.address.max",

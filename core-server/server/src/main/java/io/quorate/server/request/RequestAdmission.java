@@ -182,9 +182,7 @@ public final class RequestAdmission {
         authenticator.lacksIdentity(connection) && connection.client().speaksZooKeeper();
     if (authenticator.lacksIdentity(connection) && !authenticator.provesIdentityLater(connection)) {
       connections.refuse(connection, ErrorCode.AUTH_FAILED, authenticator.requirement());
-    } else if (message.isProbe()
-        && connection.arrivedNanos() - connection.firstArrivedNanos()
-            < limits.handshakeTimeout().toNanos()) {
+    } else if (message.isProbe() && queue.hasWaiting(connection.client())) {
       connections.send(connection, ServerMessage.Pong.OF_PROBE); // it has overtaken the handshake
     } else if (!queue.isOpen(connection.client())) {
       long endNanos = connection.arrivedNanos() + limits.handshakeTimeout().toNanos();

@@ -194,6 +194,12 @@ final class RequestQueue {
     }
   }
 
+  /** Whether a message of the connection, or its end, waits in the order of arrival. */
+  boolean hasWaiting(ClientConnection connection) {
+    ClientQueue client = clients.get(connection.id());
+    return client == null || !client.requests.isEmpty();
+  }
+
   /** The client is gone. Its messages are still handled, and then the end of the connection. */
   void close(ClientConnection connection) {
     add(new Request(connection, null, 0, 0));

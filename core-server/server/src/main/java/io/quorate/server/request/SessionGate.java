@@ -1,5 +1,6 @@
 package io.quorate.server.request;
 
+import io.quorate.data.Identity;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.Zxid;
@@ -292,12 +293,12 @@ final class SessionGate {
 
   /**
    * A restarted server has room for connections. But if it opened more sessions, the others might
-   * not hold them all after the next failure. An admin gets in, to find the cause.
+   * not hold them all after the next failure. Admins and the server itself get in.
    */
   private boolean refusesAsFull(ClientState connection) {
     int servers = server.membership().members().size();
     if (servers == 1
-        || connection.identities().contains(Authenticator.SUPER)
+        || connection.identities().stream().anyMatch(each -> each.scheme().equals(Identity.SUPER))
         || applied.machine().sessions().count() < (long) servers * limits.connectionsMax()) {
       return false;
     }

@@ -94,13 +94,12 @@ class ReturningClientsTest {
   }
 
   @Test
-  void probesAlone_keepNoConnectionOpen() {
+  void probeAlone_keepsNoConnectionOpen() {
     TestClient client = post(ensemble.follower(), PROBE);
-    ensemble.run(60_000);
 
-    client.send(PROBE);
+    ensemble.settle();
 
-    assertThat(client.isClosed()).isTrue();
+    client.assertRefused(ErrorCode.MALFORMED);
   }
 
   @Test

@@ -29,6 +29,8 @@ class SimulatorTest {
   /** These marks are too rare to require in a short batch. */
   private static final Set<CoveragePoint> RARE =
       EnumSet.of(
+          CoveragePoint.ALARM,
+          CoveragePoint.SICK_MINORITY,
           CoveragePoint.OPERATOR_RESTARTS,
           CoveragePoint.CONFIGURATION_UPDATED,
           CoveragePoint.OVERLOADED,
@@ -69,13 +71,13 @@ class SimulatorTest {
   /** In this run, a scheduled restart of a client is due after the end has silenced it. */
   @Test
   void silencedClient_doesNotStartAgain() {
-    assertThat(run(0x2a6).violation()).isNull();
+    assertThat(run(Preset.SWARM, 0x2a6).violation()).isNull();
   }
 
   /** In this run, a leader with a hanging disk resigns, and both followers ask for its vote. */
   @Test
   void serverWithAStuckLog_doesNotSplitTheVote() {
-    assertThat(run(0x5b8e8b).violation()).isNull();
+    assertThat(run(Preset.SICK_DISK, 0x5b8e8b).violation()).isNull();
   }
 
   /**
@@ -83,7 +85,7 @@ class SimulatorTest {
    */
   @Test
   void historyOfAValue_countsAgainstTheMemoryCeiling() {
-    assertThat(run(0x90a958).violation()).isNull();
+    assertThat(run(Preset.LOW_DISK, 0x90a958).violation()).isNull();
   }
 
   @Test
@@ -126,11 +128,16 @@ class SimulatorTest {
 
   /** The fixed seeds may miss these marks, so this test tries seeds until one reaches the mark. */
   @ParameterizedTest
-  @CsvSource({"DAMAGE, OLD_COPY", "LOW_DISK, ONLY_READ"})
+  @CsvSource({
+    "DAMAGE, OLD_COPY",
+    "LOW_DISK, ONLY_READ",
+    "DIVERGENCE, ALARM",
+    "SICK_DISK, SICK_MINORITY"
+  })
   void rareMark_isReachedByOneOfTheFirstSeeds(Preset preset, CoveragePoint mark) {
     long times = 0;
     for (long seed = 0; seed < 40 && times == 0; seed++) {
-      RunResult result = Simulation.run(SimConfig.draw(preset, seed), seed, null);
+      RunResult result = run(preset, seed);
       assertThat(result.passed()).as("%s", result).isTrue();
       times = result.coverage().count(mark);
     }
@@ -169,6 +176,10 @@ class SimulatorTest {
   }
 
   private static RunResult run(long seed) {
-    return Simulation.run(SimConfig.draw(Preset.ofSeed(seed), seed), seed, null);
+    return run(Preset.ofSeed(seed), seed);
+  }
+
+  private static RunResult run(Preset preset, long seed) {
+    return Simulation.run(SimConfig.draw(preset, seed), seed, null);
   }
 }

@@ -160,6 +160,11 @@ class LocalIo implements SessionIo {
     }
 
     @Override
+    public boolean isListening() {
+      return !ended;
+    }
+
+    @Override
     public long id() {
       return id;
     }
