@@ -1,5 +1,6 @@
 package io.quorate.samples.tour;
 
+import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.samples.tour.Transcript.Line;
@@ -29,7 +30,7 @@ final class LeaderAct {
     stage.say("%s leads and writes the report, epoch %s", first.who(), first.number(0));
 
     long deletedNanos = System.nanoTime();
-    stage.client().delete(znodeOfLeader(stage.client()));
+    stage.client().delete(znodeOf(first.who(), stage.client()));
     Line second = stage.hear("GRANT", 2);
     stage.say(
         "an operator deletes its znode: %s leads after %d ms",
@@ -51,9 +52,26 @@ final class LeaderAct {
         Mistake.GUARD, late == 0, "expected no line after one of a later leader, found %d", late);
   }
 
-  /** The first in the queue. */
-  private static String znodeOfLeader(QuorateClient client) throws InterruptedException {
-    return ELECTION + "/" + client.children(ELECTION).names().get(0);
+  /** The order of the names does not show the leader, because they begin with a rank. */
+  private static String znodeOf(String participant, QuorateClient client)
+      throws InterruptedException {
+    for (String name : client.children(ELECTION).names()) {
+      String path = ELECTION + "/" + name;
+      if (name.startsWith("participant-") && belongsTo(participant, path, client)) {
+        return path;
+      }
+    }
+    throw new TourFailure(
+        "expected a znode of " + participant + " in " + ELECTION + ", found none");
+  }
+
+  private static boolean belongsTo(String participant, String path, QuorateClient client)
+      throws InterruptedException {
+    try {
+      return participant.equals(new String(client.get(path).data(), StandardCharsets.UTF_8));
+    } catch (NoNodeException e) {
+      return false; // a waiter has queued again
+    }
   }
 
   private static void awaitLines(Stage stage) throws InterruptedException {
