@@ -38,6 +38,12 @@ class LeaderContractTest extends RecipeContract {
     }
   }
 
+  /** A latch queues some time after its start. Out of order, the ranks would make it pass. */
+  @Override
+  boolean queuesOneByOne() {
+    return true;
+  }
+
   @Override
   boolean exclusive() {
     return true;

@@ -796,17 +796,20 @@ abstract class RecipeContract extends EnsembleFixture {
     assertThat(proxy.reads() - reads).isLessThanOrEqualTo(10L * znodesInEffect());
   }
 
+  /** Whether each waiting use has its own znode, and must have it before the next one begins. */
+  boolean queuesOneByOne() {
+    return false;
+  }
+
   /** The calls of one client can share a request, so several clients queue before the rest. */
   private List<Use> herd(FaultProxy proxy, QuorateClient client, QuorateClient admin) {
     List<Use> waiting = new ArrayList<>();
-    for (int i = 1; i < HERD_CLIENTS; i++) {
-      waiting.add(begin(withLongSession(proxy), path));
-    }
-    waiting.add(begin(client, path));
-    // The waiters for a multi-lock have queued only at its first lock.
-    awaitZnodes(admin, path, znodesInEffect() + HERD_CLIENTS);
     while (waiting.size() < HERD) {
-      waiting.add(begin(client, path));
+      waiting.add(begin(waiting.size() < HERD_CLIENTS - 1 ? withLongSession(proxy) : client, path));
+      if (queuesOneByOne() || waiting.size() == HERD_CLIENTS) {
+        // The waiters for a multi-lock have queued only at its first lock.
+        awaitZnodes(admin, path, znodesInEffect() + waiting.size());
+      }
       if (waiting.size() % HERD_BATCH == 0) {
         awaitNoMoreReads(proxy, client);
       }
