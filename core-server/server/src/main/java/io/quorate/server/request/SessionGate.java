@@ -1,6 +1,5 @@
 package io.quorate.server.request;
 
-import io.quorate.data.Identity;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.Zxid;
@@ -8,6 +7,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.RandomSource;
+import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.serving.AppliedState;
 import io.quorate.server.serving.ServerState;
@@ -298,7 +298,8 @@ final class SessionGate {
   private boolean refusesAsFull(ClientState connection) {
     int servers = server.membership().members().size();
     if (servers == 1
-        || connection.identities().stream().anyMatch(each -> each.scheme().equals(Identity.SUPER))
+        || connection.identities().contains(Authenticator.SUPER)
+        || connection.identities().contains(AuthConfig.SERVER)
         || applied.machine().sessions().count() < (long) servers * limits.connectionsMax()) {
       return false;
     }

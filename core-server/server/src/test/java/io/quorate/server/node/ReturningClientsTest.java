@@ -7,6 +7,7 @@ import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.WatchKind;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.request.ClientConnection;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -115,6 +116,21 @@ class ReturningClientsTest {
     admin.send(TestClient.opening());
 
     admin.only(ServerMessage.SessionOpened.class);
+  }
+
+  @Test
+  void fullEnsemble_makesNoExceptionForSkipAcl() {
+    startWith("client.connections.max", 1);
+    for (int id = 1; id <= 3; id++) {
+      TestClient.open(ensemble, ensemble.server(id));
+    }
+    ensemble.run(300);
+    TestClient client = new TestClient(ensemble, ensemble.follower());
+    client.verified = List.of(ClientConnection.SKIP_ACL);
+
+    client.send(TestClient.opening());
+
+    client.assertRefused(ErrorCode.OVERLOADED);
   }
 
   @Test
