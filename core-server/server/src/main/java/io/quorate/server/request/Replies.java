@@ -150,7 +150,7 @@ public final class Replies {
     return fanOut.isOpen() || !resumptions.isEmpty();
   }
 
-  /** Continues with a client that resumes its watches; returns false if there is none. */
+  /** Continues with a client that resumes its watches; returns false if no client does. */
   public boolean resumeSome() {
     if (resumptions.isEmpty()) {
       return false;

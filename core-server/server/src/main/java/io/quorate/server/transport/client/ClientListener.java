@@ -68,8 +68,8 @@ public final class ClientListener implements AutoCloseable {
   private final List<Channel> listeners = new ArrayList<>();
 
   /**
-   * Without this option, Netty's epoll transport accepts one connection in a turn, whatever the
-   * limit.
+   * Without {@code respectMaybeMoreData(false)}, Netty's epoll transport accepts one connection in
+   * a turn, whatever the limit.
    */
   private final MaxMessagesRecvByteBufAllocator accepts =
       new ServerChannelRecvByteBufAllocator().respectMaybeMoreData(false);
