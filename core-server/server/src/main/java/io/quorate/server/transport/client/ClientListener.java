@@ -76,6 +76,9 @@ public final class ClientListener implements AutoCloseable {
 
   private volatile @Nullable ProtocolDetector detector;
 
+  /** False during an election, which needs short turns. Confined to the event loop. */
+  private boolean serves = true;
+
   /** Opens nothing before {@link #bind}. */
   public ClientListener(Security security, EventLoops loops, PortMeters meters) {
     this.security = security;
@@ -85,10 +88,9 @@ public final class ClientListener implements AutoCloseable {
     this.room = new ConnectionRoom(config);
     this.pending =
         new PendingConnections(
-            () -> room.left() + config.pendingConnectionsMax(),
-            evicted -> meters.closed(PortMeters.Cause.TOO_MANY));
+            this::pendingMax, evicted -> meters.closed(PortMeters.Cause.TOO_MANY));
     this.channels = new DefaultChannelGroup("client connections", loops.next(), true);
-    accepts.maxMessagesPerRead(acceptsPerTurn(true));
+    accepts.maxMessagesPerRead(acceptsPerTurn());
   }
 
   /**
@@ -132,15 +134,15 @@ public final class ClientListener implements AutoCloseable {
 
   /**
    * Returns how many connections a port accepts in one turn. Turns are long during a failover, and
-   * clients give up if they wait in the backlog. But a batch must fit into the room that a full
-   * server has for {@link #pending} connections, or it would displace them before their first read.
-   *
-   * @param serves false during an election, which needs short turns. The clients would be refused
-   *     anyway
+   * clients give up if they wait in the backlog. But a batch must fit into the room that is left
+   * for {@link #pending} connections, or it would displace them before their first read.
    */
-  private int acceptsPerTurn(boolean serves) {
-    int spare = config.reservedConnections() + config.pendingConnectionsMax();
-    return serves ? Math.max(1, Math.min(ACCEPTS_MAX, spare / 4)) : 1;
+  private int acceptsPerTurn() {
+    return serves ? Math.max(1, Math.min(ACCEPTS_MAX, pendingMax() / 4)) : 1;
+  }
+
+  private int pendingMax() {
+    return room.left() + config.pendingConnectionsMax();
   }
 
   /**
@@ -181,12 +183,8 @@ public final class ClientListener implements AutoCloseable {
     channels.add(channel);
     channel.pipeline().addLast(present.firstHandler(() -> admit(channel), tls));
     pending.add(channel);
-    present
-        .inbox()
-        .ask(
-            view ->
-                accepts.maxMessagesPerRead(
-                    acceptsPerTurn(view.service() != ServerView.Service.NONE)));
+    present.inbox().ask(view -> serves = view.service() != ServerView.Service.NONE);
+    accepts.maxMessagesPerRead(acceptsPerTurn());
   }
 
   /** Decides about a connection whose first bytes have arrived. */

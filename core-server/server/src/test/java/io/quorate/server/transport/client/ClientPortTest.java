@@ -377,6 +377,38 @@ class ClientPortTest {
   }
 
   @Test
+  void fullServer_tellsEachClientOfACrowdWhy() throws IOException {
+    ClientMessage attach = new ClientMessage.AttachSession(7, new byte[16], 0);
+    List<RawClient> clients = new ArrayList<>();
+    try (TestClientPort port =
+        new TestClientPort("client.connections.max", 80, "port.pending.connections.max", 16)) {
+      for (int i = 0; i < 160; i++) {
+        clients.add(port.connect());
+        clients.get(i).begin(attach);
+        port.inbox.nextOpened();
+        port.inbox.nextMessage();
+      }
+      CompletableFuture<Boolean> resumed = port.pause();
+      try {
+        for (int i = 160; i < 184; i++) {
+          clients.add(port.connect());
+          clients.get(i).begin(attach);
+        }
+      } finally {
+        resumed.complete(true);
+      }
+
+      for (RawClient late : clients.subList(160, 184)) {
+        assertThat(late.readRefused().code()).isEqualTo(ErrorCode.OVERLOADED);
+      }
+    } finally {
+      for (RawClient client : clients) {
+        client.close();
+      }
+    }
+  }
+
+  @Test
   void silentConnections_giveWayToAClient() throws IOException {
     try (TestClientPort port =
             new TestClientPort(
