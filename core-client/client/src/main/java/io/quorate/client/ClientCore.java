@@ -376,7 +376,7 @@ final class ClientCore {
 
     @Override
     public boolean wantsMore() {
-      return dispatchers.stream().noneMatch(CallbackDispatcher::isFull);
+      return !internal.isFull() && !callbacks.isFull();
     }
 
     @Override
