@@ -44,6 +44,9 @@ final class BenchmarkMain {
   /** The warm-up of their next workloads, which share most of their code with the first one. */
   private static final int NEXT_WARM_UP = 15;
 
+  /** The rounds of a fleet's warm-up. They are few, because real callers are new processes. */
+  private static final int FLEET_WARM_UP = 6;
+
   private static final long MILLIS = 2000;
   private static final long SHORT_MILLIS = 1000;
   private static final Set<String> SWITCHES =
@@ -183,14 +186,13 @@ final class BenchmarkMain {
       MethodProbes.writeSyncs(classes);
       measure("disks", loopback.withProbes(classes), sick);
     }
-    for (Workload.Group group : Workload.Group.values()) {
-      if (group.isFleet()) {
-        measure(
-            group.name().toLowerCase(Locale.ROOT),
-            loopback,
-            chosen.stream().filter(each -> each.group == group).toList());
+    for (Workload workload : chosen) {
+      if (workload.group == Workload.Group.FLEET) {
+        measure("fleet", loopback, List.of(workload)); // an earlier one would add to its warm-up
       }
     }
+    measure(
+        "ask", loopback, chosen.stream().filter(each -> each.group == Workload.Group.ASK).toList());
     out.printf(
         "%n%n%s%nAll figures are in %s.%n", Tables.of(results) + Target.table(results), file());
     if (failed.isEmpty()) {
@@ -316,9 +318,7 @@ final class BenchmarkMain {
       }
     } else if (workload.group == Workload.Group.FLEET) {
       for (Side side : sides) {
-        int length = processes.hasRun(side) ? 0 : FIRST_WARM_UP;
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis * length);
-        for (int done = 0; System.nanoTime() - endNanos < 0; done++) {
+        for (int done = 0; done < FLEET_WARM_UP; done++) {
           processes.run(FleetWorkloads.warmUp(done), side, -done, millis);
         }
       }
