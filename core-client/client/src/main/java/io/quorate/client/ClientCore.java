@@ -376,7 +376,12 @@ final class ClientCore {
 
     @Override
     public boolean wantsMore() {
-      return !internal.isFull() && !callbacks.isFull();
+      for (CallbackDispatcher dispatcher : dispatchers) {
+        if (dispatcher.isFull()) {
+          return false;
+        }
+      }
+      return true;
     }
 
     @Override

@@ -186,13 +186,18 @@ final class BenchmarkMain {
       MethodProbes.writeSyncs(classes);
       measure("disks", loopback.withProbes(classes), sick);
     }
-    for (Workload workload : chosen) {
-      if (workload.group == Workload.Group.FLEET) {
-        measure("fleet", loopback, List.of(workload)); // an earlier one would add to its warm-up
+    for (Workload.Group group : Workload.Group.values()) {
+      String name = group.name().toLowerCase(Locale.ROOT);
+      List<Workload> ofGroup = chosen.stream().filter(each -> each.group == group).toList();
+      if (group == Workload.Group.FLEET) {
+        // Each workload gets new processes, because an earlier one would add to its warm-up.
+        for (Workload workload : ofGroup) {
+          measure(name, loopback, List.of(workload));
+        }
+      } else if (group.isFleet()) {
+        measure(name, loopback, ofGroup);
       }
     }
-    measure(
-        "ask", loopback, chosen.stream().filter(each -> each.group == Workload.Group.ASK).toList());
     out.printf(
         "%n%n%s%nAll figures are in %s.%n", Tables.of(results) + Target.table(results), file());
     if (failed.isEmpty()) {
