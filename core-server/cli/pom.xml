@@ -64,12 +64,15 @@
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>
@@ -154,7 +157,6 @@
             <ignore>*:quorate-console</ignore>
             <ignore>*:quorate-dns</ignore>
             <ignore>*:jline-terminal-jni</ignore>
-            <ignore>*:logback-classic</ignore>
             <!-- The server issues certificates with it, but declares it as optional. -->
             <ignore>*:bcpkix-jdk18on</ignore>
             <!-- ZooKeeper's server needs these, but does not declare them. -->

@@ -6,7 +6,7 @@ owner=$1
 lead() {
   while true; do
     remaining || return
-    [[ $RECALLED == false ]] || return 0 # "quorate leader depose" recalls the leader
+    [[ $RECALLED == false ]] || return 0 # "quorate recall" recalls the leader
     echo "exporting with token $FENCING_TOKEN"
     put /billing/exporter "$owner" || return
     sleep 0.2

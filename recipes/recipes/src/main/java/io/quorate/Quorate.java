@@ -163,7 +163,7 @@ public final class Quorate implements AutoCloseable {
    * second, and prefer healthy processes. For them, a check that takes more than 4 s has failed.
    *
    * @param failures returns a text for each failing component, and must not block. All readers of
-   *     the configuration can see the texts, so they must quote no secret
+   *     the configuration or of an election can see the texts, so they must quote no secret
    * @return this
    */
   public Quorate health(Supplier<CompletableFuture<Map<String, String>>> failures) {

@@ -413,6 +413,9 @@ public final class NativeCodec {
             .setClusterId(status.clusterId())
             .setStartId(status.startId())
             .setMembersZxid(status.membersZxid())
+            .setAdminPort(status.host().adminPort())
+            .setAdminUsesTls(status.host().adminUsesTls())
+            .setCertificateExpiryMillis(status.host().certificateExpiryMillis())
             .addAllMembers(status.members());
     for (ServerStatus.Peer peer : status.peers()) {
       wire.addPeers(
@@ -470,6 +473,8 @@ public final class NativeCodec {
         status.getMembersList(),
         status.getClusterId(),
         status.getStartId(),
-        status.getMembersZxid());
+        status.getMembersZxid(),
+        new ServerStatus.Host(
+            status.getAdminPort(), status.getAdminUsesTls(), status.getCertificateExpiryMillis()));
   }
 }

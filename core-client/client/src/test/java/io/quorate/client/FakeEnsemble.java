@@ -551,7 +551,8 @@ final class FakeEnsemble implements AutoCloseable {
                     List.of(),
                     0,
                     0,
-                    0)));
+                    0,
+                    ServerStatus.Host.NONE)));
         return;
       }
       if (sessionId == 0) {

@@ -194,7 +194,8 @@ public final class ExampleMessages {
                 List.of("1@a:2888", "2@b:2888", "3@[::1]:2888"),
                 -20,
                 21,
-                22)));
+                22,
+                new ServerStatus.Host(23, true, 24))));
     return messages.stream();
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.admin.AdminPages;
 import io.quorate.server.admin.AdminServer;
 import io.quorate.server.admin.MonitorPage;
@@ -10,6 +11,7 @@ import io.quorate.server.audit.JournalRecorder;
 import io.quorate.server.backup.LastBackup;
 import io.quorate.server.backup.LiveBackups;
 import io.quorate.server.backup.LogArchive;
+import io.quorate.server.config.Need;
 import io.quorate.server.config.Platform;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.Divergence;
@@ -45,6 +47,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -152,7 +155,8 @@ public final class QuorateServer implements AutoCloseable {
 
         first = open(this.config, null);
         running = first;
-        security.reportProblemsTo(problems -> post(node -> node.setFileProblems(problems)));
+        showInStatus("");
+        security.reportProblemsTo(this::showInStatus);
         Frontends.find(Frontends.Http.class).ifPresent(api -> http = above(api.start(this)));
         dns = config.dns().isOn() ? startDns() : null;
         first.sockets().clients().accept();
@@ -178,6 +182,19 @@ public final class QuorateServer implements AutoCloseable {
         config.ensemble().servers());
     warnAboutSettings();
     warnAboutMachine();
+  }
+
+  private void showInStatus(String fileProblems) {
+    ServerStatus.Host host =
+        new ServerStatus.Host(
+            admin == null ? 0 : admin.address().getPort(),
+            config.tls().adminMode() != Need.OFF,
+            security.firstExpiry().map(Instant::toEpochMilli).orElse(0L));
+    post(
+        node -> {
+          node.setFileProblems(fileProblems);
+          node.setHost(host);
+        });
   }
 
   private <T extends AutoCloseable> T above(T part) {

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.NodeMeters;
@@ -117,6 +118,26 @@ class MetricsReferenceTest {
         0,
         0,
         new NodeStatus.Detail(
-            0, 0, 0, 0, 0, 0, 0, 0, "", false, 0, "", "", "", 0, 0, peers, List.of(), 0, 0));
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            "",
+            false,
+            0,
+            "",
+            "",
+            "",
+            ServerStatus.Host.NONE,
+            0,
+            0,
+            peers,
+            List.of(),
+            0,
+            0));
   }
 }

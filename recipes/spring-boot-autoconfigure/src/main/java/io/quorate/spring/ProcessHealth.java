@@ -5,12 +5,9 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.spring.internal.Actuator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
@@ -19,13 +16,10 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
  * that hangs can be named and hides no other. Thread-safe.
  */
 final class ProcessHealth {
-  private static final Set<String> PASSING = Set.of("UP", "UNKNOWN");
+
   private static final String LATE = "no answer within " + Actuator.TIMEOUT.toSeconds() + " s";
 
   private static final String READINESS = "readinessState";
-
-  /** The actuator begins the detail "error" with the class of the exception. */
-  private static final Pattern EXCEPTION = Pattern.compile("(?:[\\w$]++\\.)++([\\w$]++)(?::|$)");
 
   private final Actuator actuator;
 
@@ -60,22 +54,14 @@ final class ProcessHealth {
   private synchronized CompletableFuture<Map<String, String>> start(String component) {
     running.values().removeIf(CompletableFuture::isDone);
     return running
-        .computeIfAbsent(component, it -> CompletableFuture.supplyAsync(() -> check(it), threads))
+        .computeIfAbsent(
+            component,
+            it ->
+                CompletableFuture.supplyAsync(
+                    () -> Actuator.failuresIn(actuator.check(it)), threads))
         .exceptionally(
             e -> Map.of(component, Fault.threw(NestedExceptionUtils.getMostSpecificCause(e))))
         .completeOnTimeout(
             Map.of(component, LATE), Actuator.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private Map<String, String> check(String component) {
-    Map<String, String> failures = new HashMap<>();
-    for (Actuator.Indicator each : actuator.check(component)) {
-      if (!PASSING.contains(each.status())) {
-        // The details can have addresses and passwords.
-        Matcher error = EXCEPTION.matcher(String.valueOf(each.details().get("error")));
-        failures.put(each.path(), error.lookingAt() ? error.group(1) : each.status());
-      }
-    }
-    return failures;
   }
 }

@@ -37,6 +37,7 @@ import java.util.List;
  * @param clusterId the same for all servers of an ensemble; 0 while the server belongs to none
  * @param startId differs for each start of a server
  * @param membersZxid the entry that has committed {@code members} and their roles
+ * @param host the admin port and the certificates of its process
  */
 public record ServerStatus(
     int serverId,
@@ -67,7 +68,8 @@ public record ServerStatus(
     List<String> members,
     long clusterId,
     long startId,
-    long membersZxid) {
+    long membersZxid,
+    Host host) {
 
   /**
    * Copies the lists.
@@ -105,6 +107,7 @@ public record ServerStatus(
    * @param clusterId the same for all servers of an ensemble; 0 while the server belongs to none
    * @param startId differs for each start of a server
    * @param membersZxid the entry that has committed {@code members} and their roles
+   * @param host the admin port and the certificates of its process
    */
   public ServerStatus {
     peers = List.copyOf(peers);
@@ -132,4 +135,17 @@ public record ServerStatus(
       boolean counts,
       long matchZxid,
       long ackAgeMillis) {}
+
+  /**
+   * The facts about the process of a server.
+   *
+   * @param adminPort 0 if it has none
+   * @param adminUsesTls whether that port accepts TLS
+   * @param certificateExpiryMillis when its first certificate or its authority expires, since 1970;
+   *     0 without TLS
+   */
+  public record Host(int adminPort, boolean adminUsesTls, long certificateExpiryMillis) {
+    /** A process without an admin port and without TLS. */
+    public static final Host NONE = new Host(0, false, 0);
+  }
 }

@@ -12,10 +12,11 @@ import io.quorate.server.cli.server.ServerOutput;
 import io.quorate.server.config.ConfigException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -24,6 +25,20 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Parses a command line, runs the command and reports its errors. */
 final class Cli {
+  private static final Map<String, String> GUESSES =
+      Map.of(
+          "version",
+          "--version",
+          "lock list",
+          "locks",
+          "lock ls",
+          "locks",
+          "lock show",
+          "who",
+          "leader show",
+          "who",
+          "leader depose",
+          "recall");
 
   private final QuorateCommand quorate;
   private final HelpText help;
@@ -35,7 +50,7 @@ final class Cli {
     this.quorate = quorate;
     this.context = quorate.context();
     this.help = new HelpText(quorate.client.isInShell());
-    this.args = withHelpAsOption(args);
+    this.args = inParserWords(args);
     this.line = Commands.parser(quorate, this.args);
     help.applyTo(line);
 
@@ -47,12 +62,21 @@ final class Cli {
     line.setParameterExceptionHandler((failure, arguments) -> refused(failure));
   }
 
-  /** Turns {@code help COMMAND} into {@code COMMAND --help}. */
-  private static String[] withHelpAsOption(String[] args) {
-    if (args.length == 0 || !args[0].equals("help")) {
-      return args;
+  /** Turns the first words that people guess into those that the parser knows. */
+  private static String[] inParserWords(String[] args) {
+    List<String> words = new ArrayList<>(List.of(args));
+    if (!words.isEmpty() && words.get(0).equals("help")) {
+      words.remove(0);
+      words.add("--help");
     }
-    return Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new);
+    for (int count = 1; count <= Math.min(2, words.size()); count++) {
+      String meant = GUESSES.get(String.join(" ", words.subList(0, count)));
+      if (meant != null) {
+        words.subList(0, count).clear();
+        words.add(0, meant);
+      }
+    }
+    return words.toArray(String[]::new);
   }
 
   /**

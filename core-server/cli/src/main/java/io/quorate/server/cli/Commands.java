@@ -12,7 +12,6 @@ import io.quorate.server.cli.demo.DemoCommand;
 import io.quorate.server.cli.demo.EnsembleCommand;
 import io.quorate.server.cli.members.MemberCommand;
 import io.quorate.server.cli.members.StatusCommand;
-import io.quorate.server.cli.members.TopCommand;
 import io.quorate.server.cli.recipe.BreakCommand;
 import io.quorate.server.cli.recipe.ConfigCommand;
 import io.quorate.server.cli.recipe.ElectCommand;
@@ -37,30 +36,44 @@ import io.quorate.server.cli.server.ServerCommand;
 import io.quorate.server.cli.shell.Shell;
 import io.quorate.server.cli.transfer.ExportCommand;
 import io.quorate.server.cli.transfer.ImportCommand;
-import io.quorate.server.cli.znode.CountCommand;
 import io.quorate.server.cli.znode.CreateCommand;
+import io.quorate.server.cli.znode.DeleteCommand;
 import io.quorate.server.cli.znode.GetAclCommand;
 import io.quorate.server.cli.znode.GetCommand;
-import io.quorate.server.cli.znode.LsCommand;
-import io.quorate.server.cli.znode.RmCommand;
+import io.quorate.server.cli.znode.ListCommand;
 import io.quorate.server.cli.znode.SetAclCommand;
 import io.quorate.server.cli.znode.SetCommand;
 import io.quorate.server.cli.znode.StatCommand;
 import io.quorate.server.cli.znode.SyncCommand;
 import io.quorate.server.cli.znode.WatchCommand;
 import io.quorate.server.config.Quantity;
+import java.lang.reflect.Constructor;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Lists the top-level commands, and builds their parser. */
 final class Commands {
+  /** The words that other tools use for the same meaning. The help does not show them. */
+  private static final Map<String, List<String>> ALIASES =
+      Map.of(
+          "list",
+          List.of("ls"),
+          "delete",
+          List.of("rm", "remove"),
+          "remove",
+          List.of("rm", "delete"),
+          "set",
+          List.of("put"));
+
   private Commands() {}
 
   /** Returns all commands. Within each group of the help, the most useful one comes first. */
@@ -79,13 +92,12 @@ final class Commands {
         ServiceCommand.class,
         QueueCommand.class,
         PartitionCommand.class,
-        LsCommand.class,
+        ListCommand.class,
         GetCommand.class,
         SetCommand.class,
         CreateCommand.class,
-        RmCommand.class,
+        DeleteCommand.class,
         StatCommand.class,
-        CountCommand.class,
         WatchCommand.class,
         SyncCommand.class,
         ExportCommand.class,
@@ -95,7 +107,6 @@ final class Commands {
         InitCommand.class,
         ServerCommand.class,
         StatusCommand.class,
-        TopCommand.class,
         MemberCommand.class,
         BackupCommand.class,
         RestoreCommand.class,
@@ -113,7 +124,6 @@ final class Commands {
         ShellCommand.class,
         CompletionCommand.class,
         Shell.Cd.class,
-        Shell.Pwd.class,
         Shell.Exit.class);
   }
 
@@ -121,7 +131,12 @@ final class Commands {
   static Optional<Class<?>> named(String name) {
     return name.equals(nameOf(ServerCommand.class))
         ? Optional.of(ServerCommand.class)
-        : all().filter(type -> nameOf(type).equals(name)).findFirst();
+        : all()
+            .filter(
+                type ->
+                    nameOf(type).equals(name)
+                        || ALIASES.getOrDefault(nameOf(type), List.of()).contains(name))
+            .findFirst();
   }
 
   /**
@@ -141,6 +156,9 @@ final class Commands {
         .ifPresentOrElse(
             type -> add(root, type),
             () -> all().filter(isAvailable).forEach(type -> add(root, type)));
+    if (inShell || args.length > 0) {
+      addAliases(root); // a script for completion must not offer them
+    }
     return root.registerConverter(Duration.class, Commands::duration);
   }
 
@@ -157,17 +175,38 @@ final class Commands {
     QuorateCommand quorate = root.getCommand();
     CommandLine command;
     try {
+      Constructor<?> only = type.getDeclaredConstructors()[0];
       command =
-          new CommandLine(type.getDeclaredConstructor(QuorateCommand.class).newInstance(quorate));
+          new CommandLine(
+              only.getParameterCount() == 0 ? only.newInstance() : only.newInstance(quorate));
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("Cannot create the command " + type.getName(), e);
     }
-    root.addSubcommand(command);
     Traits traits = type.getAnnotation(Traits.class);
-    remove(command, List.of(traits.without()));
+    // An option of the command replaces a shared one with its name.
+    OptionSpec own = command.getCommandSpec().findOption("--timeout");
+    if (own != null) {
+      command.getCommandSpec().remove(own);
+    }
+    root.addSubcommand(command);
+    if (own != null) {
+      remove(command, List.of("--timeout"));
+      command.getCommandSpec().addOption(own);
+    }
     if (traits.connection() == Traits.Connection.NONE) {
       remove(command, ClientOptions.CONNECTION);
       remove(command, List.of("--timeout"));
+    }
+  }
+
+  private static void addAliases(CommandLine command) {
+    if (ALIASES.containsKey(command.getCommandName())) {
+      command
+          .getCommandSpec()
+          .aliases(ALIASES.get(command.getCommandName()).toArray(String[]::new));
+    }
+    for (CommandLine inner : List.copyOf(command.getSubcommands().values())) {
+      addAliases(inner);
     }
   }
 

@@ -1,9 +1,9 @@
 package io.quorate.server.cli;
 
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
-import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 
@@ -17,17 +17,11 @@ import picocli.CommandLine.Command;
       "Add this to ~/.bashrc or ~/.zshrc: source <(quorate completion)"
     })
 @Traits(group = Traits.Group.SHELL, connection = Traits.Connection.NONE)
-final class CompletionCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
-
-  CompletionCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
+final class CompletionCommand extends Subcommand {
 
   @Override
   public Integer call() {
-    quorate.print(
-        AutoComplete.bash("quorate", Commands.parser(new QuorateCommand(quorate.context()))));
+    quorate.print(AutoComplete.bash("quorate", Commands.parser(new QuorateCommand(context()))));
     return ExitCodes.OK;
   }
 }

@@ -30,7 +30,7 @@ record HelpText(boolean inShell) {
           "locks                      # list all locks and their holders",
           "cd /config                 # other paths can then be relative",
           "config set limit 100       # store a value with its history",
-          "ls ..                      # Tab completes commands and paths");
+          "list ..                    # Tab completes commands and paths");
 
   /** Makes a command and all commands below it use this layout. */
   void applyTo(CommandLine line) {
@@ -95,7 +95,13 @@ record HelpText(boolean inShell) {
         section("Examples", examples(command)),
         section(
             "Commands",
-            summaries(command, command.subcommands().keySet().stream().sorted().toList())),
+            summaries(
+                command,
+                command.subcommands().values().stream()
+                    .map(line -> line.getCommandName())
+                    .distinct()
+                    .sorted()
+                    .toList())),
         arguments.isEmpty() ? "" : "Arguments:\n" + arguments,
         section(
             "Shared options (see '%s')".formatted(typed("quorate help")),

@@ -1,10 +1,10 @@
 package io.quorate.server.cli;
 
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.shell.Shell;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -20,16 +20,11 @@ import picocli.CommandLine.Model.CommandSpec;
           + " command."
     })
 @Traits(group = Traits.Group.SHELL, connection = Traits.Connection.OWN)
-final class ShellCommand implements Callable<Integer>, Shell.Interpreter {
-  private final QuorateCommand quorate;
-
-  ShellCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
+final class ShellCommand extends Subcommand implements Shell.Interpreter {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    return new Shell(quorate.context(), quorate.client, this).run();
+    return new Shell(context(), quorate.client, this).run();
   }
 
   @Override

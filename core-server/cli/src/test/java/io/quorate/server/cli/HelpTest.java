@@ -74,7 +74,7 @@ class HelpTest {
     assertThat(CommandRun.of("", "help", "config", "set").out())
         .startsWith("Usage: quorate config set ")
         .contains("\nExamples:\n  quorate config set ", "--file", "--connect");
-    assertThat(CommandRun.of("", "queue").err()).contains("\nCommands:\n  dead ");
+    assertThat(CommandRun.of("", "queue").err()).contains("\nCommands:\n  add ");
   }
 
   @ParameterizedTest
@@ -128,7 +128,7 @@ class HelpTest {
     }
     assertThat(refusing)
         .containsExactlyInAnyOrder(
-            "rm",
+            "delete",
             "set",
             "set-acl",
             "import",
@@ -140,10 +140,10 @@ class HelpTest {
             "config abort",
             "config adopt",
             "config policy",
-            "queue discard",
+            "queue delete",
             "break",
             "quota set",
-            "quota rm");
+            "quota delete");
     assertThat(checked).isGreaterThan(30);
   }
 

@@ -92,13 +92,17 @@ final class Api {
   }
 
   static boolean needsQuorum(String method) {
-    return Set.of("releases", "release", "review", "publish", "approve", "abort").contains(method);
+    return Set.of("releases", "release", "review", "publish").contains(method);
   }
 
   private Object read(String method, Query query, ReadableTree tree) {
     Journal journal = server.recorder().journal();
     return switch (method) {
-      case "summary" -> Summary.of(tree);
+      case "summary" -> Summary.of(tree, query);
+      case "applications" -> new Applications(tree, journal, query).all(query);
+      case "application" -> new Applications(tree, journal, query).one(query);
+      case "comparison" ->
+          new ConfigValues(tree).compare(query.root(), ConfigValues.valid(query.text("with")));
       case "recipes" -> new Recipes(tree, journal).all(query);
       case "recipe" -> new Recipes(tree, journal).at(query);
       case "configuration" -> new ConfigValues(tree).all(query.root());
@@ -117,7 +121,7 @@ final class Api {
       case "children" ->
           new TreeBrowser(tree).children(query.path(), query.text("prefix"), query.text("after"));
       case "search" -> Search.of(tree, query);
-      case "largest" -> new TreeBrowser(tree).largest(query);
+
       case "changes" -> new Changes(tree, journal).all(query);
       case "change" -> new Changes(tree, journal).at(query);
       default ->
@@ -171,18 +175,12 @@ final class Api {
       edits.requirePermit(request, user);
       return releases.publish(proposal);
     }
-    if (method.equals("approve") || method.equals("abort")) {
-      edits.requirePermit(request, user);
-      ConfigReleases releases = new ConfigReleases(http, node, user, budget);
-      var decision = ConsoleJson.parse(request.body(), ConfigReleases.Decision.class);
-      return method.equals("abort") ? releases.abort(decision) : releases.approve(decision);
-    }
     Supplier<Edits.Edit> edit = () -> ConsoleJson.parse(request.body(), Edits.Edit.class);
     try (ReadableTree tree = node.tree(user, budget)) {
       return switch (method) {
         case "preview" -> edits.preview(edit.get(), tree);
         case "check" -> new ConfigValues(tree).errorsIn(edit.get());
-        case "merge" -> new ConfigValues(tree).merge(edit.get());
+        case "difference" -> new ConfigValues(tree).differenceTo(edit.get());
         default ->
             throw HttpProblem.Code.NO_SUCH_ENDPOINT.because(
                 "The console has no method " + method + ".");

@@ -1,6 +1,7 @@
 package io.quorate.server.console;
 
 import io.quorate.data.Acl;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.internal.lock.RequestNames;
@@ -10,9 +11,11 @@ import io.quorate.server.audit.Journal;
 import io.quorate.server.audit.JournalEntry;
 import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -31,6 +34,7 @@ record Changes(ReadableTree tree, Journal journal) {
    * @param before the beginning of the old data, or of the lines that a write has removed; null if
    *     the data was not kept
    * @param after the same for the new data
+   * @param event what the write means; can be empty
    */
   record Row(
       long timeMillis,
@@ -43,7 +47,8 @@ record Changes(ReadableTree tree, Journal journal) {
       List<String> identities,
       String detail,
       @Nullable String before,
-      @Nullable String after) {}
+      @Nullable String after,
+      String event) {}
 
   /**
    * @param more whether there are older rows
@@ -61,7 +66,7 @@ record Changes(ReadableTree tree, Journal journal) {
    * Returns the newest changes. The filters are {@code path} (a subtree, or a part of a path),
    * {@code who}, {@code operation}, {@code minutes} and {@code before} (a zxid). With {@code
    * traffic=hidden}, the requests of locks, the items of queues and histories are left out. The
-   * aliases of requests appear only with {@code traffic=aliases}.
+   * aliases of requests never appear. With {@code traffic=events}, there are only {@link Events}.
    */
   Rows all(Query query) {
     String typed = query.text("path");
@@ -73,7 +78,9 @@ record Changes(ReadableTree tree, Journal journal) {
             ? path -> ZnodePath.isInSubtree(path, root)
             : path -> query.matches("path", path);
     boolean hidesTraffic = query.text("traffic").equals("hidden");
-    boolean showsAliases = query.text("traffic").equals("aliases");
+    boolean showsOnlyEvents = query.text("traffic").equals("events");
+    Set<String> told = new HashSet<>();
+
     long before = query.number("before", Long.MAX_VALUE);
     long minutes = query.number("minutes", 0);
     long fromMillis =
@@ -87,7 +94,8 @@ record Changes(ReadableTree tree, Journal journal) {
                   tree.budget().checkTime();
                   return path.isEmpty()
                       || (isWanted.test(path)
-                          && (showsAliases || !RequestNames.isAlias(ZnodePath.name(path)))
+                          && query.isInEnvironment(Attachments.subjectOf(path))
+                          && !RequestNames.isAlias(ZnodePath.name(path))
                           && !(hidesTraffic && Recipes.isTraffic(tree, path)));
                 })
             .takeWhile(entry -> entry.timeMillis() >= fromMillis)
@@ -97,6 +105,12 @@ record Changes(ReadableTree tree, Journal journal) {
                     entry.operation().equals(JournalEntry.GAP)
                         || (entry.operation().equals(JournalEntry.ELECTION) && !isFiltered)
                         || (matches(query, entry) && isVisible(tree, entry)))
+            // One transaction can replace an override, or move an instance to the missing ones.
+            .filter(
+                entry ->
+                    !showsOnlyEvents
+                        || (!Events.of(entry).isEmpty()
+                            && told.add(entry.zxid() + ZnodePath.name(entry.path()))))
             .iterator();
     List<Row> rows = new ArrayList<>();
     long lastZxid = 0;
@@ -195,7 +209,8 @@ record Changes(ReadableTree tree, Journal journal) {
             ? entry.acl().stream().map(AclText::of).collect(Collectors.joining(", "))
             : entry.detail(),
         before == null ? null : Difference.preview(difference, "-", before),
-        after == null ? null : Difference.preview(difference, "+", after));
+        after == null ? null : Difference.preview(difference, "+", after),
+        Events.of(entry));
   }
 
   private static boolean isText(byte @Nullable [] data) {

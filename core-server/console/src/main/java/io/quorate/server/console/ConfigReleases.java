@@ -13,6 +13,7 @@ import io.quorate.recipes.config.Rollout;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.ValueChange;
+import io.quorate.recipes.config.internal.protocol.AppliedValues;
 import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.server.http.HttpApi;
@@ -86,25 +87,19 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
     }
   }
 
-  /**
-   * @param stage the stage that the user has seen, so that a second click approves no further one
-   */
-  record Decision(
-      @JsonSetter(nulls = Nulls.FAIL) String root,
-      @JsonSetter(nulls = Nulls.FAIL) String id,
-      int stage) {}
-
   record Obstacle(String path, String text) {}
 
   /**
    * @param root the path to which the keys of the changes are relative
+   * @param applied the changed values that came from {@code quorate config apply}
    */
   record Review(
       String root,
       List<Change> changes,
       List<Obstacle> obstacles,
       long newest,
-      List<Staging> policies) {}
+      List<Staging> policies,
+      List<String> applied) {}
 
   private record Plan(String root, Function<Releases, Draft> draft, List<Obstacle> obstacles) {}
 
@@ -138,7 +133,13 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
               .distinct()
               .map(Staging::of)
               .toList();
-      return new Review(plan.root(), describe(changes, budget), plan.obstacles(), newest, policies);
+      List<String> applied =
+          changes.stream()
+              .map(it -> ZnodePath.pathOf(plan.root(), it.key()))
+              .filter(path -> AppliedValues.include(tree, path))
+              .toList();
+      return new Review(
+          plan.root(), describe(changes, budget), plan.obstacles(), newest, policies, applied);
     }
   }
 
@@ -182,15 +183,6 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
   /** Returns a rollout that the user has started on this server, or throws its failure. */
   RolloutStatus started(String id) {
     return await(http.rolloutStatus(user, id));
-  }
-
-  boolean approve(Decision it) {
-    return ask(
-        it.root(), releases -> releases.approveAsync(it.id(), it.stage()).thenApply(done -> true));
-  }
-
-  boolean abort(Decision it) {
-    return ask(it.root(), releases -> releases.abortAsync(it.id()).thenApply(done -> true));
   }
 
   private Plan plan(Proposal proposal) {

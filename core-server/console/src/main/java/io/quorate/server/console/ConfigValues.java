@@ -1,12 +1,12 @@
 package io.quorate.server.console;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.DocumentSyntaxException;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.ValueChange;
 import io.quorate.recipes.config.internal.format.ConfigLayout;
 import io.quorate.recipes.config.internal.format.Documents;
+import io.quorate.recipes.config.internal.protocol.AppliedValues;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.http.ZnodeRevision;
@@ -14,14 +14,13 @@ import io.quorate.server.statemachine.StateView;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,17 +28,21 @@ import org.jspecify.annotations.Nullable;
 record ConfigValues(ReadableTree tree) {
   private static final int LIST_MAX = 2_000;
 
-  /** The application and the profile are empty if the key names none. */
-  record Row(
-      String key, String application, String profile, long modifiedMillis, boolean isBroken) {}
+  /**
+   * @param profile the one for which an application reads the value; otherwise empty
+   */
+  record Row(String key, String profile, long modifiedMillis, boolean isBroken) {}
 
   record Listing(String root, List<Row> values, List<String> gaps) {}
+
+  record Comparison(List<ConfigReleases.Change> changes, List<String> gaps) {}
 
   record SyntaxError(int line, int column, String message) {}
 
   /**
    * @param revision empty if there is no znode
    * @param text null if the value is missing, binary or too long
+   * @param isApplied whether it came from {@code quorate config apply}
    */
   record Stored(
       String root,
@@ -47,13 +50,8 @@ record ConfigValues(ReadableTree tree) {
       boolean exists,
       String revision,
       @Nullable String text,
-      @Nullable SyntaxError error) {}
-
-  /**
-   * @param difference from the base of an edit to the stored value
-   * @param merged the text with both changes; null if they collide
-   */
-  record Merge(List<String> difference, @Nullable String merged) {}
+      @Nullable SyntaxError error,
+      boolean isApplied) {}
 
   /** Whether the children of a folder can be configuration. */
   boolean mayBeIn(String folder) {
@@ -107,43 +105,33 @@ record ConfigValues(ReadableTree tree) {
   Listing all(String root) {
     SortedMap<String, FoundZnode> values = new TreeMap<>();
     collect(root, root, values);
-    Set<String> names =
-        values.keySet().stream().map(ConfigValues::nameIn).collect(Collectors.toSet());
-    List<Row> rows = new ArrayList<>();
-    values.forEach(
-        (key, znode) -> {
-          String name = nameIn(key);
-          int end = key.contains("/") ? (name + ",").indexOf(',') : endOfApplication(name, names);
-          rows.add(
-              rowOf(
-                  key,
-                  name.substring(0, end),
-                  name.substring(Math.min(name.length(), end + 1)),
-                  znode));
-        });
+    List<Row> rows =
+        values.entrySet().stream().map(it -> rowOf(it.getKey(), "", it.getValue())).toList();
     return new Listing(root, rows, gaps(values));
   }
 
-  /** Returns the name of the first folder, or that of a document without its extension. */
-  private static String nameIn(String key) {
-    if (key.contains("/")) {
-      return key.substring(0, key.indexOf('/'));
-    }
-    return ConfigLayout.documentName(key);
+  /** Returns the changes that would turn the values of one root into those of another. */
+  Comparison compare(String root, String other) {
+    SortedMap<String, FoundZnode> before = new TreeMap<>();
+    SortedMap<String, FoundZnode> after = new TreeMap<>();
+    collect(root, root, before);
+    collect(other, other, after);
+    List<ValueChange> changes =
+        Stream.concat(before.keySet().stream(), after.keySet().stream())
+            .distinct()
+            .sorted()
+            .map(key -> new ValueChange(key, dataOf(before.get(key)), dataOf(after.get(key))))
+            .filter(it -> !Arrays.equals(it.before(), it.after()))
+            .toList();
+    return new Comparison(
+        ConfigReleases.describe(changes, tree.budget()),
+        gaps(before.size() > after.size() ? before : after));
   }
 
-  /** A hyphen begins a profile if another name confirms the application or the profile. */
-  private static int endOfApplication(String name, Set<String> names) {
-    if (name.startsWith("application-")) {
-      return name.indexOf('-');
-    }
-    for (int at = name.lastIndexOf('-'); at > 0; at = name.lastIndexOf('-', at - 1)) {
-      if (names.contains(name.substring(0, at))
-          || names.contains("application" + name.substring(at))) {
-        return at;
-      }
-    }
-    return name.length();
+  private byte @Nullable [] dataOf(@Nullable FoundZnode znode) {
+    byte[] data = znode == null ? null : ReadableTree.dataOf(znode);
+    tree.budget().spend(data == null ? 0 : data.length);
+    return data;
   }
 
   private void collect(String root, String path, Map<String, FoundZnode> values) {
@@ -173,16 +161,16 @@ record ConfigValues(ReadableTree tree) {
     layout.children().forEach(name -> collect(root, ZnodePath.child(root, name), values));
     List<Row> rows = new ArrayList<>();
     for (ConfigLayout.Source it : layout.sources(values.keySet())) {
-      rows.add(rowOf(it.key(), "", it.profile(), Objects.requireNonNull(values.get(it.key()))));
+      rows.add(rowOf(it.key(), it.profile(), Objects.requireNonNull(values.get(it.key()))));
     }
     Collections.reverse(rows);
     return new Listing(root, rows, gaps(values));
   }
 
-  private Row rowOf(String key, String application, String profile, FoundZnode znode) {
+  private Row rowOf(String key, String profile, FoundZnode znode) {
     tree.budget().checkTime();
     boolean isBroken = errorIn(key, null, ReadableTree.dataOf(znode)) != null;
-    return new Row(key, application, profile, znode.stat().mtimeMillis(), isBroken);
+    return new Row(key, profile, znode.stat().mtimeMillis(), isBroken);
   }
 
   /** Returns null for a missing znode, and throws an {@link HttpProblem} for an unreadable one. */
@@ -214,7 +202,8 @@ record ConfigValues(ReadableTree tree) {
         data != null,
         revisionOf(find(path)),
         textOf(data),
-        check(path, data));
+        check(path, data),
+        AppliedValues.include(tree, path));
   }
 
   /** Returns the first error in a new value; null if there is none. */
@@ -236,15 +225,9 @@ record ConfigValues(ReadableTree tree) {
     return Stream.ofNullable(check(edit.validPath(), edit.data())).toList();
   }
 
-  Merge merge(Edits.Edit edit) {
-    byte[] stored = dataAt(edit.validPath());
-    byte[] base = Objects.requireNonNullElse(edit.base(), new byte[0]);
-    String theirs = textOf(stored);
-    String mine = textOf(edit.data());
-    return new Merge(
-        Difference.of(base, stored == null ? new byte[0] : stored),
-        theirs == null || mine == null
-            ? null
-            : Difference.merge(new String(base, UTF_8), mine, theirs));
+  /** Returns how the stored value differs from the text with which an edit began. */
+  List<String> differenceTo(Edits.Edit base) {
+    return Difference.of(
+        base.newData(), Objects.requireNonNullElse(dataAt(base.validPath()), new byte[0]));
   }
 }

@@ -2,16 +2,13 @@ package io.quorate.server.console;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
-import com.github.difflib.patch.AbstractDelta;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Compares two values line by line. */
 final class Difference {
@@ -38,7 +35,7 @@ final class Difference {
     int mismatch = Arrays.mismatch(old.toArray(), now.toArray());
     int commonLines = mismatch < 0 ? old.size() : mismatch;
     int start = Math.max(0, commonLines - CONTEXT_LINES);
-    int linesMax = deltas(old, now) == null ? LINES_MAX : SIMILAR_LINES_MAX;
+    int linesMax = areSimilar(old, now) ? SIMILAR_LINES_MAX : LINES_MAX;
     List<String> oldPart = old.subList(start, Math.min(old.size(), start + linesMax));
     List<String> nowPart = now.subList(start, Math.min(now.size(), start + linesMax));
     List<String> diff =
@@ -69,50 +66,21 @@ final class Difference {
             .collect(Collectors.joining(" ")));
   }
 
-  /** Applies two changes of one text. Returns null if they overlap or are too large. */
-  static @Nullable String merge(String base, String mine, String theirs) {
-    List<String> lines = new ArrayList<>(List.of(base.split("\n", -1)));
-    List<AbstractDelta<String>> own = deltas(lines, List.of(mine.split("\n", -1)));
-    List<AbstractDelta<String>> other = deltas(lines, List.of(theirs.split("\n", -1)));
-    if (own == null || other == null) {
-      return null;
-    }
-    int next = Integer.MAX_VALUE;
-    for (AbstractDelta<String> delta :
-        Stream.concat(own.stream(), other.stream())
-            .sorted(Comparator.comparingInt(it -> -it.getSource().getPosition()))
-            .toList()) {
-      int start = delta.getSource().getPosition();
-      int end = start + delta.getSource().size();
-      if (start == next || end > next) {
-        return null;
-      }
-      lines.subList(start, end).clear();
-      lines.addAll(start, delta.getTarget().getLines());
-      next = start;
-    }
-    return String.join("\n", lines);
-  }
-
-  /** Returns null if the comparison would take too long. */
-  private static @Nullable List<AbstractDelta<String>> deltas(List<String> old, List<String> now) {
-    if (Math.max(old.size(), now.size()) > SIMILAR_LINES_MAX) {
-      return null;
-    }
+  /** Returns whether a comparison ends soon. */
+  private static boolean areSimilar(List<String> old, List<String> now) {
     AtomicInteger left = new AtomicInteger(LINES_MAX * LINES_MAX / 4);
+    BiPredicate<String, String> isEqual =
+        (one, other) -> {
+          if (left.decrementAndGet() < 0) {
+            throw new CancellationException();
+          }
+          return one.equals(other);
+        };
     try {
-      return DiffUtils.diff(
-              old,
-              now,
-              (one, other) -> {
-                if (left.decrementAndGet() < 0) {
-                  throw new CancellationException();
-                }
-                return one.equals(other);
-              })
-          .getDeltas();
+      return Math.max(old.size(), now.size()) <= SIMILAR_LINES_MAX
+          && DiffUtils.diff(old, now, isEqual) != null;
     } catch (CancellationException e) {
-      return null;
+      return false;
     }
   }
 

@@ -45,6 +45,8 @@ final class Edits {
           "v1/services/traffic/drain",
           "v1/services/traffic/resume",
           "v1/services/traffic/weight",
+          "v1/config/rollouts/approve",
+          "v1/config/rollouts/abort",
           "v1/queues/requeue");
 
   /** The identities to which each permit was given. */
@@ -62,13 +64,8 @@ final class Edits {
   /**
    * @param path of the znode, or of the dead letter
    * @param data for {@code CREATE} and {@code SET}
-   * @param base for a merge: the data from which the user started
    */
-  record Edit(
-      @Nullable Action action,
-      @Nullable String path,
-      byte @Nullable [] data,
-      byte @Nullable [] base) {
+  record Edit(@Nullable Action action, @Nullable String path, byte @Nullable [] data) {
     String validPath() {
       return Query.valid(Objects.requireNonNullElse(path, ""));
     }
@@ -125,7 +122,7 @@ final class Edits {
     }
     FoundZnode znode = tree.require(edit.validPath());
     byte[] data = ReadableTree.dataOf(znode);
-    Envelope item = Formats.itemOf(data);
+    Envelope item = Value.itemOf(data);
     String revision = ZnodeRevision.of(znode.stat()).toString();
     if (edit.action() == Action.REQUEUE) {
       String preview = Value.preview(item == null ? data : item.payload());

@@ -1,5 +1,6 @@
 package io.quorate.server.console;
 
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.server.web.HttpProblem;
@@ -36,9 +37,20 @@ record Query(Map<String, String> parameters) {
     return valid(parameters.getOrDefault("path", ZnodePath.ROOT));
   }
 
+  /** Returns the namespace to which the views are limited; the root for all. */
+  String environment() {
+    return valid(parameters.getOrDefault("environment", ZnodePath.ROOT));
+  }
+
+  boolean isInEnvironment(String path) {
+    return ZnodePath.isInSubtree(path, environment());
+  }
+
   /** Returns the root of a configuration. */
   String root() {
-    return ConfigValues.valid(parameters.getOrDefault("root", ConfigZnodes.DEFAULT_ROOT));
+    return ConfigValues.valid(
+        parameters.getOrDefault(
+            "root", Attachments.absolute(environment(), ConfigZnodes.DEFAULT_ROOT)));
   }
 
   /** Reads a short list with commas. */

@@ -7,16 +7,16 @@ import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.discovery.Health;
-import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
-import io.quorate.recipes.discovery.TrafficOverride;
 import io.quorate.recipes.discovery.internal.Callers;
+import io.quorate.recipes.discovery.internal.InstanceStatus;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.group.internal.Division;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.report.SickCandidate;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.recipes.queue.QueueSizes;
@@ -79,16 +79,8 @@ record Recipes(ReadableTree tree, Journal journal) {
       long waiters,
       boolean blocks,
       List<LockQueue.Pause> pauses,
-      List<String> warnings) {}
-
-  record Member(
-      String path,
-      Instance instance,
-      String session,
-      long sinceMillis,
-      boolean missing,
-      boolean preferred,
-      @Nullable TrafficOverride override) {}
+      List<String> warnings,
+      List<SickCandidate> sick) {}
 
   record Caller(String name, String session, long sinceMillis, long drainDelayMillis) {}
 
@@ -105,7 +97,7 @@ record Recipes(ReadableTree tree, Journal journal) {
       Map<Health, Integer> health,
       int preferred,
       int missing,
-      List<Member> instances,
+      List<InstanceStatus> instances,
       List<String> invalid,
       int callerCount,
       List<Caller> callers) {}
@@ -141,7 +133,7 @@ record Recipes(ReadableTree tree, Journal journal) {
 
   /** Returns the recipes whose path contains {@code q}, of one {@code kind} or of all. */
   Listing all(Query query) {
-    Predicate<String> wanted = path -> query.matches("q", path);
+    Predicate<String> wanted = path -> query.isInEnvironment(path) && query.matches("q", path);
     RecipeKind only = query.kind();
     Map<RecipeKind, List<String>> found = new EnumMap<>(RecipeKind.class);
     Set<String> gaps =
@@ -239,17 +231,20 @@ record Recipes(ReadableTree tree, Journal journal) {
     List<Request> requests = new ArrayList<>();
     for (QueueEntry request : queue.requests().stream().limit(LIST_MAX).toList()) {
       boolean holds = holders.contains(request);
-      long heldSinceMillis = holds ? timeline.heldSinceMillis(path, request) : 0;
+      String child = ZnodePath.child(path, request.name());
+      Znode znode = tree.get(child);
       String mode = request.kind() == queue.kind() ? request.mode() : request.description();
       requests.add(
-          request(
-              ZnodePath.child(path, request.name()),
+          new Request(
+              Timeline.ownerOf(tree, child),
               mode,
               request.type().library(),
               request.kind() == LockQueue.Kind.ELECTION,
               holds,
-              heldSinceMillis,
-              inside));
+              znode != null && LockHolder.of(znode).idle(),
+              znode == null ? 0 : inside.getOrDefault(znode.stat().czxid(), 0),
+              znode == null ? 0 : znode.stat().ctimeMillis(),
+              holds ? timeline.heldSinceMillis(path, request) : 0));
     }
     return new Lock(
         path,
@@ -259,7 +254,8 @@ record Recipes(ReadableTree tree, Journal journal) {
         QueueInspector.waiting(queue, described),
         longWaitSinceMillis(tree, path, queue) > 0,
         queue.pauses(tree, path).stream().limit(LIST_MAX).toList(),
-        queue.warnings());
+        queue.warnings(),
+        SickCandidate.read(tree, path));
   }
 
   static List<LockRequest> describe(ReadableTree tree, String path) {
@@ -298,29 +294,6 @@ record Recipes(ReadableTree tree, Journal journal) {
     return znode != null && LockHolder.of(znode).waiting() > 0;
   }
 
-  private Request request(
-      String path,
-      String mode,
-      String library,
-      boolean candidate,
-      boolean holds,
-      long heldSinceMillis,
-      Map<Long, Integer> inside) {
-    Znode znode = tree.get(path);
-    long requestedMillis = znode == null ? 0 : znode.stat().ctimeMillis();
-    boolean idle = znode != null && LockHolder.of(znode).idle();
-    return new Request(
-        Timeline.ownerOf(tree, path),
-        mode,
-        library,
-        candidate,
-        holds,
-        idle,
-        znode == null ? 0 : inside.getOrDefault(znode.stat().czxid(), 0),
-        requestedMillis,
-        heldSinceMillis);
-  }
-
   // ---- partitioners
 
   private Partitioner partitioner(String path, boolean withOwners) {
@@ -337,12 +310,16 @@ record Recipes(ReadableTree tree, Journal journal) {
 
   // ---- services
 
+  Service service(String path) {
+    return service(path, LIST_MAX);
+  }
+
   private Service service(String path, int instancesMax) {
     ServiceCheck service = ServiceCheck.of(tree, path);
     Instances all = service.all();
     Map<Health, Integer> health = new EnumMap<>(Health.class);
     all.list().forEach(instance -> health.merge(instance.health(), 1, Integer::sum));
-    List<Member> members =
+    List<InstanceStatus> members =
         all.entries().stream()
             .sorted(Comparator.comparing(Recipes::isOrdinary))
             .limit(instancesMax)
@@ -379,23 +356,10 @@ record Recipes(ReadableTree tree, Journal journal) {
   }
 
   /** Returns null if many invalid znodes hide the only worker. */
-  private @Nullable Member member(String service, String id, boolean preferred) {
+  private @Nullable InstanceStatus member(String service, String id, boolean preferred) {
     Instances.Entry entry = Roster.find(tree, service, id);
-    if (entry == null) {
-      return null;
-    }
-    String path = ZnodePath.child(service, id);
-    ZnodeStat stat = entry.stat();
-    tree.budget().spend((long) path.length() + stat.dataLength());
-    String session = stat.ephemeralOwner() == 0 ? "" : Zxid.format(stat.ephemeralOwner());
-    return new Member(
-        path,
-        entry.instance(),
-        session,
-        stat.ctimeMillis(),
-        entry.missing(),
-        preferred,
-        entry.override());
+    tree.budget().spend((long) service.length() + (entry == null ? 0 : entry.stat().dataLength()));
+    return entry == null ? null : InstanceStatus.of(ZnodePath.name(service), entry, preferred);
   }
 
   // ---- queues

@@ -98,14 +98,14 @@ final class Search {
     gaps.addAll(
         new RecipeFinder(tree)
             .find(
-                path -> query.matches("q", path),
+                path -> query.isInEnvironment(path) && query.matches("q", path),
                 (kind, path) -> add(recipes, kind + path, new Recipe(kind, path))));
   }
 
   private void findZnodes() {
     boolean inPath = query.text("q").contains("/");
     tree.walk(
-        ZnodePath.ROOT,
+        query.environment(),
         () -> ++visits <= VISITS_MAX,
         (path, znode) -> {
           if (query.matches("q", inPath ? path : znode.name())

@@ -1,13 +1,17 @@
 package io.quorate.server.console;
 
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.internal.ServiceZnodes;
+import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueInspector;
+import io.quorate.recipes.internal.report.SickCandidate;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.job.internal.JobState;
 import io.quorate.recipes.job.internal.JobZnodes;
@@ -33,6 +37,8 @@ final class Summary {
   private static final Duration LONG_WAIT_OF_AN_ITEM = Duration.ofMinutes(10);
 
   private final ReadableTree tree;
+  private final Query query;
+  private final Set<String> environments = new TreeSet<>();
   private final long nowMillis = System.currentTimeMillis();
   private final Map<RecipeKind, Tally> tallies = new EnumMap<>(RecipeKind.class);
   private final List<Finding> findings = new ArrayList<>();
@@ -71,19 +77,22 @@ final class Summary {
   /**
    * @param findings the severe ones first
    * @param gaps says what was not checked; empty if everything was
+   * @param environments all paths with a folder of services or of configuration
    */
   record Result(
       Map<RecipeKind, Tally> tallies,
       List<Finding> findings,
       Set<String> gaps,
-      Set<String> configRoots) {}
+      Set<String> configRoots,
+      Set<String> environments) {}
 
-  private Summary(ReadableTree tree) {
+  private Summary(ReadableTree tree, Query query) {
     this.tree = tree;
+    this.query = query;
   }
 
-  static Result of(ReadableTree tree) {
-    Summary summary = new Summary(tree);
+  static Result of(ReadableTree tree, Query query) {
+    Summary summary = new Summary(tree, query);
     for (RecipeKind kind : RecipeKind.values()) {
       summary.tallies.put(kind, new Tally(0, 0));
     }
@@ -95,10 +104,22 @@ final class Summary {
     } catch (HttpProblem e) {
       summary.gaps.add("The check ended early, because the tree is too large or too busy.");
     }
-    return new Result(summary.tallies, summary.findings, summary.gaps, summary.configRoots);
+    return new Result(
+        summary.tallies, summary.findings, summary.gaps, summary.configRoots, summary.environments);
   }
 
   private void check(RecipeKind kind, String path) {
+    String parent = kind == RecipeKind.SERVICE ? ZnodePath.parent(path) : "";
+    String folder = kind == RecipeKind.CONFIG ? Releases.rootOf(path) : parent;
+    if (kind == RecipeKind.CONFIG) {
+      configRoots.add(folder);
+    }
+    if (folder.endsWith(ConfigZnodes.DEFAULT_ROOT) || folder.endsWith(ServiceZnodes.ROOT)) {
+      environments.add(ZnodePath.parent(folder));
+    }
+    if (!query.isInEnvironment(path)) {
+      return;
+    }
     tallies.merge(kind, new Tally(1, 0), Tally::plus);
     switch (kind) {
       case LOCK, ELECTION -> checkLock(kind, path);
@@ -114,6 +135,16 @@ final class Summary {
     LockQueue queue = LockQueue.inspect(tree, path);
     for (String warning : queue.warnings()) {
       add(new Finding(kind, path, true, "can have two holders at once", warning, 0));
+    }
+    for (SickCandidate it : SickCandidate.read(tree, path)) {
+      add(
+          new Finding(
+              kind,
+              path,
+              false,
+              "has an unhealthy candidate",
+              it.id() + ": " + it.reason(),
+              it.sinceMillis()));
     }
     long sinceMillis = Recipes.longWaitSinceMillis(tree, path, queue);
     if (sinceMillis > 0) {
@@ -213,7 +244,7 @@ final class Summary {
   }
 
   private void checkConfig(String path) {
-    configRoots.add(Releases.rootOf(path));
+
     if (ConfigValues.errorIn(path, null, ReadableTree.dataOf(tree.require(path))) != null) {
       String next = "Correct it, or roll it back.";
       add(new Finding(RecipeKind.CONFIG, path, true, "has a syntax error", next, 0));
@@ -256,6 +287,9 @@ final class Summary {
   }
 
   private void add(Finding finding) {
+    if (!query.isInEnvironment(finding.path())) {
+      return;
+    }
     tallies.merge(finding.kind(), new Tally(0, 1), Tally::plus);
     findings.add(finding);
     findings.sort(Comparator.comparing(each -> !each.severe()));

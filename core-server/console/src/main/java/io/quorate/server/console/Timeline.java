@@ -53,7 +53,6 @@ final class Timeline {
   private final Journal journal;
   private final long fromMillis;
   private final Map<String, History> histories = new HashMap<>();
-  private final List<Election> elections = new ArrayList<>();
 
   /** The paths of the requests that ended in the period, until the replay finds their creation. */
   private final Set<String> unfinished = new HashSet<>();
@@ -97,9 +96,7 @@ final class Timeline {
    */
   record Broken(long timeMillis, String by, boolean unsafe) {}
 
-  record Election(long timeMillis, String text) {}
-
-  record Chart(long fromMillis, List<Row> rows, List<Election> elections) {}
+  record Chart(long fromMillis, List<Row> rows) {}
 
   /**
    * Replays the journal back to {@code fromMillis}, or further for requests that are older.
@@ -157,9 +154,7 @@ final class Timeline {
 
   private void undo(JournalEntry entry, int historiesMax) {
     boolean isShown = entry.timeMillis() >= fromMillis;
-    if (entry.operation().equals(JournalEntry.ELECTION) && isShown) {
-      elections.add(new Election(entry.timeMillis(), entry.detail()));
-    } else if (entry.change() != null) {
+    if (entry.change() != null) {
       String path = ZnodePath.parent(entry.path());
       if (isShown
           && histories.size() < historiesMax
@@ -193,8 +188,7 @@ final class Timeline {
                 Comparator.comparingInt((Row row) -> -row.spans().size()).thenComparing(Row::path))
             .limit(ROWS_MAX)
             .sorted(Comparator.comparing(Row::path))
-            .toList(),
-        elections);
+            .toList());
   }
 
   /** Describes the owner of a znode that exists. */

@@ -12,16 +12,12 @@ import io.quorate.server.statemachine.QuotaLimits;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.SystemPaths;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The tree: single znodes, pages of children, and the largest subtrees. */
+/** The tree: single znodes, and pages of children. */
 record TreeBrowser(ReadableTree tree) {
   private static final int PAGE_MAX = 100;
-  private static final int LARGEST_MAX = 30;
 
   /**
    * @param znodes in its subtree, with itself
@@ -126,33 +122,6 @@ record TreeBrowser(ReadableTree tree) {
   private Row child(String path) {
     FoundZnode znode = tree.at(path);
     return znode == null ? new Row(path, 0, 0, 0, 0, false, false, null) : row(path, znode);
-  }
-
-  /** Finds the largest subtrees below a path, by {@code bytes} or by their number of znodes. */
-  Rows largest(Query query) {
-    String root = query.path();
-    boolean byBytes = query.text("by").equals("bytes");
-    ToLongFunction<Row> size = byBytes ? Row::bytes : Row::znodes;
-    Comparator<Row> ascending = Comparator.comparingLong(size);
-    PriorityQueue<Row> largest = new PriorityQueue<>(ascending);
-    tree.walk(
-        root,
-        (path, znode) -> {
-          long own = byBytes ? znode.subtreeBytes() : znode.descendants();
-          if (own == 0
-              || (largest.size() == LARGEST_MAX && own <= size.applyAsLong(largest.element()))) {
-            return false; // its subtrees are smaller still
-          }
-          if (!path.equals(root)) {
-            largest.add(row(path, znode));
-          }
-          if (largest.size() > LARGEST_MAX) {
-            largest.remove();
-          }
-          return byBytes || znode.descendants() > znode.childCount();
-        });
-    return new Rows(
-        largest.stream().sorted(ascending.reversed().thenComparing(Row::path)).toList(), false);
   }
 
   Row row(String path, FoundZnode znode) {

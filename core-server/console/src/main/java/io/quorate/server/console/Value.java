@@ -15,19 +15,16 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.StringJoiner;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The data of a znode, made readable.
  *
- * @param format for example "JSON", "text" or "queue item"
- * @param summary the meaning of a known format; may be empty
+ * @param format for example "JSON" or "text"
  * @param text for the eye: JSON is indented, and binary data is hexadecimal
  * @param data the bytes; null if they are too many to show or edit in full
  */
-record Value(
-    String format, String summary, String text, int bytes, boolean isText, byte @Nullable [] data) {
+record Value(String format, String text, int bytes, boolean isText, byte @Nullable [] data) {
   static final int SHOWN_BYTES_MAX = 64 << 10;
   private static final int PREVIEW_CHARS_MAX = 80;
   private static final int BYTES_PER_LINE = 16;
@@ -35,34 +32,19 @@ record Value(
   /** Deep JSON grows a lot when it is indented. Beyond this length, it counts as text. */
   private static final int INDENTED_CHARS_MAX = 4 * SHOWN_BYTES_MAX;
 
-  private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,30}(\\.[0-9]{1,30})?");
-
   static Value of(byte[] data) {
     boolean isComplete = data.length <= SHOWN_BYTES_MAX;
     byte[] whole = isComplete ? data : null;
     String text = textOf(data, SHOWN_BYTES_MAX);
-    Envelope item = text == null && isComplete ? Formats.itemOf(data) : null;
-    if (item != null && textOf(item.payload(), SHOWN_BYTES_MAX) != null) {
-      String failure = "Failed %d times: %s".formatted(item.attempts(), item.reason());
-      return new Value(
-          "queue item",
-          item.reason().isEmpty() ? "" : failure,
-          of(item.payload()).text(),
-          data.length,
-          false,
-          whole);
-    }
     if (text == null) {
-      Formats.Known known = isComplete ? Formats.ofBinary(data) : Formats.Known.BINARY;
-      return new Value(known.format(), known.summary(), hex(data), data.length, false, whole);
+      return new Value("binary", hex(data), data.length, false, whole);
     }
     String json = isComplete ? indented(text) : null;
     if (json != null) {
-      Formats.Known known = Formats.ofJson(json.getBytes(UTF_8));
-      return new Value(known.format(), known.summary(), json, data.length, true, whole);
+      return new Value("JSON", json, data.length, true, whole);
     }
-    String format = text.isEmpty() ? "empty" : NUMBER.matcher(text).matches() ? "number" : "text";
-    return new Value(format, "", text, data.length, true, whole);
+    String format = text.isEmpty() ? "empty" : "text";
+    return new Value(format, text, data.length, true, whole);
   }
 
   /** Returns the beginning of a long text. */
@@ -72,13 +54,20 @@ record Value(
 
   /** Returns one short line. */
   static String preview(byte[] data) {
-    String summary =
-        textOf(data, PREVIEW_CHARS_MAX) == null ? Formats.ofBinary(data).summary() : "";
-    return summary.isEmpty() ? plainPreview(data) : summary;
+    Envelope item = textOf(data, PREVIEW_CHARS_MAX) == null ? itemOf(data) : null;
+    return plainPreview(item == null ? data : item.payload());
   }
 
-  /** Returns one short line, without regard to binary formats. */
-  static String plainPreview(byte[] data) {
+  /** Returns null if the data is no item of a queue. */
+  static @Nullable Envelope itemOf(byte[] data) {
+    try {
+      return Envelope.decode(data);
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  private static String plainPreview(byte[] data) {
     String text = textOf(data, PREVIEW_CHARS_MAX);
     return text == null
         ? data.length + " binary bytes"

@@ -103,14 +103,20 @@ class AccessTest extends ConsoleFixture {
             .start()
             .id();
     Await.until("a finding", () -> get("summary").toString().contains("waits for approval"));
-    Map<String, ?> decision = Map.of("root", "/pool", "id", id, "stage", 1);
+    Map<String, ?> decision = Map.of("path", "/pool", "rollout", id);
 
-    assertThat(permitted("approve", decision).get().status()).isEqualTo(403);
-    assertThat(permitted("abort", decision).get().status()).isEqualTo(403);
+    assertThat(
+            permitted(
+                    "v1/config/rollouts/approve",
+                    Map.of("path", "/pool", "rollout", id, "stage", 1))
+                .get()
+                .status())
+        .isEqualTo(403);
+    assertThat(permitted("v1/config/rollouts/abort", decision).get().status()).isEqualTo(403);
     useTokenOf("vera");
     assertThat(get("summary").path("findings")).isEmpty();
     useTokenOf("ada");
-    assertThat(permitted("abort", decision).get().status()).isEqualTo(200);
+    assertThat(permitted("v1/config/rollouts/abort", decision).get().status()).isEqualTo(200);
   }
 
   /** In alibaba/nacos#4714, the token stayed valid after the user had signed out. */
@@ -155,7 +161,12 @@ class AccessTest extends ConsoleFixture {
         .publish();
     admin.setAcl("/config/hush.yml", AclText.parse("user:otto:r"), -1);
     List<String> views =
-        List.of("configuration", "sources?application=hush", "releases", "release?number=1");
+        List.of(
+            "configuration",
+            "sources?application=hush",
+            "releases",
+            "release?number=1",
+            "comparison?with=/other");
 
     useTokenOf("vera");
     assertThat(views).noneMatch(view -> request(view, null).body().contains("hush"));
@@ -167,7 +178,7 @@ class AccessTest extends ConsoleFixture {
     assertThat(edit("CREATE", "/config/b", "1")).isEmpty();
     assertThat(each(get("releases"), "/author")).containsExactly("user:otto", "user:ada");
     admin.setAcl("/config/hush.yml", AclText.parse("user:otto:w"), -1);
-    assertThat(request("merge", Map.of("path", "/config/hush.yml")).status()).isEqualTo(403);
+    assertThat(request("difference", Map.of("path", "/config/hush.yml")).status()).isEqualTo(403);
     assertThat(request("review", Map.of("root", "/config", "rollbackTo", 0)).body())
         .doesNotContain("hush");
   }
@@ -233,8 +244,9 @@ class AccessTest extends ConsoleFixture {
     admin.create("/l", null, acl(CreateMode.PERSISTENT, "user:otto:r"));
     admin.create("/l/lock-", null, acl(CreateMode.EPHEMERAL_SEQUENTIAL, "world:anyone:r"));
 
-    String session = "session?id=" + get("sessions").at("/sessions/0/id").asText();
-    assertThat(each(get(session).path("owned"), "/role")).containsExactly("");
+    String session = "application?id=" + get("sessions").at("/sessions/0/id").asText();
+
+    assertThat(get(session).at("/processes/0/roles")).isEmpty();
   }
 
   @Test
@@ -270,7 +282,6 @@ class AccessTest extends ConsoleFixture {
             "children",
             "children?path=/vault",
             "search?q=u",
-            "largest?by=bytes",
             "recipes",
             "recipe?path=/vault",
             "changes",

@@ -82,17 +82,6 @@ class ConfigurationTest extends ConsoleFixture {
     assertThat(get("configuration").path("values")).isEmpty();
   }
 
-  @Test
-  void merge_keepsBothChanges_unlessTheyCollide() {
-    assertThat(Difference.merge("a\nb\nc\nd", "0\na\nb\nc\nD", "a\nc\nd")).isEqualTo("0\na\nc\nD");
-    assertThat(Difference.merge("a\nb", "a\nx", "a\ny")).isNull();
-    assertThat(Difference.merge("a", "a\nx", "a\ny")).isNull();
-    String middle = "\nline".repeat(2_000) + "\n";
-    assertThat(Difference.of(bytes("a" + middle + "b"), bytes("c" + middle + "d")))
-        .contains("+c")
-        .endsWith("+d");
-  }
-
   /** Wrong indentation passed in alibaba/nacos#2668, and a duplicate key in #10416. */
   @Test
   void noEditor_bypassesTheSyntaxCheckOrTheHistory() throws InterruptedException {
@@ -121,7 +110,7 @@ class ConfigurationTest extends ConsoleFixture {
   }
 
   @Test
-  void values_areListedByApplicationAndProfile() {
+  void sources_areListedInTheOrderOfTheirPriority() {
     start(1);
     assertThat(
             publish(
@@ -136,11 +125,6 @@ class ConfigurationTest extends ConsoleFixture {
                     .toArray(ConfigReleases.Edit[]::new)))
         .isEmpty();
 
-    JsonNode values = get("configuration").path("values");
-    assertThat(each(values, "/application"))
-        .containsExactly("application", "", "shop", "vets-service", "vets-service", "web");
-    assertThat(each(values, "/profile"))
-        .containsExactly("eu-west", "", "prod", "dev", "", "eu-west");
     assertThat(each(get("sources?application=shop&profiles=prod,eu-west").path("values"), "/key"))
         .containsExactly("application-eu-west.yml", "shop,prod/db/url");
   }

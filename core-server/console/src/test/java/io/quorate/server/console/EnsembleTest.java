@@ -58,18 +58,19 @@ class EnsembleTest extends ConsoleFixture {
     new InterProcessMutex(curator, "/mutex").acquire();
     connect("last").client().sync();
 
-    JsonNode groups = get("sessions").path("clients");
-    assertThat(groups.get(0).toString())
-        .contains("\"name\":\"batch\"", "\"sessions\":3", "127.0.0.1");
-    assertThat(each(groups, "/protocol")).containsOnlyOnce("ZooKeeper");
+    JsonNode groups = get("sessions").path("sessions");
+    assertThat(each(groups, "/name")).filteredOn(name -> name.startsWith("batch pid ")).hasSize(3);
+    assertThat(get("sessions").path("addresses").toString()).contains("127.0.0.1");
+    assertThat(each(groups, "/connection/protocol")).containsOnlyOnce("ZooKeeper");
     String id = get("sessions?q=READER").at("/sessions/0/id").asText();
     JsonNode session = get("session?id=" + id);
     assertThat(session.at("/session/connection/server").asInt()).isEqualTo(3);
     assertThat(each(session.path("watches"), "")).containsExactly("/a");
-    assertThat(each(session.path("owned"), "/path")).containsExactly("/a/own");
+    assertThat(each(session.path("owned"), "")).containsExactly("/a/own");
     assertThat(each(get("watchers?path=/a/own"), "/id")).containsExactly(id);
     String holder = get("recipe?path=/mutex").at("/locks/0/requests/0/owner/session").asText();
-    assertThat(get("session?id=" + holder).at("/owned/0/role").asText()).isEqualTo("holds");
+    assertThat(get("application?id=" + holder).at("/processes/0/roles/0/role").asText())
+        .isEqualTo("holds");
   }
 
   @Test

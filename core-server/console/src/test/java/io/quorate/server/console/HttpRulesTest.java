@@ -117,7 +117,6 @@ class HttpRulesTest extends ConsoleFixture {
             "znode",
             "children",
             "search",
-            "largest",
             "changes",
             "change")) {
       for (String name : List.of("path", "kind", "id", "prefix", "after", "q", "minutes", "zxid")) {

@@ -94,8 +94,6 @@ class RecipesTest extends ConsoleFixture {
     assertThat(requests("/l").at("/0/heldSinceMillis"))
         .isEqualTo(spans.at("/1/toMillis"))
         .isEqualTo(spans.at("/0/fromMillis"));
-    assertThat(get("recipes").at("/timeline/elections/0/text").asText())
-        .startsWith("server 1 leads");
   }
 
   /** The numbers of the requests begin anew when the directory of an idle lock is deleted. */
@@ -277,7 +275,7 @@ class RecipesTest extends ConsoleFixture {
 
     assertThat(each(requests("/e"), "/candidate")).containsExactly("true", "false");
     assertThat(each(requests("/e"), "/owner/session"))
-        .map(id -> each(get("session?id=" + id).path("owned"), "/role"))
+        .map(id -> each(get("application?id=" + id).at("/processes/0/roles"), "/role"))
         .containsExactly(List.of("leads"), List.of("waits for"));
   }
 
@@ -291,7 +289,7 @@ class RecipesTest extends ConsoleFixture {
                 "changes", "search?q=0", "search?q=/l/", "session?id=" + app.client().sessionId()))
         .allSatisfy(
             view -> assertThat(get(view).toString()).contains("/l/lock-").doesNotContain("zk."));
-    assertThat(get("changes?traffic=aliases").toString()).contains("zk.");
+
     assertThat(each(get("children?path=/l").path("rows"), "/alias"))
         .containsExactly("false", "true", "true");
   }

@@ -81,7 +81,11 @@ class RolloutsTest extends ConsoleFixture {
   }
 
   private int decide(String method, String id, int stage) {
-    return permitted(method, Map.of("root", ROOT, "id", id, "stage", stage)).get().status();
+    Map<String, ?> body =
+        method.equals("abort")
+            ? Map.of("path", ROOT, "rollout", id)
+            : Map.of("path", ROOT, "rollout", id, "stage", stage);
+    return permitted("v1/config/rollouts/" + method, body).get().status();
   }
 
   private double gauge(String name) {
@@ -174,7 +178,7 @@ class RolloutsTest extends ConsoleFixture {
     for (int stage = 1; stage <= 2; stage++) {
       await("rollouts?", "/running/0/stage", "" + stage);
       await("rollouts?", "/running/0/phase", "waiting");
-      assertThat(decide("approve", id, stage - 1)).isEqualTo(409);
+      assertThat(decide("approve", id, 3 - stage)).isEqualTo(409);
       assertThat(fleet).filteredOn(it -> it.get().equals("20")).hasSize(stage);
       assertThat(each(get("summary").path("findings"), "/view")).containsExactly("rollouts");
       assertThat(decide("approve", id, stage)).isEqualTo(200);
@@ -210,7 +214,8 @@ class RolloutsTest extends ConsoleFixture {
       if (end.equals("unknown")) {
         writer.client().close();
       } else {
-        assertThat(request("abort", Map.of("root", ROOT, "id", id)).problem())
+        assertThat(
+                request("v1/config/rollouts/abort", Map.of("path", ROOT, "rollout", id)).problem())
             .contains("not enabled");
         assertThat(decide("abort", id, 0)).isEqualTo(200);
       }

@@ -47,8 +47,6 @@ class TreeTest extends ConsoleFixture {
         .singleElement()
         .asString()
         .contains("more matches");
-    assertThat(get("largest").at("/rows/0/path").asText()).isEqualTo("/many");
-    assertThat(get("largest?by=bytes").at("/rows/0/path").asText()).isEqualTo("/heavy");
     assertThat(request("znode?path=/gone", null).problem()).isEqualTo("/gone does not exist.");
   }
 
@@ -71,16 +69,11 @@ class TreeTest extends ConsoleFixture {
       delimiter = '|',
       textBlock =
           """
-          grüß                                                     | text
-          -12.5                                                    | number
-          {"a":1.10}                                               | JSON
-          {"a":1} and more                                         | text
-          {"a":                                                    | text
-          {"name":"a","address":"h","port":1}                      | Curator service instance
-          {"name":"a","address":"h","payload":{"@class":"org.springframework.cloud.X"}} | Spring Cloud service instance
-          0x000000000000002a                                       | 64-bit number
-          0x0001000101000000024869 02                              | Curator queue item
-          0xff00fe                                                 | binary
+          grüß              | text
+          {"a":1.10}        | JSON
+          {"a":1} and more  | text
+          {"a":             | text
+          0xff00fe          | binary
           """)
   void value_hasItsFormat(String data, String format) {
     byte[] bytes =

@@ -2,6 +2,7 @@ package io.quorate.server.node;
 
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.access.Access;
 import io.quorate.server.codec.CommandCodec;
@@ -335,6 +336,11 @@ public final class Node {
    */
   public void setFileProblems(String problems) {
     server.setFileProblems(problems);
+  }
+
+  /** Shows the admin port and the expiry of the certificates in the status. */
+  public void setHost(ServerStatus.Host host) {
+    server.setHost(host);
   }
 
   /** Begins a planned stop: hands over leadership, then moves the clients to other servers. */

@@ -113,12 +113,24 @@ public final class Authority {
           "expected a certificate from %s, found one from %s"
               .formatted(name, old.getIssuerX500Principal()));
     }
+    return sign(old.getSubjectX500Principal(), old.getPublicKey(), hostsOf(old), expiry);
+  }
+
+  /**
+   * Issues a certificate with a new key, for the subject and the hosts of one from any authority.
+   */
+  public Issued replace(String oldCertificate, Instant expiry) {
+    X509Certificate old = parse(oldCertificate);
+    return issue(old.getSubjectX500Principal(), hostsOf(old), expiry);
+  }
+
+  private static List<String> hostsOf(X509Certificate certificate) {
     try {
-      List<String> hosts =
-          Objects.requireNonNullElse(old.getSubjectAlternativeNames(), List.<List<?>>of()).stream()
-              .map(entry -> String.valueOf(entry.get(1)))
-              .toList();
-      return sign(old.getSubjectX500Principal(), old.getPublicKey(), hosts, expiry);
+      return Objects.requireNonNullElse(
+              certificate.getSubjectAlternativeNames(), List.<List<?>>of())
+          .stream()
+          .map(entry -> String.valueOf(entry.get(1)))
+          .toList();
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("expected valid host names, found " + e.getMessage(), e);
     }

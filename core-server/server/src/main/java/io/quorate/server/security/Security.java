@@ -12,11 +12,13 @@ import io.quorate.tls.TlsFiles;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -196,11 +198,16 @@ public final class Security implements AutoCloseable {
 
   /** Returns the seconds until the first certificate expires; NaN without certificates. */
   public double secondsUntilExpiry() {
+    return firstExpiry()
+        .map(end -> (double) Duration.between(Instant.now(), end).toSeconds())
+        .orElse(Double.NaN);
+  }
+
+  /** Returns when the first certificate expires; empty without TLS. */
+  public Optional<Instant> firstExpiry() {
     return certificates.values().stream()
         .map(each -> each.get().firstToExpire().getNotAfter().toInstant())
-        .mapToDouble(end -> Duration.between(Instant.now(), end).toSeconds())
-        .min()
-        .orElse(Double.NaN);
+        .min(Comparator.naturalOrder());
   }
 
   public ServerConfig config() {

@@ -1,5 +1,6 @@
 package io.quorate.server.serving;
 
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.NodeClock;
@@ -40,6 +41,7 @@ public final class ServerState {
   private long caughtUpNanos;
   private String alarm = "";
   private String fileProblems = "";
+  private ServerStatus.Host host = ServerStatus.Host.NONE;
   private boolean sendsClientsAway;
   private boolean leaving;
   private boolean stopped;
@@ -226,6 +228,10 @@ public final class ServerState {
     fileProblems = problems;
   }
 
+  public void setHost(ServerStatus.Host facts) {
+    host = facts;
+  }
+
   /** See {@link NodeStatus.Detail#sendsClientsAway}. */
   public void setSendsClientsAway(boolean sends) {
     sendsClientsAway = sends;
@@ -318,6 +324,7 @@ public final class ServerState {
                 alarm,
                 shortage(refusal, disk),
                 fileProblems,
+                host,
                 shown == null ? 0 : shown.stateBytes(),
                 disk.equals(DiskSpace.UNKNOWN) ? -1 : disk.usableBytes(),
                 replica.peers(),

@@ -73,6 +73,7 @@ public record NodeStatus(
       String alarm,
       String shortage,
       String fileProblems,
+      ServerStatus.Host host,
       long stateBytes,
       long usableBytes,
       List<PeerStatus> peers,
@@ -161,7 +162,8 @@ public record NodeStatus(
         more.members().stream().map(NodeStatus::addressOf).toList(),
         more.clusterId(),
         more.startedNanos(),
-        more.membersZxid());
+        more.membersZxid(),
+        more.host());
   }
 
   /**

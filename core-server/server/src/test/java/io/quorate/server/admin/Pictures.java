@@ -1,5 +1,6 @@
 package io.quorate.server.admin;
 
+import io.quorate.data.internal.ServerStatus;
 import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.PeerStatus;
 import io.quorate.server.replication.ReplicaStatus;
@@ -76,6 +77,7 @@ final class Pictures {
             alarm,
             shortage,
             "",
+            ServerStatus.Host.NONE,
             0,
             -1,
             List.of(new PeerStatus(3, true, true, PeerStatus.Sync.NONE, true, 0, -1)),

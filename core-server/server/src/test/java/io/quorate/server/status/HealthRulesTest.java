@@ -52,7 +52,8 @@ class HealthRulesTest {
         List.of(),
         7,
         id,
-        0);
+        0,
+        ServerStatus.Host.NONE);
   }
 
   private static Observation leader(ServerStatus.Peer link) {

@@ -125,6 +125,42 @@ public final class Browser implements AutoCloseable {
         element -> driver.executeScript("arguments[0].click()", element));
   }
 
+  /** Clicks the button with this text in the first row that has a cell with another text. */
+  public void clickInRow(String cell, String button) {
+    act(
+        "//tr[td[normalize-space()='%s']]//button[normalize-space()='%s']".formatted(cell, button),
+        element -> driver.executeScript("arguments[0].click()", element));
+  }
+
+  /** Selects an option of the list with this label. */
+  public void choose(String label, String option) {
+    act("//select[@aria-label='%s']/option[.='%s']".formatted(label, option), WebElement::click);
+  }
+
+  /**
+   * Returns the numbers and words in tables that a line break divides, and the texts that are cut
+   * off.
+   */
+  public String brokenWords() {
+    return String.valueOf(
+        driver.executeScript(
+"""
+const broken = [];
+for (const cell of document.querySelectorAll('td, td *')) {
+  if (cell.clientWidth > 1 && cell.scrollWidth > cell.clientWidth + 1) broken.push(cell.innerText);
+  for (const text of [...cell.childNodes].filter(node => node.nodeType === Node.TEXT_NODE)) {
+    for (const word of text.data.matchAll(/[0-9.]{7,}|[A-Za-z0-9]+/g)) {
+      const range = new Range();
+      range.setStart(text, word.index);
+      range.setEnd(text, word.index + word[0].length);
+      if (range.getClientRects().length > 1) broken.push(word[0]);
+    }
+  }
+}
+return broken.join(', ');
+"""));
+  }
+
   /** Replaces the text of the field with this label. */
   public void type(String label, CharSequence... keys) {
     act(

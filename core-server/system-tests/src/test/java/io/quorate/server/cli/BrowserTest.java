@@ -80,9 +80,10 @@ class BrowserTest {
       controlTraffic(browser, leader);
       visitChanges(browser);
       finishRollout(browser, rollout);
+      long zxid;
       try (Quorate crowd =
           Quorate.on(QuorateClient.builder(leader.clients()).clientName(LONG).build())) {
-        long zxid = fill(crowd);
+        zxid = fill(crowd);
         fillJobsAndPartitions(crowd);
         showLargeRollout(crowd.client());
         visitTree(browser, leader.url());
@@ -97,7 +98,7 @@ class BrowserTest {
           .isNotEmpty()
           .allMatch(each -> each.startsWith(leader.url() + "/") || each.startsWith("data:"));
 
-      failFirstRequests(browser, leader.url());
+      failFirstRequests(browser, leader.url(), zxid);
       killTheServerOfThePage(browser, leader);
       freezeTheServerOfThePage(browser, demo);
 
@@ -112,7 +113,7 @@ class BrowserTest {
     browser.saveScreenshot(PICTURES.resolve("overview.png"));
     browser.resize(1280, 760);
     browser.click("Locks");
-    browser.awaitText("long wait", "/locks/stock\\s+held\\s+packer-\\d[^§]*packer-");
+    browser.awaitText("long wait", "/locks/stock\\s+held\\s+packer on[^§]*packer on");
     browser.saveScreenshot(PICTURES.resolve("locks.png"));
     browser.resize(1280, 800);
     browser.open(
@@ -123,24 +124,24 @@ class BrowserTest {
 
   private static void visitLocksAndLeaders(Browser browser) throws IOException {
     browser.reachByKeyboard("Tree");
-    browser.awaitText("Largest subtrees");
+    browser.awaitText("Access control list");
     browser.click("Locks");
     // The name on a bar, and a token in decimal
     check(
         browser,
-        "Who held which lock[^§]*billing-\\d[^§]*Held now",
+        "Who held which lock[^§]*billing on[^§]*Held now",
         "/locks/prices\\s+readers share it",
         "\\d s\\s+\\d{10,}");
     browser.click("/locks/invoices");
-    check(browser, "Holder\\s+[a-z]+-", "Requests, in order", "Who held it");
+    check(browser, "Holder\\s+[a-z]+ on node", "Requests, in order", "Who held it");
     assertThat(browser.url()).endsWith("/#/lock?path=/locks/invoices");
     browser.click("Show as a table");
-    browser.awaitText("/locks/invoices\\s+billing-\\d\\s+\\d\\d:");
+    browser.awaitText("/locks/invoices\\s+billing on node\\d\\s+\\d\\d:");
     browser.click("Leaders");
-    check(browser, "/leaders/billing\\s+elected\\s+billing-\\d");
+    check(browser, "/leaders/billing\\s+elected\\s+billing on node\\d");
     browser.click("/leaders/billing");
-    browser.awaitText("Leader\\s+billing-\\d", "candidate");
-    browser.click("billing-");
+    browser.awaitText("Leader\\s+billing on node\\d", "candidate");
+    browser.click("billing on");
     check(browser, "Session\\s+0x", "native", "leads /leaders/billing");
     assertThat(browser.text()).doesNotContain("owns /leaders/billing/zk.");
   }
@@ -149,9 +150,10 @@ class BrowserTest {
     browser.click("Services");
     check(browser, "/services/payments\\s+\\d (up|degraded)");
     browser.click("/services/payments");
-    check(browser, "payments-\\d\\s+(up|degraded)\\s+zone-\\d", "Watched by[^§]*storefront");
+    check(
+        browser, "payments on node\\d[^§]*zone-\\d[^§]*(up|degraded)", "Watched by[^§]*storefront");
     browser.click("Clients");
-    check(browser, "Requests\\s+legacy-report\\s+\\d+\\s+127.0.0.1\\s+native");
+    check(browser, "Sessions\\s+127.0.0.1\\s+\\d+", "packer on node1");
     browser.type("Name, identity", "storefront", Keys.ENTER);
     browser.awaitText("1 of \\d+ sessions");
   }
@@ -159,17 +161,22 @@ class BrowserTest {
   private static void search(Browser browser) throws IOException {
     browser.focus("main");
     browser.press("/", "PAYMENTS");
-    check(browser, "/services/payments\\s+Services", "payments-\\d\\s+Clients", "payments\\s+Tree");
+    check(
+        browser,
+        "/services/payments\\s+Services",
+        "payments\\s+Applications",
+        "payments on node\\d\\s+Clients",
+        "payments\\s+Tree");
     browser.press(Keys.ESCAPE, "storefr");
-    browser.awaitText("storefront\\s+Clients[^§]*5 results");
-    browser.press(Keys.ARROW_DOWN, Keys.ARROW_DOWN, Keys.ENTER);
+    browser.awaitText("storefront\\s+Applications[^§]*6 results");
+    browser.press(Keys.ARROW_DOWN, Keys.ARROW_DOWN, Keys.ARROW_DOWN, Keys.ENTER);
     browser.awaitText("Watches\\s+Path[^§]*/config/checkout");
     browser.press("/", "checkout");
     browser.awaitText("/config/checkout\\s+Configuration");
     browser.press(Keys.ARROW_DOWN, Keys.ARROW_UP, Keys.ENTER);
     check(browser, "timeoutMillis", "Releases of this value\\s+Release", "Watched by storefront");
     browser.click("Configuration");
-    check(browser, "storefront\\s+prod\\s+storefront-prod.yml");
+    check(browser, "storefront-prod.yml");
   }
 
   private static void takeAway(Browser browser, DemoProcess.Server server) throws Exception {
@@ -178,11 +185,12 @@ class BrowserTest {
       app.lock("/locks/stuck").acquire();
       browser.open(server.url() + "/#/lock?path=/locks/stuck");
       browser.click("Recall");
-      browser.click("Apply");
+      browser.awaitText("This asks stuck");
+      browser.click("Recall");
       browser.awaitText("Done: Recall");
       browser.click("Break");
       check(browser, "This removes stuck");
-      browser.click("Apply");
+      browser.click("Break");
       browser.awaitText("Requests wait for the safe time", "broken by");
     }
   }
@@ -200,11 +208,12 @@ class BrowserTest {
       browser.awaitText("3\\s+yes", "weight set by unauthenticated \\S+ larger host");
       browser.click("Drain");
       check(browser, "gets no new calls");
+      browser.click("This is the last instance");
       browser.type("Reason", "heap dump", Keys.ENTER);
       browser.awaitText(
           "none available", "drained and weight set by unauthenticated \\S+ heap dump");
       browser.click("Resume");
-      browser.click("Apply");
+      browser.type("Reason", "done", Keys.ENTER);
       browser.awaitText("Done: Resume", "3\\s+yes");
     }
   }
@@ -217,11 +226,11 @@ class BrowserTest {
     check(browser, "the order has no address");
     browser.click("Requeue");
     check(browser, "\\+ ready: order-\\d+ without an address");
-    browser.click("Apply");
+    browser.click("Requeue");
     browser.awaitText("Done: Requeue");
 
     browser.click("Jobs");
-    check(browser, "Last runs[^§]*/jobs/revenue-report");
+    check(browser, "Last run[^§]*/jobs/revenue-report");
     browser.click("/jobs/revenue-report");
     browser.click("Pause the job");
     browser.awaitText("Done: Pause");
@@ -239,7 +248,7 @@ class BrowserTest {
     browser.type("Name", "greeting");
     browser.type("Data", "say <b>hello</b>");
     browser.click("Show the difference");
-    browser.click("Apply");
+    browser.click("Save");
     browser.awaitText("Done: Create", "\ngreeting\n");
     browser.focus("[data-path='/greeting']");
     browser.press(Keys.ENTER);
@@ -248,7 +257,7 @@ class BrowserTest {
     browser.type("Data", "say grüß dich");
     browser.click("Show the difference");
     check(browser, "- say <b>hello</b>", "\\+ say grüß dich");
-    browser.click("Apply");
+    browser.click("Save");
     browser.awaitText("Data: text, 15 B");
   }
 
@@ -362,15 +371,16 @@ class BrowserTest {
     browser.click("/greeting");
     check(browser, "Zxid", "- say <b>hello</b>");
     browser.click("Restore the old data");
-    browser.click("Apply");
+    browser.awaitText("Cancel");
+    browser.click("Restore");
     browser.awaitText("Done: Restore");
     browser.click("Show in Tree");
     browser.awaitText("Data: text, 16 B");
     browser.click("Delete znode");
-    browser.click("Apply");
+    browser.awaitText("Cancel");
+    browser.click("Delete");
     browser.awaitText("Done: Delete");
-    browser.click("Largest subtrees");
-    check(browser, "Znodes\\s+Data[^§]*/queues/orders\\s+\\d+");
+
     browser.click("Stop editing");
   }
 
@@ -444,7 +454,7 @@ class BrowserTest {
     browser.awaitText("\nmany\n");
     browser.focus("[data-path='/many']");
     browser.press(Keys.ARROW_RIGHT);
-    check(browser, "\n099x+\n\\d\nNext page");
+    check(browser, "\n099x+\n\\d, 0 B\nNext page");
     browser.press(Keys.ARROW_DOWN);
     assertThat(browser.focusedText()).startsWith("000x");
     browser.focus("[data-path^='/many/099']");
@@ -454,7 +464,7 @@ class BrowserTest {
     Await.until("the folder to close", () -> !browser.text().contains("Previous page"));
 
     browser.open(url + "/#/tree?path=/services/big/150" + LONG);
-    browser.awaitText("\nbig\n200\n150x+\nephemeral\n000x", "Quorate service instance");
+    browser.awaitText("\nbig\n200, .*\n150x+\nephemeral\n000x", "Data: JSON");
   }
 
   private static void visitAllOnAPhone(Browser browser, String url, long session, long zxid)
@@ -462,16 +472,19 @@ class BrowserTest {
     // The address of each view, and a text that proves that it is full.
     Map<String, String> views = new LinkedHashMap<>();
     views.put("", "1–4 of 1\\d\\d[^§]*Servers");
+    views.put("applications", "1–8 of");
+    views.put("application?name=big", "1–2 of 2\\d\\d[^§]*1–3 of 100");
+    views.put("comparison", "no other root");
     views.put("locks", "This is incomplete[^§]*1–5 of 100");
     views.put("lock?path=/big-lock", "and 199 more[^§]*1–5 of 100");
     views.put("leaders", "1–5 of 100");
     views.put("leader?path=/big-election", "Next in line\\s+199");
-    views.put("jobs", "1–8 of 21");
+    views.put("jobs", "1–5 of 21");
     views.put("job?path=/big-jobs/0" + LONG, "1–5 of 20");
     views.put("partitions", "1–8 of 20");
     views.put("partitioner?path=/big-shards/0" + LONG, "1–5 of 20");
     views.put("services", "1–8 of 100");
-    views.put("service?path=/services/big", "200 down[^§]*1–4 of 100");
+    views.put("service?path=/services/big", "200 down[^§]*1–3 of 100");
     views.put("configuration", "1–6 of 2\\d\\d");
     views.put(
         "sources?application=storefront&profiles=prod", "storefront-prod.yml[^§]*application.yml");
@@ -484,9 +497,9 @@ class BrowserTest {
     views.put("queues", "1–8 of 100");
     views.put("queue?path=/big", "1–5 of 100");
     views.put("clients", "1–5 of");
-    views.put("client?id=" + session, "1–4 of \\d{3}");
+    views.put("client?id=" + session, "Ephemeral znodes[^§]*1–2 of \\d{3}");
     views.put("tree?path=/config/big", "Data: text[^§]*1–3 of 8");
-    views.put("largest", "1–10 of 30");
+
     views.put("changes?traffic=shown", "1–10 of \\d{3}");
     views.put("change?path=/config/big&zxid=" + zxid, "\\+ 19x");
     assertThat(views.keySet())
@@ -522,19 +535,19 @@ class BrowserTest {
     }
   }
 
-  /** The view of the largest subtrees loads only once, so no regular update can repair it. */
-  private static void failFirstRequests(Browser browser, String url) throws IOException {
+  /** The view of a change loads only once, so no regular update can repair it. */
+  private static void failFirstRequests(Browser browser, String url, long zxid) throws IOException {
     browser.block("*/console/app.js");
     browser.open(url);
     assertThat(browser.text()).contains("Loading…");
-    for (String method : List.of("me", "largest")) {
+    for (String method : List.of("me", "change")) {
       browser.open("about:blank");
       browser.block("*/console/api/" + method + "*");
-      browser.open(url + "/#/largest");
+      browser.open(url + "/#/change?path=/config/big&zxid=" + zxid);
       browser.awaitText("does not answer");
-      assertThat(browser.text()).doesNotContain("Measured");
+      assertThat(browser.text()).doesNotContain("Zxid");
       browser.block();
-      browser.awaitText("Znodes\\s+Data\\s+/", "Updated \\d+ s ago");
+      browser.awaitText("Zxid", "Updated \\d+ s ago");
       assertThat(browser.text()).doesNotContain("does not answer");
     }
   }

@@ -134,7 +134,8 @@ class ConfigBrowserTest {
     browser.type("Message", "Larger pool", Keys.ENTER);
     browser.click("Open it");
     check(browser, "pool: 8", "- ttl: 60\\s+\\+ ttl: 30");
-    browser.click("Merge");
+    browser.type("Text", "pool: 8\nttl: 30");
+    browser.click("Replace it");
     browser.click("Configuration");
     browser.click("application.yml");
     browser.click("Delete");

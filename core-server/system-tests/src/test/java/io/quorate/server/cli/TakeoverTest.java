@@ -109,11 +109,49 @@ class TakeoverTest {
     assertComplete();
   }
 
+  @Test
+  void options_comeFromTheRunningZooKeeper_andOutliveIt() throws Exception {
+    String digest = "zookeeper.DigestAuthenticationProvider.superDigest";
+    Files.writeString(directory.resolve("java.env"), "HEAP=1g # once -Dzookeeper.skipACL=yes\n");
+    startZooKeeper(1, "-D" + digest + "=super:c2VjcmV0");
+    ServerProcesses.await("ZooKeeper to listen", () -> !refusalOf(1).contains("only this script"));
+    assertThat(outputOf(1))
+        .contains(digest, "ZooKeeper's process")
+        .doesNotContain("skipACL", "c2VjcmV0");
+
+    List<String> options = new ArrayList<>(JVM);
+    options.add("-D" + digest + "=super:c2VjcmV0");
+    start("quorate1", ServerProcess.program(options), "server", "--zoo-cfg", zooCfg(1).toString());
+    awaitOutput(1, "no link with standby 2");
+    processes.remove("quorate1").destroyForcibly().waitFor();
+    processes.remove("zookeeper1").destroyForcibly().waitFor();
+
+    assertThat(refusalOf(1)).contains(digest);
+  }
+
+  /** Starts a server that must refuse its configuration, and returns its output. */
+  private String refusalOf(int id) {
+    try {
+      startQuorate(id);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    int exitCode =
+        processes.get("quorate" + id).onExit().orTimeout(1, TimeUnit.MINUTES).join().exitValue();
+    assertThat(exitCode).as(outputOf(id)).isEqualTo(78);
+    return outputOf(id);
+  }
+
+  private void startZooKeeper(int id, String... options) throws IOException {
+    List<String> command = new ArrayList<>(ServerProcess.program(JVM));
+    command.addAll(1, List.of(options));
+    command.set(command.size() - 1, "org.apache.zookeeper.server.quorum.QuorumPeerMain");
+    start("zookeeper" + id, command, writeZooCfg(id).toString());
+  }
+
   private void startAll(int sessionMillis, int znodes) throws Exception {
     for (int id = 1; id <= 3; id++) {
-      List<String> command = new ArrayList<>(ServerProcess.program(JVM));
-      command.set(command.size() - 1, "org.apache.zookeeper.server.quorum.QuorumPeerMain");
-      start("zookeeper" + id, command, writeZooCfg(id).toString());
+      startZooKeeper(id);
     }
     CuratorFramework loader = connect(40_000);
     loader.create().forPath("/writes");
@@ -127,6 +165,8 @@ class TakeoverTest {
     }
     for (int id = 1; id <= 3; id++) {
       startQuorate(id);
+    }
+    for (int id = 1; id <= 3; id++) {
       awaitOutput(id, "is ready to take over");
     }
     for (int i = 0; i < 3; i++) {

@@ -572,39 +572,37 @@ class AccessMatrixTest {
       OWNER      create -p /billing/cli/a data
       OWNER      set /billing/cli/a new
       READERS    get /billing/config
-      READERS    ls -R /billing
+      READERS    list -R /billing
       READERS    stat /billing/config
-      READERS    count /billing
+      READERS    list --count /billing
       READERS    get-acl /billing/config
       READERS    export /billing/cli
       READERS    watch -R /billing
       READERS    shell
       OWNER      set-acl /billing/cli/a x509:CN=billing:cdrwa
       OWNER      import /billing/cli/imported $EXPORT
-      OWNER      rm -r /billing/cli
+      OWNER      delete -r /billing/cli
       OWNER      lock /billing/job -- true
       OWNER      elect /billing/leader -- true
       READERS    who /billing/lock
       READERS    locks /billing
-      READERS    queue ls /billing
-      READERS    config ls /billing
+      READERS    queue list /billing
+      READERS    config list /billing
       OWNER    ! recall /billing/lock
       OWNER      break /billing/broken --token $TOKEN
-      READERS    leader ls /billing/election
-      OWNER    ! leader depose /billing/election
-      READERS    job ls /billing/job
+      READERS    leader list /billing/election
+      READERS    job list /billing/job
       READERS    job show /billing/job
       OWNER      job pause /billing/job
       OWNER      job resume /billing/job
       OWNER      job run /billing/job
-      READERS    partition ls /billing/shards
-      OWNER      queue put /billing/mail data
-      READERS    queue stat /billing/mail
-      READERS    queue dead /billing/mail
+      READERS    partition list /billing/shards
+      OWNER      queue add /billing/mail data
+      READERS    queue show /billing/mail
       OWNER      queue requeue /billing/mail $DEAD1
-      OWNER      queue discard /billing/mail $DEAD2
+      OWNER      queue delete /billing/mail $DEAD2
       OWNER      register billing --port $PORT --host 127.0.0.1 --drain 0s -- sleep 600
-      READERS    service ls billing
+      READERS    service list billing
       OWNER      service weight billing one 1 --reason test
       OWNER      service drain billing one --reason test --wait 0s
       OWNER      service resume billing one
@@ -628,13 +626,13 @@ class AccessMatrixTest {
       READERS    config status /billing/staged
       OWNER      config approve /billing/staged
       OWNER      config abort /billing/staged
-      IDENTIFIED quota ls /billing
+      IDENTIFIED quota list /billing
       ADMIN    ! quota set /billing --count-hard 1000000
-      ADMIN    ! quota rm /billing
+      ADMIN    ! quota delete /billing
       ADMIN      tenant add guest --owner user:guest
       ADMIN      tenant list
       ADMIN      tenant show billing
-      ADMIN      tenant remove guest
+      ADMIN      tenant delete guest
       ADMIN      member add 2@127.0.0.1:1:observer
       ADMIN    ! member promote 2
       ADMIN    ! member replace 2 3@127.0.0.1:2
@@ -704,7 +702,7 @@ class AccessMatrixTest {
   private void checkCommand(String row) throws Exception {
     Allowed allowed = Allowed.valueOf(row.split(" ", 2)[0]);
     String line = row.substring(11);
-    if (line.startsWith("watch") || line.startsWith("top")) {
+    if (line.startsWith("watch")) {
       checkEndlessCommand(allowed, line);
       return;
     }
@@ -733,8 +731,7 @@ class AccessMatrixTest {
     List<String> words = new ArrayList<>(List.of(line.split(" ")));
     List<String> options =
         new ArrayList<>(List.of("--tls", directory.resolve(actor.tls).toString()));
-    options.addAll(
-        List.of(line.startsWith("lock ") ? "--wait" : "--timeout", maxWait.toMillis() + "ms"));
+    options.addAll(List.of("--timeout", maxWait.toMillis() + "ms"));
     if (actor == Actor.VIEWER) {
       options.addAll(List.of("--token-file", token().toString()));
     }
@@ -755,7 +752,7 @@ class AccessMatrixTest {
 
   /** Changes a znode until the allowed clients have printed something. */
   private void checkEndlessCommand(Allowed allowed, String line) throws Exception {
-    String expected = line.startsWith("top") ? "leader" : SECRET;
+    String expected = SECRET;
     Map<Actor, CommandRun> runs = new EnumMap<>(Actor.class);
     for (Actor actor : Actor.values()) {
       Duration timeout = allowed.includes(actor) ? TIMEOUT : Duration.ofSeconds(1);
@@ -1045,7 +1042,6 @@ class AccessMatrixTest {
     views.put("znode", List.of("path=/billing/config", SECRET));
     views.put("children", List.of("path=/billing", SECRET));
     views.put("search", List.of("q=s3c", SECRET));
-    views.put("largest", List.of("path=/", "\"/billing"));
     views.put("changes", List.of("path=/billing/config", SECRET));
     views.put("change", List.of("path=/billing/config&zxid=" + changed, SECRET));
     views.put("configuration", List.of("root=/billing/config", "modifiedMillis"));
@@ -1065,8 +1061,10 @@ class AccessMatrixTest {
     views.put("processes", List.of("root=/billing", "client-OWNER"));
     Stream.of("rollouts", "rollout", "proposed", "ended")
         .forEach(view -> views.put(view, List.of("root=/billing&id=" + rollout, SECRET)));
-    List<String> edits =
-        List.of("editing", "preview", "check", "merge", "review", "publish", "approve", "abort");
+    views.put("applications", List.of("", ""));
+    views.put("application", List.of("id=" + owner.client().sessionId(), SECRET));
+    views.put("comparison", List.of("root=/billing&with=/nothing", SECRET));
+    List<String> edits = List.of("editing", "preview", "check", "difference", "review", "publish");
     String api =
         Files.readString(Path.of("../console/src/main/java/io/quorate/server/console/Api.java"));
     assertThat(

@@ -12,6 +12,7 @@ import io.quorate.client.session.SessionConfig;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.ClientConfig;
+import io.quorate.server.session.SessionInfo;
 import io.quorate.server.threads.Threads;
 import io.quorate.server.threads.Worker;
 import io.quorate.server.web.User;
@@ -196,5 +197,19 @@ final class LocalClients {
   void close() {
     parser.close();
     clients.invalidateAll();
+  }
+
+  /**
+   * Returns the name of a session; empty if it is unknown. The future completes on the node thread.
+   */
+  CompletableFuture<String> nameOf(long sessionId) {
+    CompletableFuture<String> name = new CompletableFuture<>();
+    server.post(
+        node -> {
+          SessionInfo info =
+              node.view().hasState() ? node.view().state().sessions().info(sessionId) : null;
+          name.complete(info == null ? "" : info.clientName());
+        });
+    return name;
   }
 }

@@ -296,9 +296,11 @@ final class ServiceEndpoints {
   /**
    * @param retries are needed if other workers register at the same time
    */
-  private static CompletableFuture<Stored> create(
+  private CompletableFuture<Stored> create(
       LeaseSession session, Parameters in, Instance instance, int retries) {
     QuorateClient client = session.client();
+    // The node answers this before the next request.
+    CompletableFuture<String> name = clients.nameOf(session.id().sessionId());
     return Workers.place(client, pathIn(in), instance, Zxid.format(session.id().sessionId()))
         .thenCompose(
             place -> {
@@ -309,7 +311,7 @@ final class ServiceEndpoints {
               Op create =
                   Op.create(
                       path,
-                      dataOf(in, instance, registration, session.id()),
+                      dataOf(in, instance, registration, session.id(), name.getNow("")),
                       ServiceZnodes.createOptions(Registration.KEEP_IF_MISSING).withParents());
               return Futures.recover(
                   NodeExistsException.class,
@@ -466,7 +468,8 @@ final class ServiceEndpoints {
     String revision = ZnodeRevision.textOf(stat);
     String registration =
         registrationOf(in, session.id(), ServiceZnodes.registrationIn(znode.data()).orElse(null));
-    byte[] data = dataOf(in, next, registration, session.id());
+    byte[] data =
+        dataOf(in, next, registration, session.id(), ServiceZnodes.clientIn(znode.data()));
     if (in.has("ifRevision") ? in.text("ifRevision").equals(revision) : needsNoRevision) {
       return session
           .client()
@@ -490,10 +493,10 @@ final class ServiceEndpoints {
   }
 
   private static byte[] dataOf(
-      Parameters in, Instance instance, String registration, LeaseId lease) {
+      Parameters in, Instance instance, String registration, LeaseId lease, String name) {
     try {
       return InstancePayload.encode(
-          in.text("service"), instance, registration, Zxid.format(lease.sessionId()));
+          in.text("service"), instance, registration, Zxid.format(lease.sessionId()), name);
     } catch (IllegalArgumentException e) {
       throw HttpProblem.Code.TOO_LARGE.because(String.valueOf(e.getMessage()));
     }

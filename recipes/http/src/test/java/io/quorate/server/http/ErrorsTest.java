@@ -2,7 +2,9 @@ package io.quorate.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.QuorateClient;
 import io.quorate.recipes.CodecException;
+import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.server.web.Response;
 import java.io.IOException;
 import java.util.HashMap;
@@ -39,6 +41,21 @@ class ErrorsTest extends HttpFixture {
         .contains("Register it again");
     http.post("services/register", instance).ok();
     assertThat(http.get("services/instances?service=s").ok().path("instances")).hasSize(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void instance_hasTheNameOfItsLease_alsoAfterAChange() throws InterruptedException {
+    Caller http = start(1);
+    String lease =
+        http.post("leases/create", "ttlMillis", 60_000, "name", "shop on n1").text("lease");
+    QuorateClient reader = java("other").client();
+    http.post(
+            "services/register", "service", "s", "id", "i", "lease", lease, "host", "h", "port", 1)
+        .ok();
+    http.post("services/drain", "service", "s", "id", "i", "lease", lease).ok();
+
+    assertThat(ServiceZnodes.clientIn(reader.get("/services/s/i").data())).isEqualTo("shop on n1");
   }
 
   /** The schema allows most of these values, so the endpoints must check them. */

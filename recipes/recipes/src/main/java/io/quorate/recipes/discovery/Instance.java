@@ -45,6 +45,9 @@ public record Instance(
   /** Largest weight. */
   public static final int WEIGHT_MAX = 1_000_000;
 
+  /** The attribute that tells operators why an instance is unhealthy. */
+  public static final String HEALTH_REASON = "health.reason";
+
   /**
    * Creates an instance with any URI.
    *
@@ -200,13 +203,24 @@ public record Instance(
   }
 
   /**
-   * {@return a copy with another health}
+   * {@return a copy with another health, and without a reason}
    *
    * @param newHealth the health that it reports
    */
   public Instance health(Health newHealth) {
     return new Instance(
-        id, host, port, scheme, zone, weight, newHealth, draining, attributes, uriText, warmth);
+            id, host, port, scheme, zone, weight, newHealth, draining, attributes, uriText, warmth)
+        .without(HEALTH_REASON);
+  }
+
+  /**
+   * {@return a copy with another health and its reason} The console and the command line show it.
+   *
+   * @param newHealth the health that it reports
+   * @param reason empty for none. All callers can read it, so it must quote no secret
+   */
+  public Instance health(Health newHealth, String reason) {
+    return reason.isEmpty() ? health(newHealth) : health(newHealth).with(HEALTH_REASON, reason);
   }
 
   /**

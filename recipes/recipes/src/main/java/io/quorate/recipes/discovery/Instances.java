@@ -15,6 +15,7 @@ public final class Instances {
    * @param stat the stat of its znode. A missing instance has been so since the creation of that
    *     znode, and is forgotten at its expiry
    * @param registration tells this run of the instance from others with the same id
+   * @param process the name of the client that has registered it; empty for other libraries
    * @param missing whether its session has expired, so that it may or may not be running
    * @param override null unless an operator has changed its traffic
    */
@@ -22,8 +23,10 @@ public final class Instances {
       Instance instance,
       ZnodeStat stat,
       String registration,
+      String process,
       boolean missing,
-      @Nullable TrafficOverride override) {}
+      @Nullable TrafficOverride override,
+      long sinceMillis) {}
 
   private final List<Entry> entries;
   private final List<Instance> list;

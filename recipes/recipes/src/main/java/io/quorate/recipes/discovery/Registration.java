@@ -74,7 +74,8 @@ public final class Registration extends PersistentNode<Instance> {
         new InstanceCodec(
             Roster.validName(service, "name of a service"),
             Workers.validId(instance.id()),
-            "%016x%016x".formatted(client.spi().nextLong(), client.spi().nextLong())));
+            "%016x%016x".formatted(client.spi().nextLong(), client.spi().nextLong()),
+            client.clientName()));
   }
 
   private Registration(QuorateClient client, String root, Instance instance, InstanceCodec codec) {
@@ -91,6 +92,7 @@ public final class Registration extends PersistentNode<Instance> {
   private static final class InstanceCodec implements Codec<Instance> {
     final String service;
     final String id;
+    final String clientName;
 
     /** By this text, the process recognizes its own znodes. */
     final String token;
@@ -98,7 +100,8 @@ public final class Registration extends PersistentNode<Instance> {
     /** The token of the first worker of the instance. An override is bound to it. */
     volatile String registration;
 
-    InstanceCodec(String service, String id, String token) {
+    InstanceCodec(String service, String id, String token, String clientName) {
+      this.clientName = clientName;
       this.service = service;
       this.id = id;
       this.token = token;
@@ -111,7 +114,7 @@ public final class Registration extends PersistentNode<Instance> {
         throw new IllegalArgumentException(
             "an instance keeps its id: expected %s, found %s".formatted(id, instance.id()));
       }
-      return InstancePayload.encode(service, instance, registration, token);
+      return InstancePayload.encode(service, instance, registration, token, clientName);
     }
 
     @Override
@@ -221,7 +224,16 @@ public final class Registration extends PersistentNode<Instance> {
     // healthy.
     ThisProcess process = ThisProcess.of(client);
     var unused = process.ready().thenRun(super::start);
-    unused = process.failedStart().thenCompose(failed -> updateAsync(it -> it.health(Health.DOWN)));
+    unused =
+        process
+            .failedStart()
+            .thenCompose(
+                failed ->
+                    updateAsync(
+                        it ->
+                            it.health(
+                                Health.DOWN,
+                                "Its start with the values of a rollout has failed.")));
     return this;
   }
 

@@ -8,10 +8,12 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,7 @@ public final class FitnessWatch {
   private final ClientSpi spi;
   private final ThisProcess process;
   private final Executor executor;
+  private volatile String reason = "";
 
   // ---- confined to the executor
   private final Set<Consumer<Fitness>> listeners = new LinkedHashSet<>();
@@ -67,6 +70,19 @@ public final class FitnessWatch {
     return () -> executor.execute(() -> listeners.remove(added));
   }
 
+  /** Returns why the last check has failed. */
+  public String reason() {
+    return reason.isEmpty() ? "It is not ready." : reason;
+  }
+
+  /** Returns the failing components of a health check as one line. */
+  public static String describe(Map<String, String> failures) {
+    return new TreeMap<>(failures)
+        .entrySet().stream()
+            .map(it -> it.getKey() + ": " + it.getValue())
+            .collect(Collectors.joining(", "));
+  }
+
   private void tick() {
     if (listeners.isEmpty()) {
       timer = null;
@@ -95,6 +111,7 @@ public final class FitnessWatch {
   private void checked(Map<String, String> failures) {
     running = null;
     boolean passed = failures.isEmpty() && process.isReady();
+    reason = describe(failures);
     Fitness was = state;
     if (!passed && (was == null || was.passes())) {
       LOG.warn("This process is unhealthy, and lets healthy ones lead and run jobs: {}", failures);

@@ -27,6 +27,7 @@ import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.lock.RequestType;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
+import io.quorate.recipes.internal.report.SickCandidate;
 import io.quorate.recipes.internal.work.RunningWork;
 import io.quorate.recipes.internal.work.Tenure;
 import java.nio.charset.StandardCharsets;
@@ -118,6 +119,7 @@ public final class LeaderLatch implements AutoCloseable {
   private boolean seeksSuccessor;
   private Subscription health = () -> {};
   private Subscription ageing = () -> {};
+  private Subscription illness = () -> {};
 
   /** The exception for later waiters; null until the close. */
   private @Nullable RuntimeException end;
@@ -484,6 +486,12 @@ public final class LeaderLatch implements AutoCloseable {
                   if (now.passes() && Boolean.FALSE.equals(isHealthy)) {
                     demote();
                   }
+                  if (now.passes()) {
+                    illness.close();
+                  } else if (end == null && !Boolean.FALSE.equals(isHealthy)) {
+                    illness =
+                        SickCandidate.announce(client, path, id, FitnessWatch.of(client).reason());
+                  }
                   isHealthy = now.passes();
                   step();
                 });
@@ -729,6 +737,7 @@ public final class LeaderLatch implements AutoCloseable {
     awaiting.clear();
     jvmAlive.close();
     health.close();
+    illness.close();
     ageing.close();
     Tenure present = tenure;
     if (present != null) {

@@ -56,7 +56,7 @@ class EndpointsTest {
 
   private static Instances.Entry entry(Instance instance, long czxid, boolean missing) {
     ZnodeStat stat = new ZnodeStat(czxid, czxid, czxid, 0, 0, 0, 0, 0, 0, 0, 0);
-    return new Instances.Entry(instance, stat, "", missing, null);
+    return new Instances.Entry(instance, stat, "", "", missing, null, 0);
   }
 
   private static Instance instance(String id) {

@@ -3,6 +3,7 @@ package io.quorate.recipes.leader;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -12,6 +13,8 @@ import io.quorate.recipes.discovery.NoInstanceException;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.EnsembleFixture;
+import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.report.SickCandidate;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,6 +31,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -116,8 +120,14 @@ class NextLeaderTest extends EnsembleFixture {
     assertThat(sick.checks.get() - checks).as("checks, one each second").isBetween(3, 6);
     await("the items", () -> members.get(1).owned().size() == 2);
     await("the jobs", () -> runners.size() == 10 && !runners.containsValue("sick"));
+    Supplier<List<SickCandidate>> reports =
+        () -> RemoteTree.read(fit.quorate.client(), tree -> SickCandidate.read(tree, path)).join();
+    assertThat(reports.get())
+        .extracting(SickCandidate::id, SickCandidate::reason)
+        .containsExactly(tuple("sick", "db: down"));
     sick.isHealthy = true;
     await("the return of an item", () -> members.get(0).owned().size() == 1);
+    await("the end of the report", () -> reports.get().isEmpty());
     assertTerms(2);
   }
 

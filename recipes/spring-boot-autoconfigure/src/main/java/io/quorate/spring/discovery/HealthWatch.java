@@ -1,8 +1,10 @@
 package io.quorate.spring.discovery;
 
+import io.quorate.recipes.internal.FitnessWatch;
 import io.quorate.spring.internal.Actuator;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -10,7 +12,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,16 +28,18 @@ final class HealthWatch implements AutoCloseable {
   private static final int TIMEOUTS_UNTIL_INTERRUPT = 10;
 
   private final String name;
-  private final BooleanSupplier group;
+  private final Supplier<Map<String, String>> group;
   private final ScheduledExecutorService timer;
   private final ExecutorService checks;
-  private volatile boolean passes = true;
+
+  /** Empty while the group passes. */
+  private volatile String reason = "";
 
   // ---- confined to the timer after the start
-  private @Nullable Future<Boolean> running;
+  private @Nullable Future<Map<String, String>> running;
   private int timeouts;
 
-  HealthWatch(String name, BooleanSupplier group) {
+  HealthWatch(String name, Supplier<Map<String, String>> group) {
     this.name = name;
     this.group = group;
     CustomizableThreadFactory threads = new CustomizableThreadFactory("quorate-readiness-");
@@ -52,20 +56,22 @@ final class HealthWatch implements AutoCloseable {
             () -> poll(onChange), INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  boolean passes() {
-    return passes;
+  /** Returns why the group began to fail; empty while it passes. */
+  String reason() {
+    return reason;
   }
 
   private void poll(Runnable onChange) {
     try {
-      Optional<String> failure = check();
-      if (failure.isEmpty() != passes) {
-        passes = failure.isEmpty();
-        failure.ifPresentOrElse(
-            reason ->
-                LOG.warn(
-                    "This instance takes no calls, because the health group {} {}.", name, reason),
-            () -> LOG.info("The health group {} passes again.", name));
+      String failure = check();
+      if (failure.isEmpty() != reason.isEmpty()) {
+        reason = failure;
+        if (failure.isEmpty()) {
+          LOG.info("The health group {} passes again.", name);
+        } else {
+          LOG.warn(
+              "This instance takes no calls, because the health group {} fails: {}", name, failure);
+        }
         onChange.run();
       }
     } catch (InterruptedException e) {
@@ -73,19 +79,20 @@ final class HealthWatch implements AutoCloseable {
     }
   }
 
-  private Optional<String> check() throws InterruptedException {
+  private String check() throws InterruptedException {
     if (running == null || running.isDone()) {
-      running = checks.submit(group::getAsBoolean);
+      running = checks.submit(group::get);
       timeouts = 0;
     }
-    Optional<String> late = Optional.of("needs more than " + Actuator.TIMEOUT.toSeconds() + " s");
+    String late = name + ": no answer within " + Actuator.TIMEOUT.toSeconds() + " s";
     try {
-      if (!running.get(Actuator.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        return Optional.of("fails");
-      }
-      return timeouts == 0 ? Optional.empty() : late;
+      String failures =
+          FitnessWatch.describe(running.get(Actuator.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+      return failures.isEmpty() && timeouts > 0 ? late : failures;
     } catch (ExecutionException e) {
-      return Optional.of("throws " + e.getCause());
+      // Callers can read the reason, and the message can contain a secret.
+      LOG.debug("The health group {} has thrown an exception.", name, e);
+      return name + ": " + Objects.requireNonNullElse(e.getCause(), e).getClass().getSimpleName();
     } catch (TimeoutException e) {
       if (++timeouts == TIMEOUTS_UNTIL_INTERRUPT) {
         running.cancel(true);

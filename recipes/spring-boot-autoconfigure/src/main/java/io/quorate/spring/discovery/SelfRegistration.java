@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -207,9 +207,10 @@ final class SelfRegistration
   }
 
   private Instance withState(Instance instance) {
+    String reason = health == null ? "" : health.reason();
     return OwnInstance.withAttributes(instance, attributes)
         .draining(!ready || outOfService)
-        .health(health == null || health.passes() ? Health.UP : Health.DOWN);
+        .health(reason.isEmpty() ? Health.UP : Health.DOWN, reason);
   }
 
   private boolean canRegister() {
@@ -238,7 +239,8 @@ final class SelfRegistration
 
   private void watchHealth() {
     String name = settings.healthGroup();
-    Optional<BooleanSupplier> group = Actuator.of(application).flatMap(it -> it.group(name));
+    Optional<Supplier<Map<String, String>>> group =
+        Actuator.of(application).flatMap(it -> it.group(name));
     if (group.isPresent()) {
       health = new HealthWatch(name, group.get());
       health.start(this::update);

@@ -1,10 +1,14 @@
 package io.quorate.spring.internal;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ClassUtils;
 
@@ -38,11 +42,12 @@ public interface Actuator {
   }
 
   /**
-   * {@return a check that tells whether a group passes, or empty if there is no such group}
+   * {@return a check that returns the reasons why a group fails, or empty if there is no such
+   * group}
    *
    * @param name the name of the health group
    */
-  Optional<BooleanSupplier> group(String name);
+  Optional<Supplier<Map<String, String>>> group(String name);
 
   /** {@return the names of the top-level components, including the reactive ones} */
   List<String> components();
@@ -53,4 +58,23 @@ public interface Actuator {
    * @param component one of {@link #components}
    */
   List<Indicator> check(String component);
+
+  /**
+   * {@return a reason for each failing indicator} It quotes no details, because they can have
+   * addresses and passwords.
+   *
+   * @param results of a component or a group
+   */
+  static Map<String, String> failuresIn(List<Indicator> results) {
+    // The actuator begins the detail "error" with the class of the exception.
+    Pattern exception = Pattern.compile("(?:[\\w$]++\\.)++([\\w$]++)(?::|$)");
+    Map<String, String> failures = new HashMap<>();
+    for (Indicator each : results) {
+      if (!Set.of("UP", "UNKNOWN").contains(each.status())) {
+        Matcher error = exception.matcher(String.valueOf(each.details().get("error")));
+        failures.put(each.path(), error.lookingAt() ? error.group(1) : each.status());
+      }
+    }
+    return failures;
+  }
 }

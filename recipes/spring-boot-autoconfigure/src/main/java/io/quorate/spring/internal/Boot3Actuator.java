@@ -1,8 +1,9 @@
 package io.quorate.spring.internal;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -23,7 +24,7 @@ record Boot3Actuator(BeanFactory beans, HealthEndpoint endpoint) implements Actu
   }
 
   @Override
-  public Optional<BooleanSupplier> group(String name) {
+  public Optional<Supplier<Map<String, String>>> group(String name) {
     var group = beans.getBean(HealthEndpointGroups.class).get(name);
     if (group == null) {
       return Optional.empty();
@@ -31,8 +32,12 @@ record Boot3Actuator(BeanFactory beans, HealthEndpoint endpoint) implements Actu
     return Optional.of(
         () -> {
           var health = endpoint.healthForPath(name);
-          return health == null
-              || group.getHttpCodeStatusMapper().getStatusCode(health.getStatus()) < 400;
+          if (health == null
+              || group.getHttpCodeStatusMapper().getStatusCode(health.getStatus()) < 400) {
+            return Map.of();
+          }
+          Map<String, String> failures = Actuator.failuresIn(indicators(name, health).toList());
+          return failures.isEmpty() ? Map.of(name, health.getStatus().getCode()) : failures;
         });
   }
 

@@ -158,6 +158,12 @@ class RegistrationTest {
       pay.database = CompletableFuture.completedFuture("DOWN");
       ensemble.await(
           "no calls while it fails", () -> callers.unwrap(Balancer.class).usable().isEmpty());
+      assertThat(
+              bank.getBean(SelfRegistration.class)
+                  .instance()
+                  .attributes()
+                  .get(Instance.HEALTH_REASON))
+          .contains("database");
     }
   }
 

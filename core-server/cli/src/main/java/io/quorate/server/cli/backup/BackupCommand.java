@@ -3,13 +3,13 @@ package io.quorate.server.cli.backup;
 import io.quorate.data.internal.Zxid;
 import io.quorate.server.backup.BackupDirectory;
 import io.quorate.server.backup.SavedState;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.cli.io.ProgressLine;
+import io.quorate.server.cli.members.Survey;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.storage.file.RealDisk;
 import java.io.IOException;
@@ -24,7 +24,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.Callable;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,7 +36,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     header = "Save the state of a running ensemble",
-    footer = "quorate backup http://127.0.0.1:9181 monday.backup --token-file backup.token",
+    footer = {
+      "quorate backup monday.backup --token-file backup.token",
+      "quorate backup https://n1:9181 monday.backup"
+    },
+    customSynopsis = "quorate backup [OPTIONS] [URL] FILE",
     description = {
       "Saves the state of a running ensemble, with all writes that were acknowledged before. It"
           + " needs the role operator. See docs/operations/backup.md.",
@@ -43,26 +48,23 @@ import picocli.CommandLine.Parameters;
       "Exit codes: 0 the backup is complete and verified; 1 the login was refused, or the data is"
           + " damaged; 69 no server sent a backup, or the file cannot be written."
     })
-@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.OWN, without = "--connect")
-public final class BackupCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.OWN)
+public final class BackupCommand extends Subcommand {
+
+  private String urls = "";
 
   /** The URL of the server that has sent the backup. */
   private String sender = "";
 
   @Parameters(
-      index = "0",
-      paramLabel = "URL",
+      arity = "1..2",
+      paramLabel = "[URL] FILE",
+      hideParamSyntax = true,
       description =
-          "Admin port of a server, such as http://127.0.0.1:9181. Several URLs, separated by"
-              + " commas, are tried in turn.")
-  private String urls = "";
-
-  @Parameters(
-      index = "1",
-      paramLabel = "FILE",
-      description = "Replaced when the new backup is verified; - for standard output.")
-  private String file = "";
+          "FILE is replaced when the new backup is verified; - for standard output. URL is the"
+              + " admin port of a server, or several with commas. Default: those of the servers in"
+              + " --connect.")
+  private List<String> words = new ArrayList<>();
 
   @Option(
       names = "--keep-days",
@@ -72,38 +74,32 @@ public final class BackupCommand implements Callable<Integer> {
               + " of the same ensemble that are older than N days. The newest N always stay.")
   private @Nullable Integer keepDays;
 
-  public BackupCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    CliContext context = quorate.context();
+  public Integer call() throws IOException, InterruptedException {
+    String file = words.get(words.size() - 1);
+    if (BackupDownload.isUrl(file)) {
+      throw new IllegalArgumentException("expected a FILE after the URL, found none");
+    }
+    urls = words.size() == 2 ? words.get(0) : Survey.adminUrls(quorate.client);
     SnapshotMeta meta;
     if (keepDays != null) {
       meta = saveInDirectory(Path.of(file).toAbsolutePath(), keepDays);
     } else {
-      meta = file.equals("-") ? download(context.out()) : save(Path.of(file).toAbsolutePath());
+      meta = file.equals("-") ? download(context().out()) : save(Path.of(file).toAbsolutePath());
     }
-    if (context.out().checkError()) {
+    if (context().out().checkError()) {
       return ExitCodes.OUTPUT;
     }
-    context
-        .err()
-        .println(
-            "saved the state at %s (%s), digest %016x"
-                .formatted(
-                    Zxid.format(meta.zxid()),
-                    Instant.ofEpochMilli(meta.timeMillis()),
-                    meta.digest()));
+    quorate.remark(
+        "saved the state at %s (%s), digest %016x"
+            .formatted(
+                Zxid.format(meta.zxid()), Instant.ofEpochMilli(meta.timeMillis()), meta.digest()));
     try {
       BackupDownload.confirm(sender, quorate.client);
     } catch (IOException e) {
-      context
-          .err()
-          .println(
-              "warning: the metrics of %s do not show this backup: %s"
-                  .formatted(sender, FailureMessages.reason(e)));
+      quorate.remark(
+          "warning: the metrics of %s do not show this backup: %s"
+              .formatted(sender, FailureMessages.reason(e)));
     }
     return ExitCodes.OK;
   }
@@ -125,7 +121,7 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   private SnapshotMeta download(OutputStream out) throws IOException {
-    try (ProgressLine progress = new ProgressLine(quorate.context())) {
+    try (ProgressLine progress = new ProgressLine(context())) {
       BackupDownload download = BackupDownload.open(urls, quorate.client, progress);
       sender = download.url();
       try (InputStream in = download.body()) {
@@ -154,7 +150,7 @@ public final class BackupCommand implements Callable<Integer> {
     temporary.toFile().deleteOnExit(); // after Ctrl-C
     try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
       SnapshotMeta meta = download(Channels.newOutputStream(written));
-      try (ProgressLine progress = new ProgressLine(quorate.context())) {
+      try (ProgressLine progress = new ProgressLine(context())) {
         progress.begin("Waiting for the disk");
         written.force(true);
       }

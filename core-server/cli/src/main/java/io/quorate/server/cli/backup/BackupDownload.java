@@ -82,8 +82,7 @@ record BackupDownload(String url, InputStream body) {
     String reason = reason(connection);
     if (status == HttpURLConnection.HTTP_UNAUTHORIZED
         || status == HttpURLConnection.HTTP_FORBIDDEN) {
-      throw new CommandFailure(
-          ExitCodes.FAILED, "%s: %s See --token-file, --auth and --tls.".formatted(url, reason));
+      throw new CommandFailure("%s: %s See --token-file, --auth and --tls.".formatted(url, reason));
     }
     throw new IOException(reason);
   }

@@ -1,8 +1,7 @@
 package io.quorate.server.cli.backup;
 
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.storage.StorageException;
@@ -11,7 +10,6 @@ import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.storage.file.StoreChecker;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -27,15 +25,10 @@ import picocli.CommandLine.Parameters;
       "Exit codes: 0 no damage, 1 damage, 2 the directory cannot be read."
     })
 @Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.NONE)
-public final class CheckCommand implements Callable<Integer> {
-  private final CliContext context;
+public final class CheckCommand extends Subcommand {
 
   @Parameters(paramLabel = "DATA_DIR")
   private Path directory = Path.of("");
-
-  public CheckCommand(QuorateCommand quorate) {
-    this.context = quorate.context();
-  }
 
   @Override
   public Integer call() {
@@ -50,21 +43,19 @@ public final class CheckCommand implements Callable<Integer> {
   private int check() {
     boolean inUse = RealDisk.isInUse(directory);
     if (inUse) {
-      context
-          .err()
-          .println(
-              "warning: %s is in use by a running server, and its writes can look like damage. Stop"
-                      .formatted(directory)
-                  + " the server or copy the directory for a reliable result.");
+      quorate.remark(
+          "warning: %s is in use by a running server, and its writes can look like damage. Stop"
+                  .formatted(directory)
+              + " the server or copy the directory for a reliable result.");
     }
     CheckReport report = StoreChecker.check(directory);
     if (report.otherVersion().isPresent()) {
       throw new CommandFailure(ExitCodes.UNREADABLE, report.otherVersion().get());
     }
-    report.summary().lines().forEach(context.out()::println);
-    report.findings().forEach(finding -> context.out().println("finding: " + finding));
+    report.summary().lines().forEach(context().out()::println);
+    report.findings().forEach(finding -> quorate.print("finding: " + finding));
     String verdict = report.sound() ? "sound" : "NOT SOUND";
-    context.out().println(inUse ? verdict + ", as far as it was readable in use" : verdict);
+    quorate.print(inUse ? verdict + ", as far as it was readable in use" : verdict);
     return report.sound() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 

@@ -5,7 +5,7 @@ import io.quorate.server.backup.SavedState;
 import io.quorate.server.backup.StateDiff;
 import io.quorate.server.backup.Survivors;
 import io.quorate.server.base.Progress;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
@@ -17,7 +17,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -32,19 +31,14 @@ import picocli.CommandLine.Parameters;
       "Prints a line for each znode and session that differs: - only in A, + only in B, ~ changed.",
       "Exit codes: 0 the states are equal, 1 they differ, 2 a state cannot be read."
     })
-@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.OWN, without = "--connect")
-public final class DiffCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.OWN)
+public final class DiffCommand extends Subcommand {
 
   @Parameters(index = "0", paramLabel = "A")
   private String first = "";
 
   @Parameters(index = "1", paramLabel = "B")
   private String second = "";
-
-  public DiffCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
 
   @Override
   public Integer call() {
@@ -57,7 +51,7 @@ public final class DiffCommand implements Callable<Integer> {
   private StateMachine load(String label, String source) {
     try {
       SavedState saved = read(source);
-      quorate.context().err().println(label + ": " + saved);
+      quorate.remark(label + ": " + saved);
       return saved.state();
     } catch (IOException e) {
       throw new CommandFailure(ExitCodes.UNREADABLE, source + ": " + FailureMessages.reason(e));
@@ -73,7 +67,7 @@ public final class DiffCommand implements Callable<Integer> {
       }
     }
     if (!Files.isDirectory(Path.of(source))) {
-      return RestoreCommand.read(source, quorate.context(), Progress.NONE);
+      return RestoreCommand.read(source, context(), Progress.NONE);
     }
     Survivors server = new Survivors(List.of(Path.of(source)), List.of());
     if (server.isIncomplete()) {

@@ -2,9 +2,8 @@ package io.quorate.server.cli.backup;
 
 import io.quorate.server.backup.Moment;
 import io.quorate.server.backup.Survivors;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.ProgressLine;
@@ -14,7 +13,6 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,8 +34,7 @@ import picocli.CommandLine.Parameters;
       "Exit codes: 0 success; 1 nothing was written; 69 a directory cannot be used."
     })
 @Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.NONE)
-public final class RecoverCommand implements Callable<Integer> {
-  private final CliContext context;
+public final class RecoverCommand extends Subcommand {
 
   @Parameters(
       arity = "1..*",
@@ -58,19 +55,15 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(names = "--accept-data-loss", description = "Write the new data directory.")
   private boolean accepted;
 
-  public RecoverCommand(QuorateCommand quorate) {
-    this.context = quorate.context();
-  }
-
   @Override
   public Integer call() throws IOException {
     ensemble.check(accepted);
     Moment target = at == null ? Moment.END : Moment.parse(at);
     Survivors survivors;
-    try (ProgressLine progress = new ProgressLine(context)) {
+    try (ProgressLine progress = new ProgressLine(context())) {
       survivors = new Survivors(directories, ensemble.archives, target, progress);
     }
-    PrintStream out = context.out();
+    PrintStream out = context().out();
     survivors.describe().forEach(out::println);
     out.println(survivors.saved());
     StateMachine state = survivors.saved().state();
@@ -82,11 +75,10 @@ public final class RecoverCommand implements Callable<Integer> {
             .formatted(state.sessions().count(), state.ephemeralCount()));
     if (!accepted) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
           "Nothing was written. If the other servers cannot come back, repeat the command with"
               + " --accept-data-loss.");
     }
-    ensemble.create(state, survivors.epoch(), context);
+    ensemble.create(state, survivors.epoch(), context());
     return ExitCodes.OK;
   }
 }

@@ -4,7 +4,7 @@ import io.quorate.server.backup.BackupDirectory;
 import io.quorate.server.backup.Moment;
 import io.quorate.server.backup.SavedState;
 import io.quorate.server.base.Progress;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
@@ -16,7 +16,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,8 +37,7 @@ import picocli.CommandLine.Parameters;
           + " directory has data; 69 a file or directory cannot be used."
     })
 @Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.NONE)
-public final class RestoreCommand implements Callable<Integer> {
-  private final CliContext context;
+public final class RestoreCommand extends Subcommand {
 
   @Parameters(
       paramLabel = "BACKUP",
@@ -61,10 +59,6 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Only load and verify the state, and describe it.")
   private boolean dryRun;
 
-  public RestoreCommand(QuorateCommand quorate) {
-    this.context = quorate.context();
-  }
-
   @Override
   public Integer call() throws IOException {
     Moment target = at == null ? Moment.END : Moment.parse(at);
@@ -76,21 +70,19 @@ public final class RestoreCommand implements Callable<Integer> {
     String file = chosenFile();
     SavedState saved;
     String ofBackup;
-    try (ProgressLine progress = new ProgressLine(context)) {
-      saved = read(file, context, progress);
+    try (ProgressLine progress = new ProgressLine(context())) {
+      saved = read(file, context(), progress);
       ofBackup = saved.position();
       saved.rollForward(ensemble.archives, target, progress);
     }
-    context.out().println(saved);
+    quorate.print(saved.toString());
     String limit =
         at != null
             ? "--at ends the restore"
             : saved.position().equals(ofBackup) ? "The backup ends" : "The archive ends";
-    context
-        .out()
-        .println("%s at %s. Later writes are not restored.".formatted(limit, saved.position()));
+    quorate.print("%s at %s. Later writes are not restored.".formatted(limit, saved.position()));
     if (!dryRun) {
-      ensemble.create(saved.state(), 0, context);
+      ensemble.create(saved.state(), 0, context());
     }
     return ExitCodes.OK;
   }
@@ -110,9 +102,9 @@ public final class RestoreCommand implements Callable<Integer> {
       for (Path file : newest) {
         text.append("\n  %s, %d bytes".formatted(file.getFileName(), Files.size(file)));
       }
-      throw new CommandFailure(ExitCodes.FAILED, text.toString());
+      throw new CommandFailure(text.toString());
     }
-    context.out().println("reading " + newest.get(0));
+    quorate.print("reading " + newest.get(0));
     return newest.get(0).toString();
   }
 

@@ -48,7 +48,6 @@ public final class QuorateCommand {
   private static final Duration OUTPUT_CHECK_INTERVAL = Duration.ofMillis(100);
 
   public static final String ROOT = "Default: /, or the current directory in the shell.";
-  public static final String STAT = "Also print an empty line and the stat.";
   public static final String LINEARIZABLE = "Include every write that was acknowledged before.";
   public static final String VERSION =
       "Expected version of the znode. The exit code is 1 if it differs.";
@@ -115,6 +114,11 @@ public final class QuorateCommand {
 
   public void print(String line) {
     context.out().println(line);
+  }
+
+  /** Prints a hint or a warning, which is no result. */
+  public void remark(String line) {
+    context.err().println(line);
   }
 
   static final class Version implements IVersionProvider {

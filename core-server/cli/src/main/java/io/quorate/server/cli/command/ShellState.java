@@ -1,14 +1,11 @@
 package io.quorate.server.cli.command;
 
 import io.quorate.data.internal.ZnodePath;
-import org.jline.terminal.Terminal;
-import org.jspecify.annotations.Nullable;
 
 /** The state of {@code quorate shell} that its commands read and change. */
 public final class ShellState {
   private String directory = ZnodePath.ROOT;
   private boolean ended;
-  private @Nullable Terminal terminal;
 
   /** Returns the znode at which relative paths begin. */
   public String directory() {
@@ -17,15 +14,6 @@ public final class ShellState {
 
   public void setDirectory(String directory) {
     this.directory = directory;
-  }
-
-  /** Returns the terminal; null with piped input. */
-  public @Nullable Terminal terminal() {
-    return terminal;
-  }
-
-  public void setTerminal(Terminal terminal) {
-    this.terminal = terminal;
   }
 
   /** Ends the shell after the current command. */

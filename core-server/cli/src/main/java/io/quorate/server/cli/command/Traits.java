@@ -18,9 +18,6 @@ public @interface Traits {
   /** Whether the command writes log lines. For a short one, they would only repeat its error. */
   boolean logs() default false;
 
-  /** Further shared options that have no effect on the command. */
-  String[] without() default {};
-
   /** The sections of the help, in their order. */
   enum Group {
     LOCKS("Locks and leaders"),

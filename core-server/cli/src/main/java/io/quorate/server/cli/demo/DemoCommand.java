@@ -1,9 +1,8 @@
 package io.quorate.server.cli.demo;
 
 import io.quorate.client.connection.ConnectString;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.launcher.Directories;
 import io.quorate.server.config.Platform;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,13 +27,11 @@ import picocli.CommandLine.Option;
       "Ctrl-C ends everything and deletes the data."
     })
 @Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE, logs = true)
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand extends Subcommand {
   private static final int SERVERS = 3;
   private static final String STORY =
       DemoShop.HINT
           + "\nParts of the shop fail on purpose, so that the console has problems to show.";
-
-  private final CliContext context;
 
   @Option(
       names = "--base-port",
@@ -49,36 +45,30 @@ public final class DemoCommand implements Callable<Integer> {
       description = "Start no servers, and run the shop on these. Its znodes remain.")
   private @Nullable String servers;
 
-  public DemoCommand(QuorateCommand quorate) {
-    this.context = quorate.context();
-  }
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (servers != null) {
       var unused = ConnectString.parse(servers); // the threads of the shop would fail silently
-      context.stop().arm();
-      try (DemoShop shop = new DemoShop(servers, context.out(), context)) {
+      context().stop().arm();
+      try (DemoShop shop = new DemoShop(servers, context().out(), context())) {
         shop.start();
-        context
-            .out()
-            .println(
-                "The shop runs on " + servers + ". Watch it in the console of a server.\n" + STORY);
-        context.stop().await();
+        quorate.print(
+            "The shop runs on " + servers + ". Watch it in the console of a server.\n" + STORY);
+        context().stop().await();
       }
       return ExitCodes.OK;
     }
     EnsembleCommand.requireBasePort(basePort);
     Path directory = Files.createTempDirectory("quorate-demo");
-    try (LocalEnsemble ensemble = new LocalEnsemble(context, directory)) {
-      ensemble.start(EnsembleLayout.prepare(directory, SERVERS, 0, basePort, context.err()));
+    try (LocalEnsemble ensemble = new LocalEnsemble(context(), directory)) {
+      ensemble.start(EnsembleLayout.prepare(directory, SERVERS, 0, basePort, context().err()));
       if (ensemble.awaitReady()) {
-        try (DemoShop shop = new DemoShop(ensemble.connectString(), ensemble.log(), context)) {
+        try (DemoShop shop = new DemoShop(ensemble.connectString(), ensemble.log(), context())) {
           shop.start();
           ensemble.advise(
               List.of(
                   "quorate locks",
-                  "quorate service ls",
+                  "quorate service list",
                   Platform.isLinux()
                       ? "quorate lock /locks/stock -- echo 'I hold the lock.'"
                       : "quorate who /locks/stock",

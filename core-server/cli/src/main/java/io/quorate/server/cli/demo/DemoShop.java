@@ -11,9 +11,7 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigBindException;
-import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.Releases;
-import io.quorate.recipes.config.Secrets;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
@@ -27,9 +25,6 @@ import io.quorate.server.cli.io.CliContext;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringReader;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -103,14 +98,14 @@ final class DemoShop implements AutoCloseable {
     keepRunning("nightly-export", this::export);
     keepRunning("legacy-report", this::leakSessions);
     for (int i = 1; i <= 3; i++) {
-      keepRunning("billing-" + i, this::bill);
-      keepRunning("payments-" + i, this::servePayments);
+      keepRunning("billing on node" + i, this::bill);
+      keepRunning("payments on node" + i, this::servePayments);
     }
     for (int i = 1; i <= CATALOGS; i++) {
-      keepRunning("catalog-" + i, this::serveCatalog);
+      keepRunning("catalog on node" + i, this::serveCatalog);
     }
-    keepRunning("packer-1", this::pack);
-    keepRunning("packer-2", this::pack);
+    keepRunning("packer on node1", this::pack);
+    keepRunning("packer on node2", this::pack);
   }
 
   private void keepRunning(String name, Application application) {
@@ -153,18 +148,8 @@ final class DemoShop implements AutoCloseable {
       releases.setPolicy(pool, Stages.parse("1,50%").observe(Duration.ofSeconds(5)));
     }
     Config<Checkout> config = checkout(quorate);
-    config.set(new Checkout(20, 3000, true, "EUR"));
     while (true) {
-      config.update(
-          old ->
-              oneIn(3)
-                  ? new Checkout(
-                      old.itemsMax(), old.timeoutMillis(), !old.expressDelivery(), old.currency())
-                  : new Checkout(
-                      old.itemsMax(),
-                      old.timeoutMillis() % 5000 + 500,
-                      old.expressDelivery(),
-                      old.currency()));
+      config.set(new Checkout(20, (int) random(1, 10) * 500, oneIn(2), "EUR"));
       pause(40, 80);
     }
   }
@@ -190,30 +175,17 @@ final class DemoShop implements AutoCloseable {
         .put("billing.properties", "invoice.due-days=30\n".getBytes(UTF_8))
         .put("storefront.yml", storefront.getBytes(UTF_8))
         .publish();
-    String database = "db:\n  pool-size: 40\n  password: '" + encrypted("demo") + "'\n";
+
     releases
         .draft()
         .message("Give the storefront its own database")
-        .put("storefront-prod.yml", database.getBytes(UTF_8))
+        .put("storefront-prod.yml", "db:\n  pool-size: 40\n".getBytes(UTF_8))
         .publish();
     releases
         .draft()
         .message("Invoices are due after two weeks")
         .put("billing.properties", "invoice.due-days=14\n".getBytes(UTF_8))
         .publish();
-  }
-
-  private static String encrypted(String secret) {
-    try {
-      Path key =
-          Files.writeString(
-              Files.createTempFile("quorate-demo", ".pub"), Secrets.newKey().publicKey());
-      Recipients recipients = Recipients.read(key);
-      Files.delete(key);
-      return recipients.encrypt(secret);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private static Config<Checkout> checkout(Quorate quorate) {
@@ -329,11 +301,12 @@ final class DemoShop implements AutoCloseable {
   }
 
   private void servePayments(Quorate quorate, String name) throws InterruptedException {
-    String number = name.substring(name.indexOf('-') + 1);
-    Instance instance = Instance.at("10.0.0." + number, 8080).id(name).zone("zone-" + number);
+    String number = name.substring(name.length() - 1);
+    Instance instance =
+        Instance.at("10.0.0." + number, 8080).id("payments-" + number).zone("zone-" + number);
     Registration registration = quorate.register("payments", instance).start();
     pause(60, 180);
-    registration.set(instance.health(Health.DEGRADED));
+    registration.set(instance.health(Health.DEGRADED, "The bank answers slowly."));
     pause(20, 40);
     tell(name + " fails, and leaves the service payments");
   }

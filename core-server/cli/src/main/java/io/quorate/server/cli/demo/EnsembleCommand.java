@@ -1,13 +1,12 @@
 package io.quorate.server.cli.demo;
 
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.recipes.internal.Numbers;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,11 +21,9 @@ import picocli.CommandLine.Option;
       "A later run with the same DIR continues with its data."
     })
 @Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE, logs = true)
-public final class EnsembleCommand implements Callable<Integer> {
+public final class EnsembleCommand extends Subcommand {
   private static final int SERVERS_MAX = 9;
   private static final int BASE_PORT_MAX = 58_000;
-
-  private final CliContext context;
 
   @Option(
       names = "--servers",
@@ -56,19 +53,15 @@ public final class EnsembleCommand implements Callable<Integer> {
               + " one.")
   private int basePort = 2181;
 
-  public EnsembleCommand(QuorateCommand quorate) {
-    this.context = quorate.context();
-  }
-
   @Override
   public Integer call() throws IOException, InterruptedException {
-    requireWithin("--servers", 1, SERVERS_MAX, servers);
-    requireWithin("--observers", 0, SERVERS_MAX - servers, observers);
+    Numbers.inRange("--servers", servers, 1, SERVERS_MAX);
+    Numbers.inRange("--observers", observers, 0, SERVERS_MAX - servers);
     requireBasePort(basePort);
     Path root = directory.toAbsolutePath().normalize();
     List<Path> directories =
-        EnsembleLayout.prepare(root, servers, observers, basePort, context.err());
-    try (LocalEnsemble ensemble = new LocalEnsemble(context, root)) {
+        EnsembleLayout.prepare(root, servers, observers, basePort, context().err());
+    try (LocalEnsemble ensemble = new LocalEnsemble(context(), root)) {
       ensemble.start(directories);
       if (ensemble.awaitReady()) {
         ensemble.advise(
@@ -81,13 +74,6 @@ public final class EnsembleCommand implements Callable<Integer> {
   }
 
   static void requireBasePort(int port) {
-    requireWithin("--base-port", 1, BASE_PORT_MAX, port);
-  }
-
-  private static void requireWithin(String option, int min, int max, int found) {
-    if (found < min || found > max) {
-      throw new IllegalArgumentException(
-          "%s: expected %d to %d, found %d".formatted(option, min, max, found));
-    }
+    Numbers.inRange("--base-port", port, 1, BASE_PORT_MAX);
   }
 }

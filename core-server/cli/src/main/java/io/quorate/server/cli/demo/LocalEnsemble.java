@@ -148,7 +148,8 @@ public final class LocalEnsemble implements AutoCloseable {
     out.println("  " + SYNTAX.setServers.formatted(connectString()));
     commands.forEach(command -> out.println("  " + command));
     out.println();
-    out.println("Kill a server, and see what happens in 'quorate top' or in another console:");
+    out.println(
+        "Kill a server, and see what happens in 'quorate status --watch' or in another console:");
     for (ServerProcess child : up) {
       out.printf(
           "  %s %-8s # server %s, console %s%n",

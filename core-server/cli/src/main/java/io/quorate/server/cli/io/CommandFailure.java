@@ -6,6 +6,11 @@ public final class CommandFailure extends RuntimeException {
 
   private final int exitCode;
 
+  /** Has the exit code {@link ExitCodes#FAILED}. */
+  public CommandFailure(String message) {
+    this(ExitCodes.FAILED, message);
+  }
+
   public CommandFailure(int exitCode, String message) {
     super(message);
     this.exitCode = exitCode;

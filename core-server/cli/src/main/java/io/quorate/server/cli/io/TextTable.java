@@ -15,7 +15,7 @@ public final class TextTable {
    */
   public static List<String> lines(List<List<String>> rows) {
     List<List<String>> cells =
-        rows.stream().map(row -> row.stream().map(TextTable::printable).toList()).toList();
+        rows.stream().map(row -> row.stream().map(TextTable::cell).toList()).toList();
     int[] widths = new int[cells.get(0).size()];
     for (List<String> row : cells) {
       for (int i = 0; i < row.size() - 1; i++) {
@@ -45,6 +45,10 @@ public final class TextTable {
       }
     }
     return safe.toString();
+  }
+
+  private static String cell(String text) {
+    return text.isEmpty() ? "-" : printable(text);
   }
 
   private static String line(List<String> row, int[] widths) {

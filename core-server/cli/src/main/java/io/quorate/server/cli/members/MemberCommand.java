@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "member",
-    header = "List, add, replace and remove servers",
+    header = "Show and change the servers of the ensemble",
     footer = {"quorate member list", "quorate member replace 3 4@n4:2888"},
     description = {
       "Lists and changes the servers of a running ensemble.",
@@ -117,7 +117,6 @@ public record MemberCommand(QuorateCommand quorate) {
     }
     if (members.isNeededAsReplacement(id)) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
           "server %d is to replace the voters %s, and they would leave with it. To cancel the replacement, run: quorate member replace %d OLD_ID@HOST:PORT"
               .formatted(id, members.leavingVoters(), id));
     }
@@ -177,7 +176,6 @@ public record MemberCommand(QuorateCommand quorate) {
     }
     if (before.server(given.id()) != null && current(before).votes(given.id())) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
           "server %d votes already, so it cannot replace server %d. Use a new id, or member remove"
               .formatted(given.id(), id));
     }
@@ -204,7 +202,6 @@ public record MemberCommand(QuorateCommand quorate) {
     ServerLine server = list.server(id);
     if (server == null) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
           "server %d is not a member; the members are %s".formatted(id, list.peers()));
     }
     return server;
@@ -213,8 +210,7 @@ public record MemberCommand(QuorateCommand quorate) {
   private static ServerList withNew(ServerList list, PeerAddress peer, @Nullable String client) {
     ServerLine existing = list.server(peer.id());
     if (existing != null && !existing.peer().equals(peer)) {
-      throw new CommandFailure(
-          ExitCodes.FAILED, "the id is taken by " + existing.peer() + "; choose a new one");
+      throw new CommandFailure("the id is taken by " + existing.peer() + "; choose a new one");
     }
     return list.with(lineFor(list, peer, client));
   }
@@ -294,15 +290,13 @@ public record MemberCommand(QuorateCommand quorate) {
       return new ServerList(after.servers(), zxid);
     } catch (BadVersionException e) {
       throw new CommandFailure(
-          ExitCodes.FAILED, "somebody else has just changed the members; check them and try again");
+          "somebody else has just changed the members; check them and try again");
     } catch (NoAuthException e) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
           "a change of the members needs the role admin (auth.admins), or a connection through"
               + " loopback to a server without auth.required, roles or a super digest");
     } catch (BadArgumentsException e) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
           "members on other machines need peer.secret or peer.tls on all servers");
     }
   }

@@ -1,30 +1,44 @@
 package io.quorate.server.cli.members;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.quorate.data.internal.ServerStatus;
 import io.quorate.data.internal.Zxid;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.json.JsonLine;
+import io.quorate.server.cli.io.TextTable;
+import io.quorate.server.status.Observation;
+import io.quorate.server.zookeeper.config.ZooCfg;
+import io.quorate.server.zookeeper.standby.Readiness;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate status}. It needs no session, so it also works without a quorum. */
 @Command(
     name = "status",
     header = "Show all servers and their problems",
-    footer = {"quorate status", "quorate status --connect n1:2181,n2:2181,n3:2181"},
+    footer = {
+      "quorate status",
+      "quorate status --connect n1:2181,n2:2181,n3:2181",
+      "quorate status --zoo-cfg zoo.cfg"
+    },
     description = {
       "Prints one line for each member of the ensemble, then one line for each problem.",
       "The exit code is 0 if all members serve clients, one of them leads, and their states"
           + " are equal. It is enough to name one server in --connect."
     })
 @Traits(group = Traits.Group.OPERATE)
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends Subcommand {
   private static final List<String> HEADINGS =
       List.of(
           "SERVER",
@@ -41,43 +55,64 @@ public final class StatusCommand implements Callable<Integer> {
           "CONNECTIONS",
           "WATCHES",
           "ZNODES",
-          "UP");
+          "UP",
+          "CERTIFICATE-UNTIL");
 
-  private final QuorateCommand quorate;
+  @Mixin private final Display display = new Display();
 
-  @Option(names = "--json", description = "Print the answers of the servers as one line of JSON.")
-  private boolean json;
+  @Option(
+      names = "--zoo-cfg",
+      paramLabel = "FILE",
+      description =
+          "Show the standbys that wait to replace ZooKeeper. Run this on the host of one of them."
+              + " The exit code is 0 if all are ready.")
+  private @Nullable Path zooCfg;
 
-  public StatusCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
+  /**
+   * @param lines the same for people
+   */
+  record Ensemble(List<ServerStatus> servers, List<String> alarms, @JsonIgnore List<String> lines)
+      implements Display.View {}
 
-  /** The output of {@code --json}. */
-  record JsonOutput(List<ServerStatus> servers, List<String> alarms) {}
+  record Standbys(List<String> lines) implements Display.View {}
 
   @Override
   public Integer call() throws InterruptedException {
-    Survey survey =
-        Survey.take(quorate.client.builder(), quorate.client.connectString().addresses());
-    List<ServerStatus> answers = survey.statuses();
-    List<String> alarms = survey.alarms();
-    if (json) {
-      quorate.print(JsonLine.of(new JsonOutput(answers, alarms)));
-    } else {
-      survey.table(HEADINGS, StatusCommand::row).forEach(quorate::print);
-      for (ServerStatus status : answers) {
-        if (status.role().equals("leader")) {
-          status.peers().forEach(peer -> quorate.print(peerLine(status, peer)));
-        }
-      }
-      alarms.forEach(quorate::print);
-    }
-    return alarms.isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
+    Path file = zooCfg;
+    boolean isWell =
+        file == null
+            ? display.show(context(), this::ensemble).alarms().isEmpty()
+            : display.show(context(), () -> standbys(file)).lines().stream()
+                .allMatch(Readiness::isReady);
+    return isWell || display.watches() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private static List<String> row(String server, ServerStatus status) {
+  private Ensemble ensemble() throws InterruptedException {
+    Survey survey =
+        Survey.take(quorate.client.builder(), quorate.client.connectString().addresses());
+    List<String> lines =
+        new ArrayList<>(TextTable.lines(HEADINGS, survey.answers(), StatusCommand::row));
+    lines.addAll(survey.alarms());
+    return new Ensemble(survey.statuses(), survey.alarms(), lines);
+  }
+
+  private Standbys standbys(Path file) throws InterruptedException {
+    Path dataDir = ZooCfg.dataDirIn(file);
+    List<String> lines = Readiness.await(dataDir, quorate.client.timeout());
+    return new Standbys(
+        lines.isEmpty()
+            ? List.of("No standby has reported in " + dataDir + ". Start it, or read its log.")
+            : lines);
+  }
+
+  private static List<String> row(Observation answer) {
+    ServerStatus status = answer.status();
+    if (status == null) {
+      return List.of(answer.source(), "unreachable: " + answer.failure());
+    }
+    long expiryMillis = status.host().certificateExpiryMillis();
     return List.of(
-        server,
+        answer.source(),
         String.valueOf(status.serverId()),
         status.role(),
         String.valueOf(status.epoch()),
@@ -91,33 +126,18 @@ public final class StatusCommand implements Callable<Integer> {
         String.valueOf(status.connections()),
         String.valueOf(status.watches()),
         String.valueOf(status.znodes()),
-        Display.brief(Duration.ofMillis(status.uptimeMillis())));
+        Display.brief(Duration.ofMillis(status.uptimeMillis())),
+        expiryMillis == 0
+            ? "-"
+            : LocalDate.ofInstant(Instant.ofEpochMilli(expiryMillis), ZoneOffset.UTC).toString());
   }
 
-  static String lag(ServerStatus status) {
+  private static String lag(ServerStatus status) {
     if (status.lagCommands() < 0) {
       return "-";
     }
     return status.lagMillis() == 0
         ? String.valueOf(status.lagCommands())
         : status.lagCommands() + "/" + status.lagMillis() + "ms";
-  }
-
-  private static String peerLine(ServerStatus leader, ServerStatus.Peer peer) {
-    if (!peer.linkUp()) {
-      return "leader %d sees server %d (%s): link down"
-          .formatted(leader.serverId(), peer.serverId(), peer.role());
-    }
-    return "leader %d sees server %d (%s): link up, %s, has %s, heard %s%s"
-        .formatted(
-            leader.serverId(),
-            peer.serverId(),
-            peer.role(),
-            peer.state(),
-            Zxid.format(peer.matchZxid()),
-            peer.ackAgeMillis() < 0 ? "never" : peer.ackAgeMillis() + " ms ago",
-            peer.counts() || peer.role().equals("observer")
-                ? ""
-                : "; does not vote yet: it lost its data, or has that of another ensemble");
   }
 }

@@ -3,7 +3,9 @@ package io.quorate.server.cli.members;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.connection.ServerAddress;
 import io.quorate.data.internal.ServerStatus;
-import io.quorate.server.cli.io.TextTable;
+import io.quorate.server.cli.command.ClientOptions;
+import io.quorate.server.cli.io.CommandFailure;
+import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.status.HealthFinding;
 import io.quorate.server.status.HealthRules;
 import io.quorate.server.status.Observation;
@@ -19,7 +21,6 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BiFunction;
 
 /**
  * The status of several servers, and their problems.
@@ -37,6 +38,31 @@ public record Survey(List<Observation> answers, boolean complete) {
     Survey survey = ask(builder, addresses);
     // By now the leader has noticed whether a member that did not answer hangs.
     return survey.complete() ? survey : ask(builder, addresses);
+  }
+
+  /** Asks the servers of a command for their admin ports, and returns the URLs with commas. */
+  public static String adminUrls(ClientOptions client) throws InterruptedException {
+    List<String> urls = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
+    for (String server : client.connectString().addresses()) {
+      ServerAddress name = ServerAddress.parse(server);
+      InetSocketAddress address = InetSocketAddress.createUnresolved(name.host(), name.port());
+      Observation answer = await(server, client.builder().spi().statusAsync(address));
+      ServerStatus.Host host =
+          answer.status() == null ? ServerStatus.Host.NONE : answer.status().host();
+      if (host.adminPort() == 0) {
+        failures.add(
+            server + ": " + (answer.status() == null ? answer.failure() : "it has no admin port"));
+      } else {
+        urls.add(
+            (host.adminUsesTls() ? "https://" : "http://")
+                + new ServerAddress(name.host(), host.adminPort()));
+      }
+    }
+    if (urls.isEmpty()) {
+      throw new CommandFailure(ExitCodes.UNAVAILABLE, String.join("; ", failures));
+    }
+    return String.join(",", urls);
   }
 
   private static Survey ask(QuorateClientBuilder builder, Map<String, InetSocketAddress> addresses)
@@ -120,17 +146,6 @@ public record Survey(List<Observation> answers, boolean complete) {
 
   public List<ServerStatus> statuses() {
     return answers.stream().map(Observation::status).filter(Objects::nonNull).toList();
-  }
-
-  /** Returns the lines of a table with a row for each server. */
-  List<String> table(List<String> headings, BiFunction<String, ServerStatus, List<String>> row) {
-    return TextTable.lines(
-        headings,
-        answers,
-        answer ->
-            answer.status() == null
-                ? List.of(answer.source(), "unreachable: " + answer.failure())
-                : row.apply(answer.source(), answer.status()));
   }
 
   /** Returns one line for each problem. */

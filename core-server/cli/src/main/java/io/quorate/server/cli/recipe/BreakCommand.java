@@ -3,12 +3,11 @@ package io.quorate.server.cli.recipe;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.internal.lock.Break;
 import io.quorate.recipes.internal.lock.GrantedRequest;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,8 +29,7 @@ import picocli.CommandLine.Parameters;
           + " Curator."
     })
 @Traits(group = Traits.Group.LOCKS)
-public final class BreakCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+public final class BreakCommand extends Subcommand {
 
   @Parameters(paramLabel = "PATH", description = "Path of the lock, the semaphore or the election.")
   private String path = "";
@@ -49,10 +47,6 @@ public final class BreakCommand implements Callable<Integer> {
               + " libraries. Without --token, it only ends the wait for former holders.")
   private boolean unsafe;
 
-  public BreakCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     QuorateClient client = quorate.client.connect();
@@ -65,7 +59,6 @@ public final class BreakCommand implements Callable<Integer> {
       next = "The next holder can begin at once.";
     } else if (holding == null) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
           RecallCommand.holders(quorate, path).stream()
               .map(GrantedRequest::holder)
               .map(each -> TextTable.printable("  --token " + each.fencingToken() + " for " + each))

@@ -49,6 +49,12 @@ public record ConfigCommand(QuorateCommand quorate) {
   private static final String ROLLOUT =
       "Default: the only rollout with stages at or below the path";
 
+  private static final RecipeSearch.Kind<Value> KIND =
+      new RecipeSearch.Kind<>(
+          RecipeSearch.Among.ALL,
+          Value::at,
+          all -> TextTable.lines(List.of("PATH", "VERSION", "BYTES", "STORED"), all, Value::row));
+
   record Value(String path, int version, int bytes, long storedMillis) {
     static Optional<Value> at(ZnodeReader tree, String path) {
       return Optional.ofNullable(tree.stat(path))
@@ -62,37 +68,18 @@ public record ConfigCommand(QuorateCommand quorate) {
     }
   }
 
-  record Values(List<Value> values, List<String> unreadable) implements Display.View {
-    @Override
-    public List<String> lines() {
-      return RecipeSearch.withWarnings(
-          TextTable.lines(List.of("PATH", "VERSION", "BYTES", "STORED"), values, Value::row),
-          unreadable);
-    }
-  }
-
   @KeepsData
   @Command(
-      name = "ls",
+      name = "list",
       header = "List the values",
-      footer = {"quorate config ls", "quorate config ls /config/shop"},
+      footer = {"quorate config list", "quorate config list /config/shop"},
       description = "Lists the znodes with data at or below a path.")
-  void ls(
+  void list(
       @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: /config")
           @Nullable String path,
       @Mixin Display display)
       throws InterruptedException {
-    display.show(
-        quorate.context(),
-        () -> {
-          RecipeSearch<Value> search =
-              search(path == null ? ConfigZnodes.DEFAULT_ROOT : path).required(display);
-          return new Values(search.found(), search.unreadable());
-        });
-  }
-
-  private RecipeSearch<Value> search(String root) throws InterruptedException {
-    return RecipeSearch.of(quorate.client.connect(), root, RecipeSearch.Among.ALL, Value::at);
+    KIND.show(quorate, path == null ? ConfigZnodes.DEFAULT_ROOT : path, display);
   }
 
   @KeepsData
@@ -115,14 +102,15 @@ public record ConfigCommand(QuorateCommand quorate) {
             ? present(path).data()
             : releases(path)
                 .valueAt("", release)
-                .orElseThrow(() -> failure(path + " had no value after release " + release));
+                .orElseThrow(
+                    () -> new CommandFailure(path + " had no value after release " + release));
     quorate.context().out().writeBytes(Objects.requireNonNull(data));
     quorate.print("");
   }
 
   @Command(
       name = "set",
-      header = "Store a value as a release",
+      header = "Set a value, as a release",
       footer = {
         "quorate config set /config/limit 100 -m 'For the sale'",
         "quorate config set /config/web --file web.conf"
@@ -178,7 +166,7 @@ public record ConfigCommand(QuorateCommand quorate) {
   void export(@Mixin ConfigFolder folder) throws IOException, InterruptedException {
     SortedMap<String, byte[]> values = ConfigFolder.belowRoot(releases(folder.root()).values());
     if (values.isEmpty()) {
-      throw failure("There are no values below " + folder.root());
+      throw new CommandFailure("There are no values below " + folder.root());
     }
     quorate.print("files = " + folder.write(values, ConfigFolder.warnings(quorate)));
   }
@@ -186,7 +174,7 @@ public record ConfigCommand(QuorateCommand quorate) {
   @KeepsData
   @Command(
       name = "history",
-      header = "List the releases",
+      header = "Show the releases of a path",
       footer = {"quorate config history", "quorate config history /config/limit"},
       description = "Lists the changes at or below a path with their authors, the newest first.")
   void history(
@@ -224,7 +212,7 @@ public record ConfigCommand(QuorateCommand quorate) {
                   .findFirst()
                   .orElseThrow(
                       () ->
-                          failure(
+                          new CommandFailure(
                               "The history of "
                                   + path
                                   + " has no release"
@@ -273,7 +261,9 @@ public record ConfigCommand(QuorateCommand quorate) {
       @Mixin Display display)
       throws InterruptedException {
     Releases releases = readable(path == null ? ConfigZnodes.DEFAULT_ROOT : path);
-    ConfigStatus last = display.show(quorate.context(), () -> ConfigStatus.read(releases));
+    ConfigStatus last =
+        display.show(
+            quorate.context(), () -> new ConfigStatus(releases.readers(), releases.rollouts()));
     return last.hasRejection() && !display.watches() ? ExitCodes.FAILED : ExitCodes.OK;
   }
 
@@ -329,10 +319,11 @@ public record ConfigCommand(QuorateCommand quorate) {
             .filter(it -> id == null ? !it.stages().isEmpty() : it.id().equals(id))
             .toList();
     if (found.isEmpty()) {
-      throw failure("No rollout " + (id == null ? "" : id + " ") + "of " + path + " is running.");
+      throw new CommandFailure(
+          "No rollout " + (id == null ? "" : id + " ") + "of " + path + " is running.");
     }
     if (found.size() > 1) {
-      throw failure(
+      throw new CommandFailure(
           "Several rollouts are running. Name one of "
               + found.stream().map(RolloutStatus::id).collect(Collectors.joining(", "))
               + ".");
@@ -389,7 +380,7 @@ public record ConfigCommand(QuorateCommand quorate) {
                     + ". If they are configuration, use 'quorate config adopt'.");
       }
     } else if (remove && !releases.removePolicy("")) {
-      throw failure(path + " has no policy of its own.");
+      throw new CommandFailure(path + " has no policy of its own.");
     }
     display.show(quorate.context(), () -> ConfigPolicies.read(releases));
   }
@@ -406,7 +397,8 @@ public record ConfigCommand(QuorateCommand quorate) {
     try {
       quorate.client.connect().multi(Op.startHistory(path));
     } catch (BadArgumentsException e) {
-      throw failure(path + " cannot have a history. It is ephemeral, reserved or too long.");
+      throw new CommandFailure(
+          path + " cannot have a history. It is ephemeral, reserved or too long.");
     }
   }
 
@@ -486,7 +478,8 @@ public record ConfigCommand(QuorateCommand quorate) {
   private Znode present(String path) throws InterruptedException {
     Znode znode = quorate.client.connect().get(path, Consistency.LINEARIZABLE);
     if (!isValue(znode)) {
-      throw failure(path + " has no value" + search(path).hint("Values", Value::path));
+      throw new CommandFailure(
+          path + " has no value" + KIND.search(quorate, path).hint("Values", Value::path));
     }
     return znode;
   }
@@ -504,9 +497,5 @@ public record ConfigCommand(QuorateCommand quorate) {
     Releases releases = releases(path);
     releases.newest();
     return releases;
-  }
-
-  private static CommandFailure failure(String message) {
-    return new CommandFailure(ExitCodes.FAILED, message);
   }
 }

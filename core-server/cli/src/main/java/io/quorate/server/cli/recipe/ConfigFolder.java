@@ -6,7 +6,6 @@ import io.quorate.recipes.config.StoredValue;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
-import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.cli.io.TextTable;
@@ -237,11 +236,10 @@ final class ConfigFolder {
   }
 
   static Consumer<String> warnings(QuorateCommand quorate) {
-    return text -> quorate.context().err().println("Warning: " + TextTable.printable(text));
+    return text -> quorate.remark("Warning: " + TextTable.printable(text));
   }
 
   static CommandFailure refused(String reason) {
-    return new CommandFailure(
-        ExitCodes.FAILED, TextTable.printable(reason) + " Nothing was changed.");
+    return new CommandFailure(TextTable.printable(reason) + " Nothing was changed.");
   }
 }

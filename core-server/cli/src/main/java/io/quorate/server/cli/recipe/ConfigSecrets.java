@@ -1,14 +1,11 @@
 package io.quorate.server.cli.recipe;
 
-import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.DecryptionException;
 import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.Secrets;
 import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.command.QuorateCommand;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
-import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,15 +17,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import org.jline.reader.EndOfFileException;
-import org.jline.reader.LineReader;
-import org.jline.reader.LineReaderBuilder;
-import org.jline.reader.UserInterruptException;
-import org.jline.terminal.Terminal;
-import org.jline.terminal.TerminalBuilder;
-import org.jline.terminal.spi.SystemStream;
-import org.jline.terminal.spi.TerminalProvider;
 import picocli.CommandLine.Option;
 
 /** {@code quorate config keygen}, {@code encrypt} and {@code reencrypt}. */
@@ -58,38 +46,13 @@ final class ConfigSecrets {
 
   void encrypt(QuorateCommand quorate) throws IOException {
     Recipients readers = Recipients.read(recipients);
-    String input = readSecret(quorate.context());
+    String input = quorate.context().readSecret("Secret: ");
     // echo adds a line end to a password, but a PEM file needs its last one.
     String secret = input.lines().count() == 1 ? input.lines().findFirst().orElseThrow() : input;
     if (secret.isEmpty()) {
       throw new IllegalArgumentException("expected a secret on standard input, found nothing");
     }
     quorate.print(readers.encrypt(secret));
-  }
-
-  private static String readSecret(CliContext context) throws IOException {
-    if (context.terminal()) {
-      char[] typed = Objects.requireNonNull(System.console()).readPassword("Secret: ");
-      return typed == null ? "" : new String(typed);
-    }
-    // Java has no console in $(quorate config encrypt), where the output is a pipe.
-    if (context.errIsTerminal().getAsBoolean()
-        && TerminalProvider.load("exec").isSystemStream(SystemStream.Input)) {
-      try (Terminal terminal =
-          TerminalBuilder.builder()
-              .systemOutput(TerminalBuilder.SystemOutput.SysErr)
-              .graphemeCluster(false)
-              .build()) {
-        return LineReaderBuilder.builder()
-            .terminal(terminal)
-            .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
-            .build()
-            .readLine("Secret: ", '\0');
-      } catch (UserInterruptException | EndOfFileException e) {
-        return "";
-      }
-    }
-    return Codec.TEXT.decode(context.in().readAllBytes());
   }
 
   void reencrypt(List<Path> keys, List<Path> files, QuorateCommand quorate) throws IOException {
@@ -106,8 +69,7 @@ final class ConfigSecrets {
           changed.put(target, after);
         }
       } catch (DecryptionException e) {
-        throw new CommandFailure(
-            ExitCodes.FAILED, file + ": " + e.getMessage() + " No file was changed.");
+        throw new CommandFailure(file + ": " + e.getMessage() + " No file was changed.");
       }
     }
     for (Map.Entry<ConfigFile, byte[]> each : changed.entrySet()) {

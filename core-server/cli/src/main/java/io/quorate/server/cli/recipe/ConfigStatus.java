@@ -1,7 +1,6 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.recipes.config.ReaderStatus;
-import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.server.cli.io.Display;
@@ -15,10 +14,6 @@ record ConfigStatus(List<ReaderStatus> readers, List<RolloutStatus> rollouts)
     implements Display.View {
   private static final List<String> HEADINGS =
       List.of("PROCESS", "APPLICATION", "LABELS", "PATH", "RELEASE", "STATE");
-
-  static ConfigStatus read(Releases releases) throws InterruptedException {
-    return new ConfigStatus(releases.readers(), releases.rollouts());
-  }
 
   boolean hasRejection() {
     return readers.stream()
@@ -41,19 +36,17 @@ record ConfigStatus(List<ReaderStatus> readers, List<RolloutStatus> rollouts)
         !it.reason().isEmpty() || it.unprovenKeys().isEmpty()
             ? it.reason()
             : "has not started with " + String.join(", ", it.unprovenKeys());
-    return Stream.of(
-            it.name(),
-            it.application(),
-            it.labels().entrySet().stream()
-                .map(label -> label.getKey() + "=" + label.getValue())
-                .collect(Collectors.joining(",")),
-            it.path(),
-            it.release() == 0 ? "" : String.valueOf(it.release()),
-            it.rollout().isEmpty()
-                ? Texts.word(it.state()) + (details.isEmpty() ? "" : ": " + details)
-                : "trying rollout " + it.rollout())
-        .map(cell -> cell.isEmpty() ? "-" : cell)
-        .toList();
+    return List.of(
+        it.name(),
+        it.application(),
+        it.labels().entrySet().stream()
+            .map(label -> label.getKey() + "=" + label.getValue())
+            .collect(Collectors.joining(",")),
+        it.path(),
+        it.release() == 0 ? "" : String.valueOf(it.release()),
+        it.rollout().isEmpty()
+            ? Texts.word(it.state()) + (details.isEmpty() ? "" : ": " + details)
+            : "trying rollout " + it.rollout());
   }
 
   private static Stream<String> describe(RolloutStatus it) {

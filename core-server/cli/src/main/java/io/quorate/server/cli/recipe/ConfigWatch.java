@@ -156,10 +156,6 @@ final class ConfigWatch {
     return command == null ? List.of() : command;
   }
 
-  private static CommandFailure failure(String reason) {
-    return new CommandFailure(ExitCodes.FAILED, reason);
-  }
-
   /** The state of the running command. */
   private final class Watcher implements Application {
     private final QuorateCommand quorate;
@@ -260,7 +256,7 @@ final class ConfigWatch {
     private Content open(Values values) {
       Znode znode = values.znodes().get(path);
       if (znode == null || values.refused().containsKey(path)) {
-        throw failure(
+        throw new CommandFailure(
             values
                 .refused()
                 .getOrDefault(
@@ -272,7 +268,8 @@ final class ConfigWatch {
       }
       byte[] data = Objects.requireNonNullElse(znode.data(), new byte[0]);
       if (data.length == 0 && !allowEmpty) {
-        throw failure(path + ": it is empty. Use --allow-empty in 'config watch' to accept that");
+        throw new CommandFailure(
+            path + ": it is empty. Use --allow-empty in 'config watch' to accept that");
       }
       try {
         String document =
@@ -280,7 +277,7 @@ final class ConfigWatch {
         byte[] plain = secrets.decrypt(document, data, secret -> secret);
         return new Content(plain, !Arrays.equals(plain, data));
       } catch (RuntimeException e) {
-        throw failure(path + ": " + FailureMessages.describe(e));
+        throw new CommandFailure(path + ": " + FailureMessages.describe(e));
       }
     }
 
@@ -296,7 +293,7 @@ final class ConfigWatch {
         try {
           Optional<String> fault = runCheck(checkCommand, copy, cancelled);
           if (fault.isPresent()) {
-            throw failure("the check of " + path + " failed (" + fault.get() + ")");
+            throw new CommandFailure("the check of " + path + " failed (" + fault.get() + ")");
           }
         } finally {
           Files.deleteIfExists(copy);
@@ -371,7 +368,7 @@ final class ConfigWatch {
       } else if (guard == null) {
         guard = target.backUp(sessionTimeout, reloadCommand(), reloadTimeout);
       } else if (!guard.isAlive()) {
-        throw failure("the helper process quorate-guard has ended");
+        throw new CommandFailure("the helper process quorate-guard has ended");
       }
       if (content != null && content.hasSecret()) {
         target.checkNotPublic();
@@ -432,10 +429,10 @@ final class ConfigWatch {
                     ? "did not finish within " + reloadTimeout.toMillis() + " ms"
                     : "was cancelled";
             child.end(ChildProcess.GRACE);
-            throw failure("the reload of " + file + " " + reason);
+            throw new CommandFailure("the reload of " + file + " " + reason);
           }
           if (child.exitCode() != ExitCodes.OK) {
-            throw failure(
+            throw new CommandFailure(
                 "the reload of " + file + " failed with the exit code " + child.exitCode());
           }
         } finally {
@@ -446,7 +443,7 @@ final class ConfigWatch {
     }
 
     private void report(String message) {
-      quorate.context().err().println("quorate config watch: " + TextTable.printable(message));
+      quorate.remark("quorate config watch: " + TextTable.printable(message));
     }
   }
 }

@@ -2,12 +2,10 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.QuorateException;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
 import io.quorate.server.cli.command.KeepsData;
-import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.supervision.ChildProcess;
@@ -53,23 +51,19 @@ public final class ElectCommand extends SupervisingCommand {
   @Option(
       names = "--id",
       paramLabel = "ID",
-      description = "Name of this candidate; default: the host name and the process id.")
+      description = "Name of this candidate; default: the name of this process.")
   private @Nullable String id;
-
-  public ElectCommand(QuorateCommand quorate) {
-    super(quorate, "quorate elect");
-  }
 
   @Override
   protected int supervise() throws IOException, InterruptedException {
-    QuorateClient client = connect();
+    QuorateClient client = connect("quorate elect");
     LeaderLatch latch =
         Quorate.on(client)
-            .leader(path, id == null ? QuorateClientBuilder.defaultClientName() : id)
+            .leader(path, id == null ? client.clientName() : id)
             .handOver(grace().plus(HAND_OVER_MARGIN))
             .onDeposed(term -> awaitEndOfCommand());
     client.sync(); // the recipe would wait forever for a wrong address
-    stop.arm();
+    stop().arm();
     latch.start();
     try {
       return campaign(latch);
@@ -79,7 +73,7 @@ public final class ElectCommand extends SupervisingCommand {
   }
 
   private int campaign(LeaderLatch latch) throws IOException, InterruptedException {
-    while (!stop.isRequested()) {
+    while (!stop().isRequested()) {
       Optional<QuorateException> problem = latch.problem();
       if (lastToken == 0 && problem.isPresent()) {
         throw problem.get(); // the recipe logs later problems, and retries
@@ -88,7 +82,7 @@ public final class ElectCommand extends SupervisingCommand {
       if (exitCode.isPresent()) {
         return ofService(exitCode.getAsInt());
       }
-      stop.pause();
+      stop().pause();
     }
     return ExitCodes.OK;
   }

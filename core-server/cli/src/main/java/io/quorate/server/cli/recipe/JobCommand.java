@@ -13,7 +13,6 @@ import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
-import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,18 +28,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "job",
     header = "Inspect, run, pause and resume scheduled jobs",
-    footer = {"quorate job ls", "quorate job show /billing/jobs/invoices"},
+    footer = {"quorate job list", "quorate job show /billing/jobs/invoices"},
     description = "Shows and controls the jobs that applications have scheduled.")
 @Traits(group = Traits.Group.LOCKS)
 public record JobCommand(QuorateCommand quorate) {
   private static final String JOB = "Path of the job.";
 
-  record Jobs(List<JobZnodes.Status> jobs, List<String> unreadable) implements Display.View {
-    @Override
-    public List<String> lines() {
-      return RecipeSearch.withWarnings(table(jobs), unreadable);
-    }
-  }
+  private static final RecipeSearch.Kind<JobZnodes.Status> KIND =
+      new RecipeSearch.Kind<>(RecipeSearch.Among.PARENTS, JobZnodes::statusAt, JobCommand::table);
 
   record Details(JobZnodes.Status job) implements Display.View {
     @Override
@@ -112,22 +107,13 @@ public record JobCommand(QuorateCommand quorate) {
 
   @KeepsData
   @Command(
-      name = "ls",
+      name = "list",
       header = "List the jobs with their last results",
-      footer = {"quorate job ls", "quorate job ls --watch /billing"},
+      footer = {"quorate job list", "quorate job list --watch /billing"},
       description =
           "Prints the state, the last result and the next period of each job at or below a path.")
-  void ls(
-      @Parameters(paramLabel = "PATH", defaultValue = "/", description = QuorateCommand.ROOT)
-          String path,
-      @Mixin Display display)
-      throws InterruptedException {
-    display.show(
-        quorate.context(),
-        () -> {
-          RecipeSearch<JobZnodes.Status> search = search(path).required(display);
-          return new Jobs(search.found(), search.unreadable());
-        });
+  void list(@Mixin RecipeList list) throws InterruptedException {
+    list.show(quorate, KIND);
   }
 
   @KeepsData
@@ -157,7 +143,7 @@ public record JobCommand(QuorateCommand quorate) {
     try {
       quorate.client.connect().create(ZnodePath.child(path, JobZnodes.REQUEST), null);
     } catch (NodeExistsException e) {
-      throw new CommandFailure(ExitCodes.FAILED, "an earlier request for " + path + " still waits");
+      throw new CommandFailure("an earlier request for " + path + " still waits");
     }
     JobState.Attempt open = job.state().open();
     if (job.runners() == 0) {
@@ -205,14 +191,10 @@ public record JobCommand(QuorateCommand quorate) {
         client.join(RemoteTree.read(client, tree -> JobZnodes.statusAt(tree, path)));
     if (job.isEmpty()) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
-          "there is no job at " + path + search(path).hint("Jobs", JobZnodes.Status::path));
+          "there is no job at "
+              + path
+              + KIND.search(quorate, path).hint("Jobs", JobZnodes.Status::path));
     }
     return job.get();
-  }
-
-  private RecipeSearch<JobZnodes.Status> search(String root) throws InterruptedException {
-    return RecipeSearch.of(
-        quorate.client.connect(), root, RecipeSearch.Among.PARENTS, JobZnodes::statusAt);
   }
 }

@@ -1,7 +1,5 @@
 package io.quorate.server.cli.recipe;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorate.client.Consistency;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
@@ -15,8 +13,7 @@ import io.quorate.recipes.config.Release;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.StoredValue;
 import io.quorate.recipes.config.internal.format.Documents;
-import io.quorate.recipes.internal.report.Reports;
-import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.config.internal.protocol.AppliedValues;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * The values that the last {@code config apply} left below a root. An attachment lists them, so
  * neither a rollback nor the limit of the history affects the list.
  *
- * <p>Each line has a zxid and a key. A hash of the data would let a reader guess a password.
- *
  * @param stat of the attachment; null before the first apply
  * @param zxids the last change of each value
  */
@@ -45,25 +40,20 @@ record LastApply(
 
   static LastApply read(QuorateClient client, String root) throws InterruptedException {
     String path = pathOf(client, root);
-    SortedMap<String, Long> zxids = new TreeMap<>();
     try {
       Znode znode = client.get(path, Consistency.LINEARIZABLE);
-      byte[] data = Reports.dataOf(znode);
-      for (String line : (data == null ? "" : new String(data, UTF_8)).lines().toList()) {
-        int blank = line.indexOf(' ');
-        long zxid = Long.parseLong(line, 0, Math.max(0, blank), 16);
-        zxids.put(line.substring(blank + 1), zxid == NOW ? znode.stat().mzxid() : zxid);
-      }
+      SortedMap<String, Long> zxids = AppliedValues.decode(znode);
+      zxids.replaceAll((key, zxid) -> zxid == NOW ? znode.stat().mzxid() : zxid);
       return new LastApply(root, path, znode.stat(), zxids);
     } catch (NoNodeException e) {
-      return new LastApply(root, path, null, zxids);
+      return new LastApply(root, path, null, new TreeMap<>());
     } catch (NumberFormatException e) {
-      throw ConfigFolder.refused(path + " is damaged. Delete it with 'quorate rm'.");
+      throw ConfigFolder.refused(path + " is damaged. Delete it with 'quorate delete'.");
     }
   }
 
   private static String pathOf(QuorateClient client, String root) {
-    return Topics.APPLIED.entry(Attachments.absolute(client.namespace(), root), "values");
+    return AppliedValues.pathOf(Attachments.absolute(client.namespace(), root));
   }
 
   /**
@@ -89,7 +79,7 @@ record LastApply(
             "Another folder is applied to "
                 + other
                 + ", and roots cannot be nested. Choose another --root. If that folder is no longer"
-                + " used, run 'quorate rm "
+                + " used, run 'quorate delete "
                 + pathOf(client, other)
                 + "'.");
       }
@@ -149,14 +139,7 @@ record LastApply(
 
   /** Returns an operation that fails if another apply was faster. */
   Op replaceWith(SortedMap<String, Long> next) {
-    return stat == null
-        ? Op.create(path, encode(next))
-        : Op.set(path, encode(next), stat.version());
-  }
-
-  private static byte[] encode(SortedMap<String, Long> next) {
-    StringBuilder text = new StringBuilder();
-    next.forEach((key, zxid) -> text.append(Long.toHexString(zxid) + " " + key + "\n"));
-    return text.toString().getBytes(UTF_8);
+    byte[] data = AppliedValues.encode(next);
+    return stat == null ? Op.create(path, data) : Op.set(path, data, stat.version());
   }
 }

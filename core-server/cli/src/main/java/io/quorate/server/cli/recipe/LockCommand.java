@@ -4,7 +4,6 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.server.cli.command.KeepsData;
-import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.supervision.ChildProcess;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     header = "Run a command while holding a lock",
     footer = {
       "quorate lock /locks/backup -- ./backup.sh --full",
-      "quorate lock --wait 10s /locks/backup -- ./backup.sh"
+      "quorate lock --timeout 10s /locks/backup -- ./backup.sh"
     },
     description = {
       "Runs a command while it holds a lock, and ends the command when the lock is lost.",
@@ -32,21 +32,20 @@ import picocli.CommandLine.Parameters;
           + " of the command, or 1 if the lock was not available in time, was lost, or was"
           + " released by --yield."
     })
-@Traits(
-    group = Traits.Group.LOCKS,
-    connection = Traits.Connection.OWN,
-    logs = true,
-    without = "--timeout")
+@Traits(group = Traits.Group.LOCKS, connection = Traits.Connection.OWN, logs = true)
 @KeepsData
 public final class LockCommand extends SupervisingCommand {
   @Parameters(index = "0", paramLabel = "PATH", description = "Path of the lock.")
   private String path = "/";
 
   @Option(
-      names = "--wait",
+      names = "--timeout",
       paramLabel = "DURATION",
       description = "Maximum time to wait for the lock; default: no limit.")
   private Duration wait = Duration.ofDays(3650);
+
+  @Option(names = "--wait", hidden = true)
+  private @Nullable Duration likeFlock;
 
   @Option(
       names = "--yield",
@@ -55,20 +54,17 @@ public final class LockCommand extends SupervisingCommand {
               + " recall.")
   private boolean yields;
 
-  public LockCommand(QuorateCommand quorate) {
-    super(quorate, "quorate lock");
-  }
-
   @Override
   protected int supervise() throws IOException, InterruptedException {
-    stop.arm();
-    QuorateClient client = connect();
-    CompletableFuture<Grant> request = Quorate.on(client).lock(path).acquireAsync(wait);
+    stop().arm();
+    QuorateClient client = connect("quorate lock");
+    CompletableFuture<Grant> request =
+        Quorate.on(client).lock(path).acquireAsync(likeFlock == null ? wait : likeFlock);
     while (!request.isDone()) {
-      if (stop.isRequested() && request.cancel(false)) {
+      if (stop().isRequested() && request.cancel(false)) {
         return ExitCodes.FAILED;
       }
-      stop.pause();
+      stop().pause();
     }
     try (Grant grant = client.join(request)) {
       AtomicBoolean recalled = new AtomicBoolean();

@@ -1,14 +1,14 @@
 package io.quorate.server.cli.recipe;
 
-import io.quorate.Quorate;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueInspector;
+import io.quorate.recipes.internal.report.SickCandidate;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
-import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import java.time.Duration;
@@ -17,10 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** {@code quorate locks}. */
 @Command(
@@ -35,26 +33,22 @@ import picocli.CommandLine.Parameters;
     })
 @Traits(group = Traits.Group.LOCKS)
 @KeepsData
-public final class LocksCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+public final class LocksCommand extends Subcommand {
 
-  @Parameters(paramLabel = "PATH", defaultValue = "/", description = QuorateCommand.ROOT)
-  private String path = "";
+  private static final RecipeSearch.Kind<Lock> KIND =
+      new RecipeSearch.Kind<>(RecipeSearch.Among.LOCKS, Lock::at, LocksCommand::table);
 
-  @Mixin private final Display display = new Display();
-
-  public LocksCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
+  @Mixin private final RecipeList list = new RecipeList();
 
   /** A lock can have waiters and no holder, for example during a lock delay. */
   record Lock(
       String path,
       String kind,
-      List<WhoCommand.Request> holders,
+      List<WhoCommand.Request> requests,
       long waiters,
       List<LockQueue.Pause> pauses,
-      List<String> warnings) {
+      List<String> warnings,
+      List<SickCandidate> sick) {
     static Optional<Lock> at(ZnodeReader tree, String path) {
       List<LockRequest> requests = QueueInspector.describe(tree, path);
       LockQueue queue = LockQueue.inspect(tree, path);
@@ -69,19 +63,42 @@ public final class LocksCommand implements Callable<Integer> {
             case SEMAPHORE -> "semaphore";
             case ELECTION -> "election";
           };
-      List<WhoCommand.Request> holders =
-          requests.stream().filter(LockRequest::granted).map(WhoCommand.Request::of).toList();
+
       return Optional.of(
           new Lock(
               path,
               kind,
-              holders,
+              requests.stream().map(WhoCommand.Request::of).toList(),
               QueueInspector.waiting(queue, requests),
               pauses,
-              queue.warnings()));
+              queue.warnings(),
+              SickCandidate.read(tree, path)));
+    }
+
+    /** Returns a sentence for each pause, warning and unhealthy candidate. */
+    List<String> remarks() {
+      List<String> lines = new ArrayList<>();
+      for (LockQueue.Pause pause : pauses) {
+        String end =
+            pause.untilMillis() == 0
+                ? ", which has not begun yet"
+                : " until " + Instant.ofEpochMilli(pause.untilMillis());
+        lines.add("%s waits for %s (%s)%s.".formatted(path, pause.reason(), pause.znode(), end));
+      }
+      warnings.forEach(text -> lines.add("Warning: " + path + ": " + text));
+      sick.forEach(
+          it -> lines.add("%s: %s is unhealthy: %s".formatted(path, it.id(), it.reason())));
+      return lines.stream().map(TextTable::printable).toList();
+    }
+
+    boolean isElection() {
+      return kind.equals("election")
+          || requests.stream().anyMatch(it -> it.kind().equals(LockRequest.LEADERSHIP));
     }
 
     List<List<String>> rows() {
+      List<WhoCommand.Request> holders =
+          requests.stream().filter(WhoCommand.Request::holds).toList();
       if (holders.isEmpty()) {
         return List.of(List.of(path, kind, "-", "-", "-", String.valueOf(waiters)));
       }
@@ -110,50 +127,23 @@ public final class LocksCommand implements Callable<Integer> {
     }
   }
 
-  record Locks(List<Lock> locks, List<String> unreadable) implements Display.View {
-    @Override
-    public List<String> lines() {
-      List<List<String>> rows = new ArrayList<>();
-      rows.add(List.of("PATH", "KIND", "HOLDER", "TOKEN", "HELD-FOR", "WAITERS"));
-      locks.forEach(lock -> rows.addAll(lock.rows()));
-      List<String> lines = new ArrayList<>(TextTable.lines(rows));
-      for (Lock lock : locks) {
-        lines.addAll(linesOf(lock.path(), lock.pauses()));
-        lock.warnings()
-            .forEach(
-                text -> lines.add(TextTable.printable("Warning: " + lock.path() + ": " + text)));
-      }
-      return RecipeSearch.withWarnings(lines, unreadable);
-    }
-  }
-
-  /** Returns a sentence for each placeholder that keeps the requests of a path waiting. */
-  static List<String> linesOf(String path, List<LockQueue.Pause> pauses) {
-    List<String> lines = new ArrayList<>();
-    for (LockQueue.Pause pause : pauses) {
-      String end =
-          pause.untilMillis() == 0
-              ? ", which has not begun yet"
-              : " until " + Instant.ofEpochMilli(pause.untilMillis());
-      lines.add(
-          TextTable.printable(
-              "%s waits for %s (%s)%s.".formatted(path, pause.reason(), pause.znode(), end)));
-    }
+  static List<String> table(List<Lock> locks) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("PATH", "KIND", "HOLDER", "TOKEN", "HELD-FOR", "WAITERS"));
+    locks.forEach(lock -> rows.addAll(lock.rows()));
+    List<String> lines = new ArrayList<>(TextTable.lines(rows));
+    locks.forEach(lock -> lines.addAll(lock.remarks()));
     return lines;
   }
 
-  static RecipeSearch<Lock> search(Quorate recipes, String root) throws InterruptedException {
-    return RecipeSearch.of(recipes.client(), root, RecipeSearch.Among.LOCKS, Lock::at);
+  /** Returns the end of a message about a path without requests. */
+  static String hint(QuorateCommand quorate, String path) throws InterruptedException {
+    return KIND.search(quorate, path).hint("Locks", Lock::path);
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    display.show(
-        quorate.context(),
-        () -> {
-          RecipeSearch<Lock> search = search(quorate.recipes(), path).required(display);
-          return new Locks(search.found(), search.unreadable());
-        });
+    list.show(quorate, KIND);
     return ExitCodes.OK;
   }
 }

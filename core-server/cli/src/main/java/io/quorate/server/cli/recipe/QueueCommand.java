@@ -3,11 +3,10 @@ package io.quorate.server.cli.recipe;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.ZnodeReader;
-import io.quorate.recipes.queue.DeadLetter;
-import io.quorate.recipes.queue.QueueSizes;
 import io.quorate.recipes.queue.ReadyItem;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.recipes.queue.internal.QueueZnodes;
@@ -17,7 +16,6 @@ import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
-import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,13 +31,16 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate queue}. */
 @Command(
     name = "queue",
-    header = "Inspect queues, put items, handle dead letters",
-    footer = {"quorate queue ls", "quorate queue dead /queues/mail"},
-    description = "Shows work queues, puts items and handles dead letters.")
+    header = "Inspect queues, add items, handle dead letters",
+    footer = {"quorate queue list", "quorate queue show /queues/mail"},
+    description = "Shows work queues, adds items and handles dead letters.")
 @Traits(group = Traits.Group.RECIPES)
 public record QueueCommand(QuorateCommand quorate) {
+  private static final RecipeSearch.Kind<Queue> KIND =
+      new RecipeSearch.Kind<>(RecipeSearch.Among.PARENTS, Queue::at, QueueCommand::table);
   private static final int PREVIEW_CHARS = 60;
-  private static final String ID = "Id of a dead letter, as printed by queue dead.";
+  private static final int DEAD_LETTERS_MAX = 1_000;
+  private static final String ID = "Id of a dead letter, as printed by queue show.";
 
   /** The data of an item as text or in Base64. The other form is empty. */
   record Payload(String data, String base64) {
@@ -56,46 +57,56 @@ public record QueueCommand(QuorateCommand quorate) {
     }
   }
 
-  record Item(String id, int priority, int attempts, long sinceMillis, Payload payload) {
-    static Item of(ReadyItem item) {
+  record Item(
+      String id, int priority, int attempts, long sinceMillis, String reason, Payload payload) {
+    static Item of(QueueZnodes.Entry entry) {
+      ReadyItem item = entry.item();
       return new Item(
           item.id(),
           item.priority(),
           item.attempts(),
           item.sinceMillis(),
+          entry.reason(),
           Payload.of(item.payload()));
     }
+
+    List<String> row(String state) {
+      return List.of(
+          state,
+          id,
+          String.valueOf(attempts),
+          Display.time(sinceMillis),
+          reason,
+          payload.preview());
+    }
   }
 
-  /** The list has the oldest ready item, or is empty. */
-  record Stat(long ready, long inFlight, long delayed, long dead, List<Item> oldest)
-      implements Display.View {
+  /**
+   * @param oldest the ready item that has waited longest, if there is one
+   */
+  record Details(Queue queue, List<Item> oldest, List<Item> deadLetters) implements Display.View {
     @Override
     public List<String> lines() {
-      List<String> row = new ArrayList<>();
-      Stream.of(ready, inFlight, delayed, dead).forEach(count -> row.add(count.toString()));
-      row.add(oldest.isEmpty() ? "-" : Display.time(oldest.get(0).sinceMillis()));
-      row.add(oldest.isEmpty() ? "-" : oldest.get(0).payload().preview());
-      return TextTable.lines(
-          List.of(List.of("READY", "IN-FLIGHT", "DELAYED", "DEAD", "OLDEST", "DATA"), row));
-    }
-  }
-
-  record Letter(String id, int priority, int attempts, String reason, Payload payload) {
-    static Letter of(DeadLetter<?> dead) {
-      return new Letter(
-          dead.id(), dead.priority(), dead.attempts(), dead.reason(), Payload.of(dead.payload()));
+      List<String> lines = new ArrayList<>(table(List.of(queue)));
+      List<List<String>> rows = new ArrayList<>();
+      rows.add(List.of("STATE", "ID", "ATTEMPTS", "SINCE", "REASON", "DATA"));
+      oldest.forEach(item -> rows.add(item.row("oldest")));
+      deadLetters.forEach(item -> rows.add(item.row("dead")));
+      lines.add("");
+      lines.addAll(TextTable.lines(rows));
+      return lines;
     }
 
-    List<String> row() {
-      return List.of(id, String.valueOf(attempts), reason, payload.preview());
-    }
-  }
-
-  record Letters(List<Letter> deadLetters) implements Display.View {
-    @Override
-    public List<String> lines() {
-      return TextTable.lines(List.of("ID", "ATTEMPTS", "REASON", "DATA"), deadLetters, Letter::row);
+    static Optional<Details> at(ZnodeReader tree, String path) {
+      QueueZnodes znodes = new QueueZnodes(tree, path);
+      tree.prefetch(ZnodePath.child(path, QueueZnodes.DEAD), DEAD_LETTERS_MAX);
+      return Queue.at(tree, path)
+          .map(
+              queue ->
+                  new Details(
+                      queue,
+                      znodes.oldest().map(Item::of).stream().toList(),
+                      znodes.deadLetters(DEAD_LETTERS_MAX).map(Item::of).toList()));
     }
   }
 
@@ -114,86 +125,60 @@ public record QueueCommand(QuorateCommand quorate) {
     }
   }
 
-  record Queues(List<Queue> queues, List<String> unreadable) implements Display.View {
-    @Override
-    public List<String> lines() {
-      return RecipeSearch.withWarnings(
-          TextTable.lines(
-              List.of("PATH", "READY", "IN-FLIGHT", "DELAYED", "DEAD"), queues, Queue::row),
-          unreadable);
-    }
+  private static List<String> table(List<Queue> queues) {
+    return TextTable.lines(
+        List.of("PATH", "READY", "IN-FLIGHT", "DELAYED", "DEAD"), queues, Queue::row);
   }
 
   @KeepsData
   @Command(
-      name = "ls",
+      name = "list",
       header = "List the queues",
-      footer = {"quorate queue ls", "quorate queue ls /queues"},
+      footer = {"quorate queue list", "quorate queue list /queues"},
       description = "Prints the numbers of items in each queue at or below a path.")
-  void ls(
-      @Parameters(paramLabel = "PATH", defaultValue = "/", description = QuorateCommand.ROOT)
-          String path,
-      @Mixin Display display)
-      throws InterruptedException {
-    display.show(
-        quorate.context(),
-        () -> {
-          RecipeSearch<Queue> search = search(path).required(display);
-          return new Queues(search.found(), search.unreadable());
-        });
-  }
-
-  private RecipeSearch<Queue> search(String root) throws InterruptedException {
-    return RecipeSearch.of(quorate.client.connect(), root, RecipeSearch.Among.PARENTS, Queue::at);
+  void list(@Mixin RecipeList list) throws InterruptedException {
+    list.show(quorate, KIND);
   }
 
   @KeepsData
   @Command(
-      name = "stat",
-      header = "Count the items of a queue",
-      footer = "quorate queue stat /queues/mail",
-      description = "Prints the numbers of items, and the ready item that has waited longest.")
-  void stat(@Parameters(paramLabel = "PATH") String path, @Mixin Display display)
+      name = "show",
+      header = "Show a queue with its dead letters",
+      footer = "quorate queue show /queues/mail",
+      description =
+          "Prints the numbers of items, the ready item that has waited longest, and up to 1,000"
+              + " dead letters. Only --json contains their whole data.")
+  void show(@Parameters(paramLabel = "PATH") String path, @Mixin Display display)
       throws InterruptedException {
-    WorkQueue<byte[]> queue = existing(path);
+    QuorateClient client = quorate.client.connect();
     display.show(
         quorate.context(),
         () -> {
-          QueueSizes sizes = queue.sizes();
-          List<Item> oldest = queue.oldest().map(Item::of).stream().toList();
-          return new Stat(sizes.ready(), sizes.inFlight(), sizes.delayed(), sizes.dead(), oldest);
+          Optional<Details> found =
+              client.join(RemoteTree.read(client, tree -> Details.at(tree, path)));
+          if (found.isEmpty()) {
+            throw notAQueue(KIND.search(quorate, path));
+          }
+          return found.get();
         });
   }
 
   @KeepsData
   @Command(
-      name = "put",
-      header = "Put an item",
-      footer = "quorate queue put /queues/mail hello",
-      description = "Puts an item and prints its id. Creates a missing queue.")
-  void put(@Mixin DataInput input) throws IOException, InterruptedException {
+      name = "add",
+      aliases = "put",
+      header = "Add an item",
+      footer = "quorate queue add /queues/mail hello",
+      description = "Adds an item and prints its id. Creates a missing queue.")
+  void add(@Mixin DataInput input) throws IOException, InterruptedException {
     byte[] data = input.required(quorate.context());
     if (!isQueue(input.path())) {
-      RecipeSearch<Queue> search = search(input.path());
+      RecipeSearch<Queue> search = KIND.search(quorate, input.path());
       if (!search.found().isEmpty() && !search.found().get(0).path().equals(input.path())) {
         throw notAQueue(search);
       }
     }
     quorate.print(quorate.recipes().queue(input.path(), Codec.BYTES).put(data));
-  }
-
-  @KeepsData
-  @Command(
-      name = "dead",
-      header = "List the dead letters",
-      footer = "quorate queue dead /queues/mail",
-      description = "Prints up to 1,000 dead letters. Only --json contains their whole data.")
-  void dead(@Parameters(paramLabel = "PATH") String path, @Mixin Display display)
-      throws InterruptedException {
-    WorkQueue<byte[]> queue = existing(path);
-    display.show(
-        quorate.context(),
-        () -> new Letters(queue.deadLetters().stream().map(Letter::of).toList()));
   }
 
   @KeepsData
@@ -210,11 +195,11 @@ public record QueueCommand(QuorateCommand quorate) {
   }
 
   @Command(
-      name = "discard",
+      name = "delete",
       header = "Delete a dead letter",
-      footer = "quorate queue discard /queues/mail af69ee12942ebcbd0000000000000001",
+      footer = "quorate queue delete /queues/mail af69ee12942ebcbd0000000000000001",
       description = "Deletes a dead letter permanently.")
-  void discard(
+  void delete(
       @Parameters(index = "0", paramLabel = "PATH") String path,
       @Parameters(index = "1", paramLabel = "ID", description = ID) String id)
       throws InterruptedException {
@@ -224,7 +209,7 @@ public record QueueCommand(QuorateCommand quorate) {
   /** A mistyped path must not look like an empty queue. */
   private WorkQueue<byte[]> existing(String path) throws InterruptedException {
     if (!isQueue(path)) {
-      throw notAQueue(search(path));
+      throw notAQueue(KIND.search(quorate, path));
     }
     return quorate.recipes().queue(path, Codec.BYTES);
   }
@@ -236,7 +221,6 @@ public record QueueCommand(QuorateCommand quorate) {
 
   private static CommandFailure notAQueue(RecipeSearch<Queue> search) {
     return new CommandFailure(
-        ExitCodes.FAILED,
         search.exists()
             ? search.root() + " is not a queue" + search.hint("Queues", Queue::path)
             : "queue " + search.root() + " does not exist");

@@ -4,38 +4,33 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.internal.lock.GrantedRequest;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate recall}. */
 @Command(
     name = "recall",
-    header = "Ask the holder of a lock to release it",
+    header = "Ask a lock holder to release, or a leader to step down",
     footer = "quorate recall /locks/backup",
     description = {
-      "Asks the holders of a lock or of permits to release them, and prints each holder. A holder"
-          + " may refuse.",
+      "Asks the holders of a lock, of permits or of a leadership to release them, and prints each"
+          + " holder. A holder may refuse.",
       "quorate lock --yield ends its command. The exit code is 1 if the lock is free, or if a"
           + " holder uses another library."
     })
 @Traits(group = Traits.Group.LOCKS)
 @KeepsData
-public final class RecallCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+public final class RecallCommand extends Subcommand {
 
-  @Parameters(paramLabel = "PATH", description = "Path of the lock.")
+  @Parameters(paramLabel = "PATH", description = "Path of the lock, the semaphore or the election.")
   private String path = "";
-
-  public RecallCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
 
   @Override
   public Integer call() throws InterruptedException {
@@ -57,12 +52,7 @@ public final class RecallCommand implements Callable<Integer> {
     QuorateClient client = quorate.client.connect();
     List<GrantedRequest> holders = client.join(GrantedRequest.all(client, path));
     if (holders.isEmpty()) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          "nobody holds lock "
-              + path
-              + LocksCommand.search(quorate.recipes(), path)
-                  .hint("Locks", LocksCommand.Lock::path));
+      throw new CommandFailure("nobody holds " + path + LocksCommand.hint(quorate, path));
     }
     return holders;
   }

@@ -1,5 +1,6 @@
 package io.quorate.server.cli.recipe;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
@@ -7,12 +8,13 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
-import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.cli.znode.RequestWindow;
 import io.quorate.server.cli.znode.Subtree;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The locks, queues or configurations at and below a path. The recipes recognise their own znodes.
@@ -37,8 +38,45 @@ import java.util.stream.Stream;
  */
 record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> unreadable) {
   private static final int NAMED_MAX = 5;
+  private static final String INCOMPLETE =
+      "Warning: The list can be incomplete. You may not read all of %s.";
   private static final Comparator<String> PARENTS_FIRST =
       Comparator.comparing(path -> path.replace('/', '\0'));
+
+  /**
+   * How to find and to print one kind of recipe.
+   *
+   * @param inspection describes the recipe at a path. It runs several times, as {@link RemoteTree}
+   *     explains
+   */
+  record Kind<T>(
+      Among among,
+      BiFunction<ZnodeReader, String, Optional<T>> inspection,
+      Function<List<T>, List<String>> table) {
+    RecipeSearch<T> search(QuorateCommand quorate, String root) throws InterruptedException {
+      return of(quorate.client.connect(), root, this);
+    }
+
+    /** Fails if the root does not exist. With --watch it may come and go. */
+    void show(QuorateCommand quorate, String root, Display display) throws InterruptedException {
+      display.show(
+          quorate.context(),
+          () -> {
+            RecipeSearch<T> search = search(quorate, root);
+            if (!search.exists() && !display.watches()) {
+              throw new CommandFailure("znode " + root + " does not exist");
+            }
+            List<String> lines = new ArrayList<>(table.apply(search.found()));
+            for (String path : search.unreadable()) {
+              lines.add(TextTable.printable(INCOMPLETE.formatted(path)));
+            }
+            return new Listing(search.found(), search.unreadable(), lines);
+          });
+    }
+  }
+
+  record Listing(List<?> items, List<String> unreadable, @JsonIgnore List<String> lines)
+      implements Display.View {}
 
   /** The znodes that can be a recipe. */
   enum Among {
@@ -48,17 +86,8 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
     ALL
   }
 
-  /**
-   * Searches a subtree of any size, page by page.
-   *
-   * @param inspection describes the recipe at a path. It runs several times, as {@link RemoteTree}
-   *     explains
-   */
-  static <T> RecipeSearch<T> of(
-      QuorateClient client,
-      String root,
-      Among among,
-      BiFunction<ZnodeReader, String, Optional<T>> inspection)
+  /** Searches a subtree of any size, page by page. */
+  private static <T> RecipeSearch<T> of(QuorateClient client, String root, Kind<T> kind)
       throws InterruptedException {
     SortedMap<String, T> found = new TreeMap<>(PARENTS_FIRST);
     SortedSet<String> unreadable = new TreeSet<>();
@@ -68,10 +97,12 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
     try {
       for (String next = walk.next(); next != null; next = walk.next()) {
         boolean isRequest =
-            among == Among.LOCKS && !next.equals(root) && LockQueue.isEntry(ZnodePath.name(next));
+            kind.among() == Among.LOCKS
+                && !next.equals(root)
+                && LockQueue.isEntry(ZnodePath.name(next));
         String path = isRequest ? ZnodePath.parent(next) : next;
         boolean isCandidate =
-            switch (among) {
+            switch (kind.among()) {
               case LOCKS -> isRequest && locks.add(path);
               case PARENTS -> walk.hasChildren();
               case ALL -> true;
@@ -80,7 +111,7 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
           continue;
         }
         CompletableFuture<Optional<T>> result =
-            RemoteTree.read(client, tree -> inspection.apply(tree, path));
+            RemoteTree.read(client, tree -> kind.inspection().apply(tree, path));
         window.add(
             RequestWindow.READ_BYTES,
             () -> {
@@ -98,19 +129,6 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
     return new RecipeSearch<>(root, true, List.copyOf(found.values()), List.copyOf(unreadable));
   }
 
-  /** Returns the lines of a table, followed by a warning for each znode that was left out. */
-  static List<String> withWarnings(List<String> table, List<String> unreadable) {
-    return Stream.concat(
-            table.stream(),
-            unreadable.stream()
-                .map(
-                    path ->
-                        "Warning: The list can be incomplete. You may not read all of "
-                            + TextTable.printable(path)
-                            + "."))
-        .toList();
-  }
-
   /** Returns the end of an error message about the root, which names the recipes below it. */
   String hint(String recipes, Function<T, String> pathOf) {
     List<String> paths = found.stream().map(pathOf).filter(path -> !path.equals(root)).toList();
@@ -125,13 +143,5 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
                 .map(TextTable::printable)
                 .collect(Collectors.joining(", ")),
             paths.size() > NAMED_MAX ? " and " + (paths.size() - NAMED_MAX) + " more" : "");
-  }
-
-  /** Fails if the path of the search does not exist. With --watch it may come and go. */
-  RecipeSearch<T> required(Display display) {
-    if (!exists && !display.watches()) {
-      throw new CommandFailure(ExitCodes.FAILED, "znode " + root + " does not exist");
-    }
-    return this;
   }
 }

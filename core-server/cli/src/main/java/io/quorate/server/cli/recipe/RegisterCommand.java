@@ -10,7 +10,6 @@ import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.group.ZnodeTakenException;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.OwnAddress;
-import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.supervision.ChildProcess;
 import io.quorate.server.cli.supervision.SupervisingCommand;
@@ -124,10 +123,6 @@ public final class RegisterCommand extends SupervisingCommand {
           "Time in which a new instance grows from a tenth of its weight to all of it; default 0s.")
   private Duration warmUp = Duration.ZERO;
 
-  public RegisterCommand(QuorateCommand quorate) {
-    super(quorate, "quorate register");
-  }
-
   @Override
   protected int supervise() throws IOException, InterruptedException {
     Numbers.inRange("a port", port, 1, 65_535);
@@ -137,7 +132,7 @@ public final class RegisterCommand extends SupervisingCommand {
     if (check != null) {
       HealthCheck.validate(check);
     }
-    QuorateClient client = connect();
+    QuorateClient client = connect(service);
     client.sync(); // the recipe would wait forever for a wrong address
     Instance instance = instance(client);
     Registration registration =
@@ -147,7 +142,7 @@ public final class RegisterCommand extends SupervisingCommand {
     }
     URI url = check != null ? check : Instance.at(instance.host(), port).scheme("tcp").uri();
     HealthCheck.validate(url);
-    stop.arm();
+    stop().arm();
     try (HealthCheck health = new HealthCheck(url, checkInterval, checkTimeout);
         ChildProcess child = startCommand()) {
       int exitCode;
@@ -187,7 +182,7 @@ public final class RegisterCommand extends SupervisingCommand {
       throws IOException, InterruptedException {
     Duration interval = checkInterval.plus(checkTimeout);
     Deadline reminder = Deadline.after(interval, System::nanoTime);
-    while (child.isAlive() && !stop.isRequested()) {
+    while (child.isAlive() && !stop().isRequested()) {
       if (health.poll()) {
         return true;
       }
@@ -205,7 +200,7 @@ public final class RegisterCommand extends SupervisingCommand {
       throws IOException, InterruptedException {
     boolean present = false;
     boolean wasAccepted = false;
-    while (child.isAlive() && !stop.isRequested()) {
+    while (child.isAlive() && !stop().isRequested()) {
       // The recipe logs each problem and retries. A crashed predecessor can still own the id.
       QuorateException problem = registration.problem().orElse(null);
       if (!wasAccepted && problem != null && !(problem instanceof ZnodeTakenException)) {
@@ -223,7 +218,10 @@ public final class RegisterCommand extends SupervisingCommand {
       if (now != registration.get().health()) {
         report(
             "the instance is " + now + (now == Health.UP ? "" : ", because " + health.failure()));
-        var unused = registration.updateAsync(instance -> instance.health(now));
+        // The failure can quote the URL, which can contain a password.
+        var unused =
+            registration.updateAsync(
+                instance -> instance.health(now, now == Health.UP ? "" : "Its check fails."));
       }
       child.pause();
     }

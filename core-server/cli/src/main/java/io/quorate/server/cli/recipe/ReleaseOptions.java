@@ -270,13 +270,8 @@ final class ReleaseOptions {
   /** Other clients can read the reason, so only this terminal gets the output of the check. */
   private static boolean require(Optional<ShellChecks.Failure> failure, QuorateCommand quorate) {
     if (failure.isPresent()) {
-      failure
-          .get()
-          .output()
-          .lines()
-          .map(TextTable::printable)
-          .forEach(quorate.context().err()::println);
-      throw new CommandFailure(ExitCodes.FAILED, failure.get().reason());
+      failure.get().output().lines().map(TextTable::printable).forEach(quorate::remark);
+      throw new CommandFailure(failure.get().reason());
     }
     return true;
   }

@@ -61,9 +61,9 @@ record ReleaseView(
         String.valueOf(number),
         Display.time(timeMillis),
         author,
-        commit.isEmpty() ? "-" : commit.replaceFirst("^(\\p{XDigit}{10})\\p{XDigit}++", "$1"),
+        commit.replaceFirst("^(\\p{XDigit}{10})\\p{XDigit}++", "$1"),
         paths.size() == 1 ? paths.get(0) : paths.size() + " values",
-        text.isEmpty() ? "-" : text);
+        text);
   }
 
   record History(List<ReleaseView> releases) implements Display.View {

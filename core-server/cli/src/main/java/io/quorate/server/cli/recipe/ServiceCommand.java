@@ -8,8 +8,8 @@ import io.quorate.recipes.discovery.DrainResult;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
 import io.quorate.recipes.discovery.Traffic;
-import io.quorate.recipes.discovery.TrafficOverride;
 import io.quorate.recipes.discovery.internal.Callers;
+import io.quorate.recipes.discovery.internal.InstanceStatus;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.internal.RemoteTree;
@@ -17,7 +17,6 @@ import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
-import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,8 +34,11 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate service}. */
 @Command(
     name = "service",
-    header = "List services and control their traffic",
-    footer = {"quorate service ls", "quorate service drain pay 10.0.0.7:8080 --reason 'heap dump'"},
+    header = "Inspect services and control their traffic",
+    footer = {
+      "quorate service list",
+      "quorate service drain pay 10.0.0.7:8080 --reason 'heap dump'"
+    },
     description =
         "Shows the instances and the callers of services. It also drains instances and changes"
             + " their weights.")
@@ -44,58 +46,21 @@ import picocli.CommandLine.Parameters;
 public record ServiceCommand(QuorateCommand quorate) {
   private static final int CALLERS_MAX = QuorateClient.PAGE_MAX;
   private static final String SERVICE = "Name of the service.";
-  private static final String ID = "Id of the instance, as quorate service ls shows it.";
+  private static final String ID = "Id of the instance, as quorate service list shows it.";
   private static final String REASON = "Shown to other operators, with your identity.";
 
-  record Endpoint(
-      String service,
-      String id,
-      String host,
-      int port,
-      String health,
-      boolean draining,
-      boolean missing,
-      boolean preferred,
-      String zone,
-      int weight,
-      int warmth,
-      int effectiveWeight,
-      @Nullable TrafficOverride override) {
-    static Endpoint of(String service, Instances.Entry entry, boolean preferred) {
-      Instance it = entry.instance();
-      return new Endpoint(
-          service,
-          it.id(),
-          it.host(),
-          it.port(),
-          it.health().name(),
-          it.draining(),
-          entry.missing(),
-          preferred,
-          it.zone(),
-          it.weight(),
-          it.warmth(),
-          it.effectiveWeight(),
-          entry.override());
-    }
-
-    List<String> row() {
-      return List.of(
-          service,
-          id,
-          Addresses.format(host, port),
-          health + (draining ? ", draining" : "") + (missing ? ", missing" : ""),
-          zone.isEmpty() ? "-" : zone,
-          weight + (warmth < 100 ? " (" + warmth + "% warm)" : ""),
-          preferred ? "yes" : "no",
-          override == null ? "-" : describe(override));
-    }
-
-    private static String describe(TrafficOverride it) {
-      String change =
-          it.weight() == null ? "drained" : it.draining() ? "drained and weight set" : "weight set";
-      return change + " by " + it.author() + (it.reason().isEmpty() ? "" : ": " + it.reason());
-    }
+  private static List<String> row(InstanceStatus it) {
+    Instance instance = it.instance();
+    return List.of(
+        it.service(),
+        it.process(),
+        instance.id(),
+        Addresses.format(instance.host(), instance.port()),
+        instance.health().name(),
+        instance.zone(),
+        instance.weight() + (instance.warmth() < 100 ? " (" + instance.warmth() + "% warm)" : ""),
+        it.preferred() ? "yes" : "no",
+        it.reason());
   }
 
   /** The callers of a service that have the same name. */
@@ -105,13 +70,23 @@ public record ServiceCommand(QuorateCommand quorate) {
     }
   }
 
-  record Services(List<Endpoint> instances, List<Caller> callers, List<String> problems)
+  record Services(List<InstanceStatus> instances, List<Caller> callers, List<String> problems)
       implements Display.View {
     @Override
     public List<String> lines() {
       List<String> headings =
-          List.of("SERVICE", "ID", "ADDRESS", "HEALTH", "ZONE", "WEIGHT", "GETS-CALLS", "OVERRIDE");
-      List<String> lines = new ArrayList<>(TextTable.lines(headings, instances, Endpoint::row));
+          List.of(
+              "SERVICE",
+              "PROCESS",
+              "ID",
+              "ADDRESS",
+              "HEALTH",
+              "ZONE",
+              "WEIGHT",
+              "GETS-CALLS",
+              "REASON");
+      List<String> lines =
+          new ArrayList<>(TextTable.lines(headings, instances, ServiceCommand::row));
       if (!callers.isEmpty()) {
         lines.add("");
         lines.addAll(TextTable.lines(List.of("SERVICE", "CALLER", "COUNT"), callers, Caller::row));
@@ -122,13 +97,13 @@ public record ServiceCommand(QuorateCommand quorate) {
   }
 
   @Command(
-      name = "ls",
+      name = "list",
       header = "List the instances and the callers",
-      footer = {"quorate service ls", "quorate service ls pay"},
+      footer = {"quorate service list", "quorate service list pay"},
       description =
           "Prints the registered and the missing instances, then the callers, then one line for"
               + " each problem.")
-  void ls(
+  void list(
       @Parameters(paramLabel = "NAME", arity = "0..1", description = "Default: all services")
           @Nullable String name,
       @Mixin Display display)
@@ -170,7 +145,7 @@ public record ServiceCommand(QuorateCommand quorate) {
     Instances found = client.join(Roster.load(client, path));
     Set<Instance> preferred = Set.copyOf(found.preferred());
     for (Instances.Entry entry : found.entries()) {
-      all.instances().add(Endpoint.of(service, entry, preferred.contains(entry.instance())));
+      all.instances().add(InstanceStatus.of(service, entry, preferred.contains(entry.instance())));
     }
     for (String id : found.invalid()) {
       all.problems()
@@ -220,7 +195,6 @@ public record ServiceCommand(QuorateCommand quorate) {
     DrainResult result = client.join(traffic.awaitCallers(id, zxid, wait));
     if (!result.unconfirmed().isEmpty()) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
           "these callers have not confirmed the drain, and may still use the instance: "
               + TextTable.printable(String.join(", ", result.unconfirmed()))
               + ". Repeat the command to wait again");
@@ -239,16 +213,10 @@ public record ServiceCommand(QuorateCommand quorate) {
           "Undoes quorate service drain. An instance that has drained itself stays drained.")
   void resume(
       @Parameters(index = "0", paramLabel = "SERVICE", description = SERVICE) String service,
-      @Parameters(index = "1", paramLabel = "ID", description = ID) String id,
-      @Option(
-              names = "--reason",
-              defaultValue = "",
-              paramLabel = "TEXT",
-              description = "Shown to other operators if a changed weight remains.")
-          String reason)
+      @Parameters(index = "1", paramLabel = "ID", description = ID) String id)
       throws InterruptedException {
     QuorateClient client = quorate.recipes().client();
-    client.join(traffic(client, service).resume(id, reason));
+    client.join(traffic(client, service).resume(id, ""));
     printState(client, service, id);
   }
 
@@ -290,10 +258,10 @@ public record ServiceCommand(QuorateCommand quorate) {
       throws InterruptedException {
     Instances now = client.join(Roster.load(client, pathOf(service)));
     List<Instance> preferred = now.preferred();
-    List<Endpoint> changed =
+    List<InstanceStatus> changed =
         now.entries().stream()
             .filter(entry -> entry.instance().id().equals(id))
-            .map(entry -> Endpoint.of(service, entry, preferred.contains(entry.instance())))
+            .map(entry -> InstanceStatus.of(service, entry, preferred.contains(entry.instance())))
             .toList();
     List<String> problems =
         preferred.isEmpty()

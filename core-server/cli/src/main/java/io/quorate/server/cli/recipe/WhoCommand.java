@@ -1,21 +1,20 @@
 package io.quorate.server.cli.recipe;
 
-import io.quorate.Quorate;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.internal.RemoteTree;
-import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.server.cli.command.KeepsData;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -29,24 +28,19 @@ import picocli.CommandLine.Parameters;
       "Prints the holders of a lock, a read-write lock, a semaphore or an election, then the"
           + " waiters in the order in which they came. QUEUED counts the further calls that wait"
           + " inside a client.",
-      "If the path has no requests, it lists the locks below it.",
       "Also prints the requests of Curator, kazoo and go-zookeeper, and warns if requests on the"
           + " path do not exclude each other."
     })
 @Traits(group = Traits.Group.LOCKS)
 @KeepsData
-public final class WhoCommand implements Callable<Integer> {
-
-  private final QuorateCommand quorate;
+public final class WhoCommand extends Subcommand {
+  private static final List<String> HEADINGS =
+      List.of("STATE", "KIND", "CLIENT", "SESSION", "TOKEN", "QUEUED", "REQUESTED");
 
   @Parameters(paramLabel = "PATH")
   private String path = "/";
 
   @Mixin private final Display display = new Display();
-
-  public WhoCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
 
   /** The session and the token are texts, because JSON parsers keep only 53 bits. */
   record Request(
@@ -88,66 +82,29 @@ public final class WhoCommand implements Callable<Integer> {
   }
 
   /**
-   * @param below the locks below the path. They are searched only if it has no requests itself
+   * @param lock null if the path has no requests
    */
-  record Requests(
-      String path,
-      boolean exists,
-      List<Request> requests,
-      List<LockQueue.Pause> pauses,
-      List<String> warnings,
-      List<LocksCommand.Lock> below,
-      List<String> unreadable)
-      implements Display.View {
-    @Override
-    public List<String> lines() {
-      List<String> lines = new ArrayList<>();
-      if (!requests.isEmpty()) {
-        List<String> heading =
-            List.of("STATE", "KIND", "CLIENT", "SESSION", "TOKEN", "QUEUED", "REQUESTED");
-        lines.addAll(TextTable.lines(heading, requests, Request::row));
-      } else if (!exists) {
-        lines.add(path + " does not exist. Either nobody uses this lock, or the path is wrong.");
-      } else if (!below.isEmpty() || !unreadable.isEmpty()) {
-        lines.add(path + " has no requests of its own. Below it:");
-        lines.addAll(new LocksCommand.Locks(below, unreadable).lines());
-      } else {
-        lines.add("Nobody holds or waits for " + path + ".");
-      }
-      lines.addAll(LocksCommand.linesOf(path, pauses));
-      warnings.forEach(warning -> lines.add("Warning: " + warning));
-      return lines;
-    }
-  }
+  record Requests(LocksCommand.@Nullable Lock lock, @JsonIgnore List<String> lines)
+      implements Display.View {}
 
   @Override
   public Integer call() throws InterruptedException {
-    display.show(quorate.context(), this::read);
+    display.show(context(), this::read);
     return ExitCodes.OK;
   }
 
   private Requests read() throws InterruptedException {
-    Quorate recipes = quorate.recipes();
-    List<LockRequest> found = recipes.requests(path);
-    QuorateClient client = recipes.client();
-    List<LockQueue.Pause> pauses =
-        client.join(
-            RemoteTree.read(client, tree -> LockQueue.inspect(tree, path).pauses(tree, path)));
-    RecipeSearch<LocksCommand.Lock> search =
-        found.isEmpty() && pauses.isEmpty()
-            ? LocksCommand.search(recipes, path)
-            : new RecipeSearch<>(path, true, List.of(), List.of());
-    return new Requests(
-        path,
-        search.exists(),
-        found.stream().map(Request::of).toList(),
-        pauses,
-        found.stream()
-            .map(LockRequest::warning)
-            .filter(text -> !text.isEmpty())
-            .distinct()
-            .toList(),
-        search.found(),
-        search.unreadable());
+    QuorateClient client = quorate.client.connect();
+    client.sync();
+    LocksCommand.Lock lock =
+        client.join(RemoteTree.read(client, tree -> LocksCommand.Lock.at(tree, path))).orElse(null);
+    List<String> lines =
+        new ArrayList<>(
+            lock == null || lock.requests().isEmpty()
+                ? List.of(
+                    "Nobody holds or waits for " + path + LocksCommand.hint(quorate, path) + ".")
+                : TextTable.lines(HEADINGS, lock.requests(), Request::row));
+    lines.addAll(lock == null ? List.of() : lock.remarks());
+    return new Requests(lock, lines);
   }
 }

@@ -3,7 +3,7 @@ package io.quorate.server.cli.security;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
-import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.launcher.Directories;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.security.Authority;
 import java.io.IOException;
@@ -55,24 +55,20 @@ public record CertificateCommand(QuorateCommand quorate) {
     }
     Authority authority = files.readAuthority();
     Path directory = files.root.resolve(name);
-    if (Files.exists(directory)) {
+    if (Files.exists(directory) || name.startsWith(EnsembleFiles.AUTHORITY + ".")) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
           directory + " exists. Choose another name, or use quorate certificate renew");
     }
     X500Principal subject =
         files.issue(authority, name, hosts == null ? List.of() : namesOfServer(hosts));
-    quorate
-        .context()
-        .out()
-        .println(
-            "wrote %s for %s, valid until %s"
-                .formatted(
-                    directory,
-                    hosts == null
-                        ? "the identity x509:" + subject.getName()
-                        : "the server " + String.join(", ", hosts),
-                    day(files.expiry(authority))));
+    quorate.print(
+        "wrote %s for %s, valid until %s"
+            .formatted(
+                directory,
+                hosts == null
+                    ? "the identity x509:" + subject.getName()
+                    : "the server " + String.join(", ", hosts),
+                day(files.expiry(authority))));
   }
 
   /** Checks the hosts of a server, and adds the names that tools on its own machine use. */
@@ -101,32 +97,94 @@ public record CertificateCommand(QuorateCommand quorate) {
           @Nullable List<String> names,
       @Mixin EnsembleFiles files)
       throws IOException {
+    Instant expiry = files.expiry(files.readAuthority());
+    for (Map.Entry<String, String> each : renewed(names, files).entrySet()) {
+      files.write(each.getKey(), each.getValue());
+      quorate.print(files.root.resolve(each.getKey()) + " is valid until " + day(expiry));
+    }
+  }
+
+  /** Returns new certificates by their files. Fails if another authority has signed an old one. */
+  private static Map<String, String> renewed(@Nullable List<String> names, EnsembleFiles files)
+      throws IOException {
     Authority authority = files.readAuthority();
     Instant expiry = files.expiry(authority);
     Map<String, String> renewed = new LinkedHashMap<>();
-    for (String name : names == null ? holdersIn(files.root) : names) {
+    for (String name : names == null ? holdersOf(EnsembleFiles.CERTIFICATE, files) : names) {
       String file = name + "/" + EnsembleFiles.CERTIFICATE;
       try {
         renewed.put(file, authority.renew(Files.readString(files.root.resolve(file)), expiry));
       } catch (IllegalArgumentException e) {
-        throw new CommandFailure(
-            ExitCodes.FAILED,
-            files.root.resolve(file) + ": " + e.getMessage() + ". Nothing was changed");
+        String next = files.has(EnsembleFiles.FORMER) ? "Repeat step 2" : "Nothing was changed";
+        throw new CommandFailure(files.root.resolve(file) + ": " + e.getMessage() + ". " + next);
       }
     }
-    for (Map.Entry<String, String> each : renewed.entrySet()) {
-      files.write(each.getKey(), each.getValue());
-      quorate
-          .context()
-          .out()
-          .println(files.root.resolve(each.getKey()) + " is valid until " + day(expiry));
+    return renewed;
+  }
+
+  @Command(
+      name = "rotate",
+      header = "Switch to a new certificate authority",
+      footer = "quorate certificate rotate 1",
+      description = {
+        "Replaces the authority in three steps. After each, copy the directories to all servers and"
+            + " clients. A step can be repeated.",
+        "Step 1 creates the new authority, and adds it to each ca.crt. Step 2 replaces all keys and"
+            + " certificates. Step 3 removes the old authority."
+      })
+  void rotate(@Parameters(paramLabel = "STEP") int step, @Mixin EnsembleFiles files)
+      throws IOException {
+    boolean hasNext = files.has(EnsembleFiles.NEXT);
+    boolean hasFormer = files.has(EnsembleFiles.FORMER);
+    if (!(step == 1 ? !hasFormer : step == 2 ? hasNext || hasFormer : step == 3 && !hasNext)) {
+      throw new IllegalArgumentException(
+          "expected step %d, found %d".formatted(hasNext ? 2 : hasFormer ? 3 : 1, step));
+    }
+    if (step == 2) {
+      replaceAll(files);
+    }
+    var unused = files.readAuthority();
+    if (step == 1 && !hasNext) {
+      unused = files.createAuthority(EnsembleFiles.NEXT);
+    } else if (step == 3 && hasFormer) {
+      var unusedProof = renewed(null, files);
+      Directories.delete(files.root.resolve(EnsembleFiles.FORMER));
+    }
+    List<String> holders = holdersOf("ca.crt", files);
+    for (String name : holders) {
+      files.write(name + "/ca.crt", files.trusted());
+    }
+    quorate.print(
+        "Copy these directories to their servers and clients%s: %s"
+            .formatted(step < 3 ? " before step " + (step + 1) : "", String.join(", ", holders)));
+  }
+
+  private static void replaceAll(EnsembleFiles files) throws IOException {
+    Path present = files.root.resolve(EnsembleFiles.AUTHORITY);
+    if (!files.has(EnsembleFiles.FORMER)) {
+      Files.move(present, files.root.resolve(EnsembleFiles.FORMER));
+    }
+    if (files.has(EnsembleFiles.NEXT)) {
+      Files.move(files.root.resolve(EnsembleFiles.NEXT), present);
+    }
+    Authority authority = files.readAuthority();
+    for (String name : holdersOf(EnsembleFiles.CERTIFICATE, files)) {
+      String file = name + "/" + EnsembleFiles.CERTIFICATE;
+      Authority.Issued issued =
+          authority.replace(Files.readString(files.root.resolve(file)), files.expiry(authority));
+      files.write(name + "/tls.key", issued.key());
+      files.write(file, issued.certificate());
     }
   }
 
-  private static List<String> holdersIn(Path root) throws IOException {
-    try (Stream<Path> directories = Files.list(root)) {
+  /** Returns the subdirectories with a file, except for those of the authorities. */
+  private static List<String> holdersOf(String file, EnsembleFiles files) throws IOException {
+    try (Stream<Path> directories = Files.list(files.root)) {
       return directories
-          .filter(directory -> Files.exists(directory.resolve(EnsembleFiles.CERTIFICATE)))
+          .filter(
+              directory ->
+                  Files.exists(directory.resolve(file))
+                      && !Files.exists(directory.resolve("ca.key")))
           .map(directory -> String.valueOf(directory.getFileName()))
           .sorted()
           .toList();

@@ -1,7 +1,6 @@
 package io.quorate.server.cli.security;
 
 import io.quorate.server.cli.io.CommandFailure;
-import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.security.Authority;
 import java.io.IOException;
@@ -27,6 +26,11 @@ import picocli.CommandLine.Option;
 final class EnsembleFiles {
   static final String AUTHORITY = "authority";
   static final String CERTIFICATE = "tls.crt";
+
+  /** During a rotation, one of these authorities is trusted too. */
+  static final String NEXT = "authority.next";
+
+  static final String FORMER = "authority.former";
 
   private static final Duration AUTHORITY_LIFETIME = Duration.ofDays(3650);
   private static final int SECRET_BYTES = 32;
@@ -56,18 +60,21 @@ final class EnsembleFiles {
       try (Stream<Path> existing = Files.list(root)) {
         if (existing.findAny().isPresent()) {
           throw new CommandFailure(
-              ExitCodes.FAILED,
               root
                   + " is not empty, and nothing was changed. Choose another --dir, or use quorate"
                   + " certificate");
         }
       }
     }
+    return createAuthority(AUTHORITY);
+  }
+
+  Authority createAuthority(String directory) throws IOException {
     // The name shows which ensemble a certificate belongs to.
     X500Principal name = new X500Principal("CN=Quorate authority " + newSecret().substring(0, 8));
     Authority authority = new Authority(name, Instant.now().plus(AUTHORITY_LIFETIME));
-    write(AUTHORITY + "/ca.key", authority.key());
-    write(AUTHORITY + "/ca.crt", authority.certificate());
+    write(directory + "/ca.key", authority.key());
+    write(directory + "/ca.crt", authority.certificate());
     return authority;
   }
 
@@ -82,8 +89,21 @@ final class EnsembleFiles {
           Files.readString(directory.resolve("ca.crt")),
           Files.readString(directory.resolve("ca.key")));
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(ExitCodes.FAILED, directory + ": " + e.getMessage());
+      throw new CommandFailure(directory + ": " + e.getMessage());
     }
+  }
+
+  boolean has(String authority) {
+    return Files.exists(root.resolve(authority).resolve("ca.crt"));
+  }
+
+  /** Returns the certificates of all authorities in use. */
+  String trusted() throws IOException {
+    StringBuilder all = new StringBuilder();
+    for (String each : List.of(AUTHORITY, NEXT, FORMER)) {
+      all.append(has(each) ? Files.readString(root.resolve(each).resolve("ca.crt")) : "");
+    }
+    return all.toString();
   }
 
   private Duration validity() {
@@ -97,8 +117,7 @@ final class EnsembleFiles {
   Instant expiry(Authority authority) {
     Instant end = Authority.expiryOf(authority.certificate());
     if (end.isBefore(Instant.now())) {
-      throw new CommandFailure(
-          ExitCodes.FAILED, "the authority expired at " + end + "; see docs/operations/tls.md");
+      throw new CommandFailure("the authority expired at " + end + "; see docs/operations/tls.md");
     }
     return Collections.min(List.of(Instant.now().plus(validity()), end));
   }
@@ -114,7 +133,7 @@ final class EnsembleFiles {
     X500Principal subject =
         new X500Principal(hosts.isEmpty() ? "CN=" + name : "CN=server,OU=Quorate");
     Authority.Issued issued = authority.issue(subject, hosts, expiry(authority));
-    write(name + "/ca.crt", authority.certificate());
+    write(name + "/ca.crt", trusted());
     write(name + "/tls.key", issued.key());
     write(name + "/" + CERTIFICATE, issued.certificate());
     return subject;

@@ -2,9 +2,8 @@ package io.quorate.server.cli.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +43,7 @@ import picocli.CommandLine.Parameters;
       "It needs no network, and starts nothing. See docs/install.md."
     })
 @Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE)
-public final class InitCommand implements Callable<Integer> {
+public final class InitCommand extends Subcommand {
   private static final ServerConfig DEFAULTS = ServerConfig.defaults();
   private static final List<String> USERS = List.of("admin", "backup", "monitoring");
   private static final String START_ON_HOSTS =
@@ -59,7 +57,6 @@ public final class InitCommand implements Callable<Integer> {
         for host in %s; do quorate server --config %s/$host/quorate.conf >$host.log 2>&1 & done\
       """;
 
-  private final CliContext context;
   private final Map<String, String> tokens = new LinkedHashMap<>();
   private final String peerSecret = EnsembleFiles.newSecret();
 
@@ -88,10 +85,6 @@ public final class InitCommand implements Callable<Integer> {
       paramLabel = "DOMAIN",
       description = "DNS domain of the Kubernetes cluster; default ${DEFAULT-VALUE}.")
   private String clusterDomain = "cluster.local";
-
-  public InitCommand(QuorateCommand quorate) {
-    this.context = quorate.context();
-  }
 
   @Override
   public Integer call() throws IOException {
@@ -135,11 +128,10 @@ public final class InitCommand implements Callable<Integer> {
         hosts.stream().map(InitCommand::directoryOf).collect(Collectors.joining(" "));
     String start = (shareMachine ? START_HERE : START_ON_HOSTS).formatted(directories, files.root);
     HostPort console = new HostPort(hosts.get(0), DEFAULTS.admin().port());
-    context.out().print(template("machines.txt").formatted(files.root, start, console));
+    context().out().print(template("machines.txt").formatted(files.root, start, console));
     if (hosts.size() < 3) {
-      context
-          .err()
-          .println("warning: with fewer than three servers, the failure of one stops the ensemble");
+      quorate.remark(
+          "warning: with fewer than three servers, the failure of one stops the ensemble");
     }
   }
 
@@ -196,7 +188,7 @@ public final class InitCommand implements Callable<Integer> {
     writeMonitoringLogin(authority);
     files.write("kustomization.yaml", template("kustomization.yaml").formatted(name, inNamespace));
     files.write("values.yaml", template("values.yaml").formatted(name, inNamespace, clusterDomain));
-    context.out().print(template("kubernetes.txt").formatted(files.root, name, inNamespace));
+    context().out().print(template("kubernetes.txt").formatted(files.root, name, inNamespace));
   }
 
   private void writeServer(Authority authority, String directory, List<String> names)

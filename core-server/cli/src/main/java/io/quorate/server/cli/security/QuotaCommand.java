@@ -1,5 +1,7 @@
 package io.quorate.server.cli.security;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NodeExistsException;
@@ -11,12 +13,10 @@ import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
-import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.cli.znode.Subtree;
 import io.quorate.server.statemachine.QuotaLimits;
 import io.quorate.server.tree.SystemPaths;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,15 +41,15 @@ public record QuotaCommand(QuorateCommand quorate) {
 
   @KeepsData
   @Command(
-      name = "ls",
+      name = "list",
       header = "List limits and usage",
-      footer = "quorate quota ls",
+      footer = "quorate quota list",
       description = {
         "Prints limits and usage of one subtree or of all subtrees with limits.",
         "- means no limit, or a usage that you may not read. The exit code is 1 if PATH has no"
             + " limits."
       })
-  void ls(
+  void list(
       @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: all")
           @Nullable String path)
       throws InterruptedException {
@@ -96,7 +96,7 @@ public record QuotaCommand(QuorateCommand quorate) {
 
   @Command(
       name = "set",
-      header = "Set limits",
+      header = "Set the limits of a subtree",
       footer = "quorate quota set /app --count-hard 10000",
       description = "Sets limits of a subtree. Other limits are not changed. -1 removes a limit.")
   void set(
@@ -110,21 +110,10 @@ public record QuotaCommand(QuorateCommand quorate) {
               names = "--bytes-hard",
               paramLabel = "N",
               description = "Maximum bytes of all data, long paths and long access control lists.")
-          @Nullable Long bytesHard,
-      @Option(
-              names = "--count",
-              paramLabel = "N",
-              description = "Soft limit of znodes, for ZooKeeper's tools. It is not enforced.")
-          @Nullable Long count,
-      @Option(
-              names = "--bytes",
-              paramLabel = "N",
-              description = "Soft limit of bytes, for ZooKeeper's tools. It is not enforced.")
-          @Nullable Long bytes)
+          @Nullable Long bytesHard)
       throws InterruptedException {
-    if (countHard == null && bytesHard == null && count == null && bytes == null) {
-      throw new IllegalArgumentException(
-          "a limit is missing: --count-hard, --bytes-hard, --count or --bytes");
+    if (countHard == null && bytesHard == null) {
+      throw new IllegalArgumentException("a limit is missing: --count-hard or --bytes-hard");
     }
     String quota = quotaOf(path);
     QuorateClient client = quorate.client.connectAtRoot();
@@ -132,8 +121,8 @@ public record QuotaCommand(QuorateCommand quorate) {
       QuotaLimits before = read(client, quota + SystemPaths.LIMITS);
       QuotaLimits after =
           new QuotaLimits(
-              limit("--count", count, before.count()),
-              limit("--bytes", bytes, before.bytes()),
+              before.count(),
+              before.bytes(),
               limit("--count-hard", countHard, before.countHard()),
               limit("--bytes-hard", bytesHard, before.bytesHard()));
       if (!Subtree.exists(client, resolve(path))) {
@@ -171,7 +160,7 @@ public record QuotaCommand(QuorateCommand quorate) {
       ops.add(0, Op.create(at, null));
     }
     if (client.exists(quota + SystemPaths.USAGE).isEmpty()) {
-      ops.add(createUsage(quota));
+      ops.add(Op.create(quota + SystemPaths.USAGE, "count=0,bytes=0".getBytes(US_ASCII)));
     }
     boolean isNew = client.exists(quota + SystemPaths.LIMITS).isEmpty();
     byte[] text = limits.encode();
@@ -182,17 +171,12 @@ public record QuotaCommand(QuorateCommand quorate) {
     return ops;
   }
 
-  static Op createUsage(String quota) {
-    return Op.create(
-        quota + SystemPaths.USAGE, "count=0,bytes=0".getBytes(StandardCharsets.US_ASCII));
-  }
-
   @Command(
-      name = "rm",
-      header = "Remove all limits of a subtree",
-      footer = "quorate quota rm /app",
-      description = "Removes all limits of a subtree.")
-  void rm(@Parameters(paramLabel = "PATH") String path) throws InterruptedException {
+      name = "delete",
+      header = "Delete all limits of a subtree",
+      footer = "quorate quota delete /app",
+      description = "Deletes all limits of a subtree.")
+  void delete(@Parameters(paramLabel = "PATH") String path) throws InterruptedException {
     String quota = quotaOf(path);
     QuorateClient client = quorate.client.connectAtRoot();
     try {
@@ -241,13 +225,11 @@ public record QuotaCommand(QuorateCommand quorate) {
 
   private CommandFailure missing(QuorateClient client, String path) throws InterruptedException {
     boolean exists = Subtree.exists(client, resolve(path));
-    return new CommandFailure(
-        ExitCodes.FAILED, "znode " + path + (exists ? " has no quota" : " does not exist"));
+    return new CommandFailure("znode " + path + (exists ? " has no quota" : " does not exist"));
   }
 
   private static CommandFailure notPermitted(NoAuthException refused, String path) {
     return new CommandFailure(
-        ExitCodes.FAILED,
         refused.getMessage()
             + "; expected the role operator. Without authentication: permission a on "
             + path

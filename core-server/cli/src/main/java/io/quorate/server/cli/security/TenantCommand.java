@@ -2,7 +2,6 @@ package io.quorate.server.cli.security;
 
 import static io.quorate.server.statemachine.QuotaLimits.NONE;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
@@ -16,7 +15,7 @@ import io.quorate.server.access.AclText;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
-import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.Quantity;
@@ -25,8 +24,10 @@ import io.quorate.server.tree.SystemPaths;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -49,7 +50,16 @@ public record TenantCommand(QuorateCommand quorate) {
   private static final int MIB = 16;
   private static final QuotaLimits DEFAULT_LIMITS =
       new QuotaLimits(NONE, NONE, ZNODES, (long) MIB << 20);
-  private static final String JSON = "Print a JSON object for each tenant.";
+  private static final List<String> HEADINGS =
+      List.of(
+          "NAME",
+          "ZNODES",
+          "ZNODES-MAX",
+          "BYTES",
+          "BYTES-MAX",
+          "ATTACHED",
+          "ATTACHED-MAX",
+          "OWNERS");
 
   /**
    * A limit of -1 is no limit.
@@ -59,6 +69,7 @@ public record TenantCommand(QuorateCommand quorate) {
    */
   record Tenant(
       String name,
+      String path,
       String config,
       String service,
       List<String> owners,
@@ -69,11 +80,43 @@ public record TenantCommand(QuorateCommand quorate) {
       long bytes,
       long bytesMax,
       long attachedBytes,
-      long attachedBytesMax) {}
+      long attachedBytesMax)
+      implements Display.View {
+    List<String> row() {
+      Stream<String> numbers =
+          Stream.of(znodes, znodesMax, bytes, bytesMax, attachedBytes, attachedBytesMax)
+              .map(QuotaCommand::text);
+      return Stream.of(Stream.of(name), numbers, Stream.of(String.join("; ", owners)))
+          .flatMap(it -> it)
+          .toList();
+    }
+
+    @Override
+    public List<String> lines() {
+      List<List<String>> rows = new ArrayList<>();
+      rows.add(List.of("path", path));
+      rows.add(List.of("config", config));
+      rows.add(List.of("service", service));
+      owners.forEach(owner -> rows.add(List.of("owner", owner)));
+      readers.forEach(reader -> rows.add(List.of("reader", reader)));
+      others.forEach(other -> rows.add(List.of("other", other)));
+      rows.add(List.of("znodes", usage(znodes, znodesMax)));
+      rows.add(List.of("bytes", usage(bytes, bytesMax)));
+      rows.add(List.of("attached", usage(attachedBytes, attachedBytesMax)));
+      return TextTable.lines(rows);
+    }
+  }
+
+  record Tenants(List<Tenant> items) implements Display.View {
+    @Override
+    public List<String> lines() {
+      return TextTable.lines(HEADINGS, items, Tenant::row);
+    }
+  }
 
   @Command(
       name = "add",
-      header = "Create a tenant, or add owners and readers",
+      header = "Add a tenant, or further owners and readers",
       footer = "quorate tenant add billing --owner user:billing --reader user:reports",
       description = {
         "The owners get /NAME for locks, elections and data. They can read /config/NAME, and"
@@ -129,7 +172,7 @@ public record TenantCommand(QuorateCommand quorate) {
               bytesMax == NONE ? base.bytesHard() : bytesMax);
         },
         this::warn);
-    print(read(tenant));
+    read(tenant).lines().forEach(quorate::print);
     warnAboutOpenFolders(tenant.client());
   }
 
@@ -140,9 +183,13 @@ public record TenantCommand(QuorateCommand quorate) {
       description =
           "Prints all tenants with their usage and limits. ATTACHED is the memory for the reports,"
               + " proposals and policies of the owners, which no quota counts.")
-  void list(@Option(names = "--json", description = JSON) boolean json)
-      throws InterruptedException {
+  void list(@Mixin Display display) throws InterruptedException {
     QuorateClient client = connectAsAdmin();
+    display.show(quorate.context(), () -> readAll(client));
+    warnAboutOpenFolders(client);
+  }
+
+  private Tenants readAll(QuorateClient client) throws InterruptedException {
     List<Tenant> tenants = new ArrayList<>();
     for (String name :
         client.join(Futures.names(client.childrenAsync(SystemPaths.QUOTAS + namespace())))) {
@@ -151,33 +198,7 @@ public record TenantCommand(QuorateCommand quorate) {
         tenants.add(read(tenant));
       }
     }
-    if (json) {
-      tenants.forEach(this::printJson);
-    } else {
-      TextTable.lines(
-              List.of(
-                  "NAME",
-                  "ZNODES",
-                  "ZNODES-MAX",
-                  "BYTES",
-                  "BYTES-MAX",
-                  "ATTACHED",
-                  "ATTACHED-MAX",
-                  "OWNERS"),
-              tenants,
-              tenant ->
-                  List.of(
-                      tenant.name(),
-                      QuotaCommand.text(tenant.znodes()),
-                      QuotaCommand.text(tenant.znodesMax()),
-                      QuotaCommand.text(tenant.bytes()),
-                      QuotaCommand.text(tenant.bytesMax()),
-                      QuotaCommand.text(tenant.attachedBytes()),
-                      QuotaCommand.text(tenant.attachedBytesMax()),
-                      tenant.owners().isEmpty() ? "-" : String.join("; ", tenant.owners())))
-          .forEach(quorate::print);
-    }
-    warnAboutOpenFolders(client);
+    return new Tenants(tenants);
   }
 
   @Command(
@@ -185,33 +206,27 @@ public record TenantCommand(QuorateCommand quorate) {
       header = "Show one tenant",
       footer = "quorate tenant show billing",
       description = "Prints the owners, readers, usage and limits of a tenant.")
-  void show(
-      @Parameters(paramLabel = "NAME") String name,
-      @Option(names = "--json", description = JSON) boolean json)
+  void show(@Parameters(paramLabel = "NAME") String name, @Mixin Display display)
       throws InterruptedException {
     String tenantName = nameOf(name);
     TenantZnodes tenant = new TenantZnodes(connectAsAdmin(), namespace(), tenantName);
     if (!tenant.exists()) {
       throw unknown(tenant.path());
     }
-    if (json) {
-      printJson(read(tenant));
-    } else {
-      print(read(tenant));
-    }
+    display.show(quorate.context(), () -> read(tenant));
   }
 
   @Command(
-      name = "remove",
+      name = "delete",
       header = "Delete a tenant",
-      footer = "quorate tenant remove billing",
+      footer = "quorate tenant delete billing",
       description =
           "Deletes the znode and the service of a tenant, with their policies and quotas. Its"
               + " configuration stays, but its owners can no longer read it.")
-  void remove(
+  void delete(
       @Parameters(paramLabel = "NAME") String name,
       @Option(
-              names = {"-r", "--recursive"},
+              names = {"-r", "-R", "--recursive"},
               description = "Also delete its data. After an error, repeat the command.")
           boolean recursive)
       throws InterruptedException {
@@ -232,7 +247,6 @@ public record TenantCommand(QuorateCommand quorate) {
     List<Identity> identities = client.whoAmI();
     if (!Access.allows(Acl.CLOSED, Acl.ADMIN, identities)) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
           "not permitted: expected an identity from auth.admins, found " + identities);
     }
     client.sync();
@@ -261,7 +275,7 @@ public record TenantCommand(QuorateCommand quorate) {
   }
 
   private void warn(String text) {
-    quorate.context().err().println("warning: " + text);
+    quorate.remark("warning: " + text);
   }
 
   private static Tenant read(TenantZnodes tenant) throws InterruptedException {
@@ -283,6 +297,7 @@ public record TenantCommand(QuorateCommand quorate) {
     }
     return new Tenant(
         tenant.name(),
+        path,
         tenant.config(),
         tenant.service(),
         owners,
@@ -306,26 +321,8 @@ public record TenantCommand(QuorateCommand quorate) {
         .toList();
   }
 
-  private void print(Tenant tenant) {
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("path", namespace() + "/" + tenant.name()));
-    rows.add(List.of("config", tenant.config()));
-    rows.add(List.of("service", tenant.service()));
-    tenant.owners().forEach(owner -> rows.add(List.of("owner", owner)));
-    tenant.readers().forEach(reader -> rows.add(List.of("reader", reader)));
-    tenant.others().forEach(other -> rows.add(List.of("other", other)));
-    rows.add(List.of("znodes", usage(tenant.znodes(), tenant.znodesMax())));
-    rows.add(List.of("bytes", usage(tenant.bytes(), tenant.bytesMax())));
-    rows.add(List.of("attached", usage(tenant.attachedBytes(), tenant.attachedBytesMax())));
-    TextTable.lines(rows).forEach(quorate::print);
-  }
-
   private static String usage(long used, long max) {
     return QuotaCommand.text(used) + (max == NONE ? ", no limit" : " of " + max);
-  }
-
-  private void printJson(Tenant tenant) {
-    quorate.print(new JsonMapper().valueToTree(tenant).toString());
   }
 
   private static String nameOf(String argument) {
@@ -368,7 +365,6 @@ public record TenantCommand(QuorateCommand quorate) {
   }
 
   private static CommandFailure unknown(String path) {
-    return new CommandFailure(
-        ExitCodes.FAILED, path + " is not a tenant. See quorate tenant list for the names");
+    return new CommandFailure(path + " is not a tenant. See quorate tenant list for the names");
   }
 }

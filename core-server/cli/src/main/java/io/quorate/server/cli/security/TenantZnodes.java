@@ -19,7 +19,6 @@ import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.server.access.Access;
 import io.quorate.server.cli.io.CommandFailure;
-import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.znode.Subtree;
 import io.quorate.server.cli.znode.TenantConfig;
 import io.quorate.server.statemachine.QuotaLimits;
@@ -115,7 +114,7 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
     }
     if (isNew && !children(service()).stream().allMatch(ZnodePath::isHidden)) {
       warnings.accept(
-          "%s already has instances, which keep getting calls. Check them with quorate ls."
+          "%s already has instances, which keep getting calls. Check them with quorate list."
               .formatted(service()));
     }
     createNamespace();
@@ -341,6 +340,6 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
   }
 
   private static CommandFailure refused(String reason, String remedy) {
-    return new CommandFailure(ExitCodes.FAILED, reason + ", and nothing was changed. " + remedy);
+    return new CommandFailure(reason + ", and nothing was changed. " + remedy);
   }
 }

@@ -1,20 +1,13 @@
 package io.quorate.server.cli.security;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.security.Users;
-import java.io.BufferedReader;
-import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,10 +23,8 @@ import picocli.CommandLine.Parameters;
       "Asks for the password, or reads it from standard input."
     })
 @Traits(group = Traits.Group.SECURITY, connection = Traits.Connection.NONE)
-public final class UserCommand implements Callable<Integer> {
+public final class UserCommand extends Subcommand {
   private static final int PASSWORD_CHARS_MIN = 8;
-
-  private final CliContext context;
 
   @Parameters(paramLabel = "NAME", description = "The user gets the identity user:NAME.")
   private String name = "";
@@ -44,30 +35,19 @@ public final class UserCommand implements Callable<Integer> {
       description = "Use a token instead of a password: write a random token to this new file.")
   private @Nullable Path tokenFile;
 
-  public UserCommand(QuorateCommand quorate) {
-    this.context = quorate.context();
-  }
-
   @Override
   public Integer call() throws IOException {
-    context
-        .out()
-        .println(
-            tokenFile == null
-                ? Users.passwordLine(name, readPassword(), Users.ITERATIONS)
-                : newToken(tokenFile));
+    quorate.print(
+        tokenFile == null
+            ? Users.passwordLine(name, readPassword(), Users.ITERATIONS)
+            : newToken(tokenFile));
     return ExitCodes.OK;
   }
 
   private String readPassword() throws IOException {
-    // Java has no console if the output is redirected.
-    Console console = System.console();
-    char[] typed = console == null ? null : console.readPassword("Password for %s: ", name);
     String password =
-        typed != null
-            ? new String(typed)
-            : new BufferedReader(new InputStreamReader(context.in(), UTF_8)).readLine();
-    if (password == null || password.length() < PASSWORD_CHARS_MIN) {
+        context().readSecret("Password for " + name + ": ").lines().findFirst().orElse("");
+    if (password.length() < PASSWORD_CHARS_MIN) {
       throw new IllegalArgumentException(
           "expected a password of at least "
               + PASSWORD_CHARS_MIN

@@ -1,9 +1,8 @@
 package io.quorate.server.cli.security;
 
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /** {@code quorate whoami}. */
@@ -14,12 +13,7 @@ import picocli.CommandLine.Command;
     description =
         "Prints the identities that the server sees for this command, one SCHEME:ID per line.")
 @Traits(group = Traits.Group.SECURITY)
-public final class WhoamiCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
-
-  public WhoamiCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
+public final class WhoamiCommand extends Subcommand {
 
   @Override
   public Integer call() throws InterruptedException {

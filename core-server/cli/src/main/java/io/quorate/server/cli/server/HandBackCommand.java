@@ -1,22 +1,19 @@
 package io.quorate.server.cli.server;
 
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.ProgressLine;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.config.ZooImage;
 import io.quorate.server.zookeeper.migration.HandBack;
-import io.quorate.server.zookeeper.migration.HostDirectories;
-import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,8 +34,7 @@ import picocli.CommandLine.Option;
           + " use or cannot be written; 78 the configuration is invalid."
     })
 @Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.NONE)
-public final class HandBackCommand implements Callable<Integer> {
-  private final CliContext context;
+public final class HandBackCommand extends Subcommand {
 
   @Option(
       names = "--zoo-cfg",
@@ -52,29 +48,20 @@ public final class HandBackCommand implements Callable<Integer> {
   private boolean container;
 
   @Option(
-      names = "--data-dir",
-      paramLabel = "DIR",
-      description = "The data directory of the Quorate server. Default: its data.dir.")
-  private @Nullable Path dataDir;
-
-  @Option(
       names = "--dry-run",
       description = "Only check and report. This also works while the server runs.")
   private boolean dryRun;
-
-  public HandBackCommand(QuorateCommand quorate) {
-    this.context = quorate.context();
-  }
 
   @Override
   public Integer call() throws IOException {
     if (container == (zooCfg != null)) {
       throw new IllegalArgumentException("expected either --zoo-cfg FILE or --container");
     }
-    ZooCfg.Translated cfg =
+    ServerSource.Found found =
         zooCfg == null
-            ? ServerSource.zooCfgOf(new ZooImage(context.environment()))
-            : ZooCfg.read(zooCfg, context.environment());
+            ? ServerSource.likeZooKeeper(new ZooImage(context().environment()))
+            : ServerSource.Found.of(ZooCfg.read(zooCfg, context().environment()), Map.of());
+    ZooCfg.Translated cfg = Objects.requireNonNull(found.cfg());
     ServerConfig config = cfg.config();
     HandBack.Target target =
         new HandBack.Target(
@@ -84,11 +71,10 @@ public final class HandBackCommand implements Callable<Integer> {
             config.ensemble().servers(),
             cfg.members().needsMajority(),
             cfg.allowsTimesToLive());
-    Path source = Objects.requireNonNullElse(dataDir, config.dataDir());
-    new HostDirectories(ServerSource.ROOT, source)
-        .requireNotedDataDir(new ZooKeeperVolume(target.data(), target.log()));
+    Path source = config.dataDir();
+    var unused = found.checkDirectories(source);
     List<String> remarks = new ArrayList<>();
-    try (ProgressLine progress = new ProgressLine(context)) {
+    try (ProgressLine progress = new ProgressLine(context())) {
       HandBack handBack = new HandBack(source, target, remarks::add, progress);
       if (dryRun) {
         handBack.rehearse();
@@ -96,7 +82,7 @@ public final class HandBackCommand implements Callable<Integer> {
         handBack.run();
       }
     } finally {
-      remarks.forEach(context.out()::println);
+      remarks.forEach(context().out()::println);
     }
     return ExitCodes.OK;
   }

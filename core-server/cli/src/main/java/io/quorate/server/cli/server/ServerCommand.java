@@ -22,6 +22,7 @@ import io.quorate.server.kubernetes.StatefulSetReconciler;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
 import io.quorate.server.threads.Worker;
+import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import io.quorate.server.zookeeper.standby.Standby;
 import java.io.IOException;
@@ -96,7 +97,7 @@ public final class ServerCommand implements Callable<Integer> {
     ServerSource from = Objects.requireNonNullElseGet(source, ServerSource::new);
     StatefulSet pods = firstPod == null ? null : new StatefulSet(PeerAddress.parse(firstPod));
     ServerSource.Found found = from.read(context.environment(), settingsOf(pods), output::warning);
-    found.notes().forEach(output::warning);
+
     context
         .environment()
         .unused()
@@ -141,7 +142,7 @@ public final class ServerCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     ZooKeeperVolume volume = found.zooKeeper();
     try {
-      return volume == null ? settings : Standby.await(settings, volume, found.members(), host);
+      return volume == null ? settings : Standby.await(settings, volume, found.cfg(), host);
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCodes.CONFIG, String.valueOf(e.getMessage()));
     }
@@ -169,13 +170,15 @@ public final class ServerCommand implements Callable<Integer> {
             ? Standby.keepFenced(found.zooKeeper(), host)
             : () -> {};
     fence.run();
-    try (QuorateServer server = start(settings, found.needsAdminPort());
+    // If a zoo.cfg does not mention the admin port, another server may use it.
+    ZooCfg.Translated cfg = found.cfg();
+    try (QuorateServer server = start(settings, cfg == null || cfg.namesAdminPort());
         Worker members = new Worker("quorate-" + settings.serverId() + "-members")) {
       ProcessMeters.bindTo(server.options().meters());
       Supplier<ServerStatus> status =
           () -> server.status().toServerStatus(server.options().clock());
-      if (found.dynamicFile() != null) {
-        found.dynamicFile().follow(members, read -> server.post(node -> read.accept(node.view())));
+      if (cfg != null && cfg.dynamicFile() != null) {
+        cfg.dynamicFile().follow(members, read -> server.post(node -> read.accept(node.view())));
       }
       if (found.zooKeeper() != null && settings.ensemble().needsImport()) {
         members.every(

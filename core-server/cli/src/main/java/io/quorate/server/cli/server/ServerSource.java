@@ -2,18 +2,18 @@ package io.quorate.server.cli.server;
 
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigParser;
-import io.quorate.server.config.ConfigProblem;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.zookeeper.config.DynamicConfigFile;
+import io.quorate.server.storage.file.RealDisk;
+import io.quorate.server.zookeeper.config.RunningZooKeeper;
 import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.config.ZooImage;
 import io.quorate.server.zookeeper.config.ZooKeeperMembers;
 import io.quorate.server.zookeeper.migration.ContainerVolumes;
+import io.quorate.server.zookeeper.migration.DirectoryFact;
+import io.quorate.server.zookeeper.migration.DirectoryRules;
 import io.quorate.server.zookeeper.migration.HostDirectories;
-import io.quorate.server.zookeeper.migration.ZooKeeperData;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -58,22 +57,36 @@ final class ServerSource {
   /**
    * A configuration with what belongs to it.
    *
-   * @param notesDataDir whether the server notes its data.dir in ZooKeeper's dataDir
-   * @param notes settings that have no effect
+   * @param cfg null without a configuration of ZooKeeper
    * @param zooKeeper null unless the server may replace a ZooKeeper server
-   * @param needsAdminPort false if a zoo.cfg does not mention the port, which another server may
-   *     use
-   * @param dynamicFile null unless the server has to rewrite one
+   * @param notesDataDir whether the server notes its data.dir in ZooKeeper's dataDir
+   * @param ofContainer the facts about the volumes; empty on a host
    */
   record Found(
       ServerConfig config,
-      boolean notesDataDir,
-      List<String> notes,
+      ZooCfg.@Nullable Translated cfg,
       @Nullable ZooKeeperVolume zooKeeper,
-      ZooKeeperMembers members,
-      boolean needsAdminPort,
-      @Nullable DynamicConfigFile dynamicFile,
-      List<ConfigProblem> lostOptions) {
+      boolean notesDataDir,
+      Map<DirectoryFact, Object> ofContainer) {
+    static Found of(ZooCfg.Translated cfg, Map<DirectoryFact, Object> ofContainer) {
+      return new Found(cfg.config(), cfg, volumeOf(cfg), true, ofContainer);
+    }
+
+    ZooKeeperMembers members() {
+      return cfg == null ? ZooKeeperMembers.UNKNOWN : cfg.members();
+    }
+
+    /** Fails if the server must not use a data directory. Otherwise it returns the warnings. */
+    List<String> checkDirectories(Path dataDir) throws IOException {
+      var facts = new HostDirectories(ROOT, dataDir).facts(zooKeeper, notesDataDir, ofContainer);
+      DirectoryRules.refusal(facts)
+          .ifPresent(
+              text -> {
+                throw new CommandFailure(ExitCodes.CONFIG, text);
+              });
+      return DirectoryRules.warnings(facts);
+    }
+
     void noteDataDir(Consumer<String> warnings) {
       if (zooKeeper != null && notesDataDir) {
         new HostDirectories(ROOT, config.dataDir()).noteDataDir(zooKeeper, warnings);
@@ -82,34 +95,28 @@ final class ServerSource {
   }
 
   /**
+   * Reads the configuration, and checks the directories and ZooKeeper's options.
+   *
    * @param defaults further settings by their names, which need Quorate's own format
    */
   Found read(Environment environment, Map<String, String> defaults, Consumer<String> warnings)
       throws IOException {
     Found found = find(environment, defaults);
-    if (!found.lostOptions().isEmpty()) {
-      throw new ConfigException(found.lostOptions());
+    ServerConfig settings = found.config();
+    found.checkDirectories(settings.dataDir()).forEach(warnings);
+    ZooCfg.Translated cfg = found.cfg();
+    if (cfg != null) {
+      // After quorate import, the first start has a history already.
+      boolean isFirstStart =
+          !RealDisk.hasHistory(settings.dataDir()) || !Files.exists(cfg.options().note());
+      cfg.options().check(RunningZooKeeper.at(settings.client()), isFirstStart);
+      cfg.notes().forEach(warnings);
     }
-    HostDirectories host = new HostDirectories(ROOT, found.config().dataDir());
-    if (found.zooKeeper() != null) {
-      host.requireNoHiddenData(found.zooKeeper());
-      if (found.notesDataDir()) {
-        host.requireNotedDataDir(found.zooKeeper());
-      }
-      if (!container) {
-        host.checkEmptyStart(found.zooKeeper(), warnings);
-      }
-    }
-    host.requireSafetyFromPurge(warnings);
     return found;
   }
 
-  /** Reads the members again. A changed start script must not end a standby. */
-  ZooKeeperMembers readMembers(Environment environment) throws IOException {
-    return find(environment, Map.of()).members();
-  }
-
-  private Found find(Environment environment, Map<String, String> defaults) throws IOException {
+  /** Reads the configuration without these checks. */
+  Found find(Environment environment, Map<String, String> defaults) throws IOException {
     if (container) {
       return readContainer(new ZooImage(environment), defaults);
     }
@@ -117,34 +124,18 @@ final class ServerSource {
       throw new IllegalArgumentException("--stateful-set does not work with --zoo-cfg");
     }
     if (zooCfg != null) {
-      return of(ZooCfg.read(zooCfg, environment));
+      return Found.of(ZooCfg.read(zooCfg, environment), Map.of());
     }
     if (config == null && environment.namesWith("").noneMatch(Environment::isSetting)) {
       throw new IllegalArgumentException(
           "expected --config FILE, --zoo-cfg FILE, or settings in variables such as"
               + " QUORATE_DATA_DIR");
     }
-    return new Found(
-        ConfigParser.read(config, environment, defaults),
-        false,
-        List.of(),
-        null,
-        ZooKeeperMembers.UNKNOWN,
-        true,
-        null,
-        List.of());
+    return new Found(ConfigParser.read(config, environment, defaults), null, null, false, Map.of());
   }
 
-  private static Found of(ZooCfg.Translated translated) {
-    return new Found(
-        translated.config(),
-        true,
-        translated.notes(),
-        new ZooKeeperVolume(translated.zooKeeperData(), translated.zooKeeperLog()),
-        translated.members(),
-        translated.namesAdminPort(),
-        translated.dynamicFile(),
-        translated.lostOptions());
+  private static ZooKeeperVolume volumeOf(ZooCfg.Translated cfg) {
+    return new ZooKeeperVolume(cfg.zooKeeperData(), cfg.zooKeeperLog());
   }
 
   /** A container behaves like one of ZooKeeper, unless it has a list of servers in our format. */
@@ -153,7 +144,7 @@ final class ServerSource {
     Path file = image.configDirectory().resolve("quorate.conf");
     String servers = Environment.variableFor("ensemble.servers");
     if (given.isEmpty() && !Files.exists(file) && environment.get(servers).isEmpty()) {
-      return of(zooCfgOf(image));
+      return likeZooKeeper(image);
     }
     if (!image.sources().isEmpty()) {
       throw new CommandFailure(
@@ -167,42 +158,25 @@ final class ServerSource {
     ConfigParser.BINDS.forEach(name -> defaults.put(name, "0.0.0.0"));
     ServerConfig config =
         ConfigParser.read(Files.exists(file) ? file : null, environment, defaults);
-    volumes.requireOneHistory(config.dataDir());
-    ContainerVolumes.requireAccess(volumes.data(), volumes.log());
     ZooKeeperVolume volume = new ZooKeeperVolume(volumes.data(), volumes.log());
     // Containers without anything of ZooKeeper can share one volume.
-    boolean isMigrated =
-        volume.directories().hasData() || Files.exists(volume.directories().noteFile());
-    return new Found(
-        config, isMigrated, List.of(), volume, ZooKeeperMembers.UNKNOWN, true, null, List.of());
+    boolean isMigrated = volume.hasReadableData() || Files.exists(volume.directories().noteFile());
+    return new Found(config, null, volume, isMigrated, volumes.factsWith(config.dataDir(), false));
   }
 
   /** Returns ZooKeeper's configuration of a container, with the directories in its volumes. */
-  static ZooCfg.Translated zooCfgOf(ZooImage image) throws IOException {
-    return image.hasFile() ? readContainerFile(image) : readContainerVariables(image);
-  }
-
-  private static ZooCfg.Translated readContainerVariables(ZooImage image) throws IOException {
+  static Found likeZooKeeper(ZooImage image) throws IOException {
+    boolean isChosen = image.dataDirectory() != null;
+    if (image.hasFile()) {
+      ZooCfg.Translated read = ZooCfg.read(image);
+      boolean isSettled = isChosen || RealDisk.hasHistory(read.config().dataDir());
+      return Found.of(read, ContainerVolumes.factsFor(ROOT, volumeOf(read), isSettled));
+    }
     ContainerVolumes.Found volumes = search(image);
-    ContainerVolumes.requireAccess(volumes.data(), volumes.log());
     ZooCfg.Translated read = ZooCfg.read(image, volumes.data(), volumes.log(), volumes.dataDir());
-    volumes.requireOneHistory(read.config().dataDir());
     // Another image may have had its list of servers in a file or in variables that we do not read.
-    if (image.dataDirectory() == null && !image.listsServers()) {
-      volumes.requireStandalone(read.config().dataDir());
-    }
-    return read;
-  }
-
-  private static ZooCfg.Translated readContainerFile(ZooImage image) throws IOException {
-    ZooCfg.Translated read = ZooCfg.read(image);
-    Path data = read.zooKeeperData();
-    Path log = Objects.requireNonNullElse(read.zooKeeperLog(), data);
-    ContainerVolumes.requireAccess(data, log);
-    if (!ZooKeeperData.isIn(data) && !ZooKeeperData.isIn(log) && image.dataDirectory() == null) {
-      ContainerVolumes.requireNoData(ROOT, data, read.config().dataDir());
-    }
-    return read;
+    return Found.of(
+        read, volumes.factsWith(read.config().dataDir(), !isChosen && !image.listsServers()));
   }
 
   private static ContainerVolumes.Found search(ZooImage image) throws IOException {

@@ -1,5 +1,7 @@
 package io.quorate.server.cli.server;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.server.QuorateServer;
@@ -18,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import org.slf4j.LoggerFactory;
 
 /** Connects a {@link Standby} with the process of {@code quorate server}. */
 record StandbyHost(CliContext context, ServerSource source) implements Standby.Host {
@@ -40,21 +44,20 @@ record StandbyHost(CliContext context, ServerSource source) implements Standby.H
 
   @Override
   public ZooKeeperMembers readMembers() throws IOException {
-    return source.readMembers(context.environment());
+    return source.find(context.environment(), Map.of()).members();
   }
 
   /** Loading the classes of a server takes longer than the rest of a takeover. */
   @Override
   public void warmUp() throws InterruptedException {
-    info("rehearsal: starts and stops an empty server on loopback, to make the real start faster");
     try {
       Path directory = Files.createTempDirectory("quorate-rehearsal");
       try {
-        runEmptyServer(directory);
+        withoutLog(directory);
       } finally {
         Directories.delete(directory);
       }
-      info("rehearsal: the empty server has stopped. It had no access to the data or the ports");
+
     } catch (IOException | UncheckedIOException | StorageException | QuorateException e) {
       failed("the empty server", e);
     }
@@ -62,6 +65,20 @@ record StandbyHost(CliContext context, ServerSource source) implements Standby.H
 
   private void failed(String where, Throwable cause) {
     warning("rehearsal: the takeover will be slower, because " + where + " has failed: " + cause);
+  }
+
+  /** An operator would take the election of the empty server for the takeover. */
+  private void withoutLog(Path directory) throws InterruptedException {
+    Logger log = (Logger) LoggerFactory.getLogger("io.quorate");
+    synchronized (StandbyHost.class) {
+      Level level = log.getLevel();
+      log.setLevel(Level.OFF);
+      try {
+        runEmptyServer(directory);
+      } finally {
+        log.setLevel(level);
+      }
+    }
   }
 
   private void runEmptyServer(Path directory) throws InterruptedException {

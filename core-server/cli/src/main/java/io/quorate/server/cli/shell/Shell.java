@@ -8,6 +8,7 @@ import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.ShellState;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
@@ -25,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -74,10 +74,6 @@ public final class Shell {
     this.client = client;
   }
 
-  public static Terminal openTerminal() throws IOException {
-    return TerminalBuilder.builder().graphemeCluster(false).build();
-  }
-
   public int run() throws IOException, InterruptedException {
     String lost = "quorate shell: the session was lost, with its ephemeral znodes";
     try (Subscription notice =
@@ -99,8 +95,8 @@ public final class Shell {
   }
 
   private int runInTerminal() throws IOException, InterruptedException {
-    try (Terminal opened = openTerminal()) {
-      state.setTerminal(opened);
+    try (Terminal opened = TerminalBuilder.builder().graphemeCluster(false).build()) {
+
       LineReader reader =
           LineReaderBuilder.builder()
               .terminal(opened)
@@ -203,37 +199,19 @@ public final class Shell {
       description = "Changes the znode at which relative paths begin.")
   @Traits(group = Traits.Group.SHELL, connection = Traits.Connection.SHELL)
   @KeepsData
-  public static final class Cd implements Callable<Integer> {
-    private final QuorateCommand quorate;
+  public static final class Cd extends Subcommand {
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: /")
     private String path = ZnodePath.ROOT;
-
-    public Cd(QuorateCommand quorate) {
-      this.quorate = quorate;
-    }
 
     @Override
     public Integer call() throws InterruptedException {
       // A user who cannot read a znode may still be allowed to read its children.
       if (!Subtree.exists(quorate.client.connect(), path)) {
-        throw new CommandFailure(ExitCodes.FAILED, "znode " + path + " does not exist");
+        throw new CommandFailure("znode " + path + " does not exist");
       }
       Objects.requireNonNull(quorate.shell).setDirectory(path);
       return ExitCodes.OK;
-    }
-  }
-
-  @Command(
-      name = "pwd",
-      header = "Print the current directory",
-      footer = "quorate pwd",
-      description = "Prints the znode at which relative paths begin.")
-  @Traits(group = Traits.Group.SHELL, connection = Traits.Connection.SHELL)
-  public record Pwd(QuorateCommand quorate) implements Runnable {
-    @Override
-    public void run() {
-      quorate.print(Objects.requireNonNull(quorate.shell).directory());
     }
   }
 

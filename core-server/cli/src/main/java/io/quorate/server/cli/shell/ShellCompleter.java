@@ -60,7 +60,10 @@ record ShellCompleter(CommandSpec root, QuorateClient client, Supplier<String> d
     if (word.startsWith("-")) {
       command.optionsMap().keySet().forEach(name -> candidates.add(new Candidate(name)));
     } else if (!command.subcommands().isEmpty()) {
-      command.subcommands().keySet().forEach(name -> candidates.add(new Candidate(name)));
+      command.subcommands().values().stream()
+          .map(CommandLine::getCommandName)
+          .distinct()
+          .forEach(name -> candidates.add(new Candidate(name)));
       if (line.wordIndex() == 0) {
         candidates.add(new Candidate("help"));
       }

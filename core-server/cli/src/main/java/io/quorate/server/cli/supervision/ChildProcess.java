@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorate.client.Deadline;
 import io.quorate.server.cli.io.CommandFailure;
-import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.StopSignal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -198,7 +197,6 @@ public final class ChildProcess implements AutoCloseable {
     while (kill() || process.isAlive()) {
       if (givingUp.hasPassed()) {
         throw new CommandFailure(
-            ExitCodes.FAILED,
             "the processes "
                 + findRunning()
                 + " have survived SIGKILL. They may belong to another user; end them by hand");

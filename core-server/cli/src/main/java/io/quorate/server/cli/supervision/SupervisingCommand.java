@@ -1,8 +1,9 @@
 package io.quorate.server.cli.supervision;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
 import io.quorate.recipes.Grant;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.StopSignal;
 import io.quorate.server.cli.io.TextTable;
@@ -13,19 +14,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /**
  * The options and rules with which {@code lock}, {@code elect} and {@code register} run a command.
  */
-public abstract class SupervisingCommand implements Callable<Integer> {
+public abstract class SupervisingCommand extends Subcommand {
   /**
    * The command gets SIGTERM when the session is safe for only a fifth of its timeout. A failover
    * from a silent server leaves about a third, so it does not end the command.
@@ -37,9 +39,7 @@ public abstract class SupervisingCommand implements Callable<Integer> {
 
   private static final int ENDED_BY_SIGTERM = 128 + 15;
 
-  private final QuorateCommand quorate;
-  private final String name;
-  protected final StopSignal stop;
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(
       index = "1..*",
@@ -65,15 +65,6 @@ public abstract class SupervisingCommand implements Callable<Integer> {
               + " default 5s.")
   private Duration grace = ChildProcess.GRACE;
 
-  /**
-   * @param name names the client, and begins each message
-   */
-  protected SupervisingCommand(QuorateCommand quorate, String name) {
-    this.quorate = quorate;
-    this.name = name;
-    this.stop = quorate.context().stop();
-  }
-
   @Override
   public final Integer call() throws IOException, InterruptedException {
     Watchdog.requireSupport();
@@ -83,9 +74,16 @@ public abstract class SupervisingCommand implements Callable<Integer> {
   /** Connects, runs the command, and returns the exit code. */
   protected abstract int supervise() throws IOException, InterruptedException;
 
-  protected QuorateClient connect() throws InterruptedException {
+  /** Connects with the name of a process of this application. */
+  protected QuorateClient connect(String application) throws InterruptedException {
     return quorate.client.connect(
-        QuorateClient.builder(quorate.client.servers()).clientName(name).sessionTimeout(session));
+        QuorateClient.builder(quorate.client.servers())
+            .clientName(application + " on " + QuorateClientBuilder.defaultClientName())
+            .sessionTimeout(session));
+  }
+
+  protected StopSignal stop() {
+    return context().stop();
   }
 
   protected Duration grace() {
@@ -93,12 +91,12 @@ public abstract class SupervisingCommand implements Callable<Integer> {
   }
 
   protected void report(String message) {
-    quorate.context().err().println(name + ": " + TextTable.printable(message));
+    quorate.remark(spec.qualifiedName() + ": " + TextTable.printable(message));
   }
 
   /** Starts the command without a grant. */
   protected ChildProcess startCommand() throws IOException {
-    return new ChildProcess(command, Map.of(), Daemons.END, null, stop);
+    return new ChildProcess(command, Map.of(), Daemons.END, null, stop());
   }
 
   /**
@@ -112,27 +110,27 @@ public abstract class SupervisingCommand implements Callable<Integer> {
   protected OptionalInt runHolding(
       Grant grant, String what, String variable, BooleanSupplier recalled, Daemons daemons)
       throws IOException, InterruptedException {
-    while (grant.isHeld() && isAtRisk(grant) && !stop.isRequested()) {
-      stop.pause();
+    while (grant.isHeld() && isAtRisk(grant) && !stop().isRequested()) {
+      stop().pause();
     }
     if (!grant.isHeld()) {
       report(what + " was lost before the command began");
       return OptionalInt.empty();
     }
-    if (stop.isRequested()) {
+    if (stop().isRequested()) {
       return OptionalInt.empty();
     }
     Map<String, String> variables =
         Map.of(
             variable, grant.path(), "QUORATE_FENCING_TOKEN", String.valueOf(grant.fencingToken()));
     try (ChildProcess child =
-        new ChildProcess(command, variables, daemons, grant::safeUntil, stop)) {
+        new ChildProcess(command, variables, daemons, grant::safeUntil, stop())) {
       while (true) {
         boolean exited = !child.isAlive();
         String reason;
         if (!grant.isHeld() || child.isOutOfTime()) {
           reason = "is lost";
-        } else if (exited || stop.isRequested()) {
+        } else if (exited || stop().isRequested()) {
           return OptionalInt.of(finish(child));
         } else if (isAtRisk(grant)) {
           reason = "is about to be lost, because the servers do not answer";
@@ -169,7 +167,7 @@ public abstract class SupervisingCommand implements Callable<Integer> {
 
   /** Returns the exit code of a service. As in systemd, a requested SIGTERM is no failure. */
   protected int ofService(int exitCode) {
-    return stop.isRequested() && exitCode == ENDED_BY_SIGTERM ? ExitCodes.OK : exitCode;
+    return stop().isRequested() && exitCode == ENDED_BY_SIGTERM ? ExitCodes.OK : exitCode;
   }
 
   /** Waits briefly for a write, and reports if the servers have not confirmed it. */

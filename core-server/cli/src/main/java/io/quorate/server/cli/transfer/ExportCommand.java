@@ -9,9 +9,8 @@ import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.Progress;
 import io.quorate.server.cli.command.KeepsData;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.ProgressLine;
@@ -21,7 +20,6 @@ import io.quorate.server.tree.SystemPaths;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,9 +37,7 @@ import picocli.CommandLine.Parameters;
     })
 @Traits(group = Traits.Group.ZNODES)
 @KeepsData
-public final class ExportCommand implements Callable<Integer> {
-
-  private final QuorateCommand quorate;
+public final class ExportCommand extends Subcommand {
 
   @Parameters(paramLabel = "PATH", description = "Root of the subtree.")
   private String root = "";
@@ -56,29 +52,23 @@ public final class ExportCommand implements Callable<Integer> {
   /** The newest znode that was deleted before it was read. */
   private @Nullable String vanished;
 
-  public ExportCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    CliContext context = quorate.context();
-    try (ProgressLine progress = new ProgressLine(context)) {
+    try (ProgressLine progress = new ProgressLine(context())) {
       // On the terminal, the lines of the export show its progress.
-      exportAll(context.terminal() ? Progress.NONE : progress);
+      exportAll(context().terminal() ? Progress.NONE : progress);
     }
 
-    if (!context.out().checkError()) {
-      context
+    if (!context().out().checkError()) {
+      context()
           .err()
           .printf("exported %d znodes, left out %d ephemeral ones%n", exported, ephemerals);
-      policies.forEach(path -> context.err().println("left out the policy of " + path));
+      policies.forEach(path -> quorate.remark("left out the policy of " + path));
     }
     return ExitCodes.OK;
   }
 
   private void exportAll(Progress progress) throws InterruptedException {
-    CliContext context = quorate.context();
     Progress.Meter meter = progress.begin("Reading " + root + " from the servers", "znodes");
     QuorateClient client = quorate.client.connect().spi().onIoThread();
     client.sync();
@@ -87,7 +77,7 @@ public final class ExportCommand implements Callable<Integer> {
     Subtree.Walk walk = new Subtree(client, root).walk();
     RequestWindow window = new RequestWindow();
     for (String path = walk.next();
-        path != null && !context.out().checkError();
+        path != null && !context().out().checkError();
         path = walk.next()) {
       meter.update(done++, Math.max(done, total));
       if (!root.equals(ZnodePath.ROOT) || !ZnodePath.isInSubtree(path, SystemPaths.ROOT)) {
@@ -153,7 +143,6 @@ public final class ExportCommand implements Callable<Integer> {
       Identity identity = entry.identity();
       if (identity.scheme().equals(Identity.DIGEST) && identity.id().endsWith(":x")) {
         throw new CommandFailure(
-            ExitCodes.FAILED,
             path
                 + ": the server hides the password hashes in the access control list. Use"
                 + " credentials that have the permission a on this znode");

@@ -3,9 +3,8 @@ package io.quorate.server.cli.transfer;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.Progress;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.FailureMessages;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -47,9 +45,7 @@ import picocli.CommandLine.Parameters;
           + " server answered in time, or a directory cannot be used."
     })
 @Traits(group = Traits.Group.ZNODES)
-public final class ImportCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
-  private final CliContext context;
+public final class ImportCommand extends Subcommand {
 
   @Parameters(
       index = "0",
@@ -97,11 +93,6 @@ public final class ImportCommand implements Callable<Integer> {
               + " ZooKeeper's digest.")
   private boolean acceptGaps;
 
-  public ImportCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-    this.context = quorate.context();
-  }
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean hasZooKeeperOption = zooKeeperLog != null || dataDir != null || dryRun || acceptGaps;
@@ -122,19 +113,19 @@ public final class ImportCommand implements Callable<Integer> {
       throw new IllegalArgumentException("invalid path " + root + ": " + problem);
     }
     List<String> report;
-    try (ProgressLine progress = new ProgressLine(context)) {
+    try (ProgressLine progress = new ProgressLine(context())) {
       report =
           read(root, name, progress)
               .writeTo(quorate.client.connect().spi().onIoThread(), overwrite, progress);
     }
-    report.forEach(context.err()::println);
+    report.forEach(context().err()::println);
   }
 
   private SubtreeImport read(String root, String name, Progress progress) {
     String source = name.equals("-") ? "standard input" : name;
     try (InputStream input =
         name.equals("-")
-            ? new MeteredInput(context.in(), source, Progress.UNKNOWN, progress)
+            ? new MeteredInput(context().in(), source, Progress.UNKNOWN, progress)
             : MeteredInput.open(Path.of(name), progress)) {
       return new SubtreeImport(root, input, source);
     } catch (IOException e) {
@@ -148,21 +139,19 @@ public final class ImportCommand implements Callable<Integer> {
       throw new IllegalArgumentException("--data-dir or --dry-run is needed");
     }
     long newest;
-    try (ProgressLine progress = new ProgressLine(context)) {
+    try (ProgressLine progress = new ProgressLine(context())) {
       Consumer<String> remarks =
           remark -> {
             progress.end();
-            context.out().println(remark);
+            quorate.print(remark);
           };
       newest =
           new ZooKeeperVolume(source, zooKeeperLog)
               .importInto(target, acceptGaps, remarks, progress);
     }
-    context
-        .out()
-        .println(
-            target == null
-                ? "newest transaction " + Zxid.format(newest)
-                : "wrote " + target + "; start the server with the lowest id on it");
+    quorate.print(
+        target == null
+            ? "newest transaction " + Zxid.format(newest)
+            : "wrote " + target + "; start the server with the lowest id on it");
   }
 }

@@ -106,11 +106,11 @@ final class SubtreeImport {
           add(number, ExportLine.parse(line.getBytes(ISO_8859_1)));
         }
       } catch (IllegalArgumentException e) {
-        throw new CommandFailure(ExitCodes.FAILED, at(number) + e.getMessage());
+        throw new CommandFailure(at(number) + e.getMessage());
       }
     }
     if (targets.isEmpty()) {
-      throw new CommandFailure(ExitCodes.FAILED, source + ": expected znodes, found none");
+      throw new CommandFailure(source + ": expected znodes, found none");
     }
   }
 
@@ -196,7 +196,6 @@ final class SubtreeImport {
         parent.needed |= Acl.CREATE | (target.needsExpiry ? Acl.DELETE : 0);
       } else if (existing.add(path) && client.exists(path).isEmpty()) {
         throw new CommandFailure(
-            ExitCodes.FAILED,
             at(target.line) + "the parent " + path + " does not exist and is in no earlier line");
       }
     }
@@ -225,7 +224,6 @@ final class SubtreeImport {
     window.drain();
     if (!conflicts.isEmpty()) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
           "%d existing znodes differ from the input. Nothing was written.%n%s"
               .formatted(
                   conflicts.size(),

@@ -9,14 +9,13 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.access.AclText;
 import io.quorate.server.cli.command.DataInput;
 import io.quorate.server.cli.command.KeepsData;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,8 +34,7 @@ import picocli.CommandLine.Option;
     })
 @Traits(group = Traits.Group.ZNODES)
 @KeepsData
-public final class CreateCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+public final class CreateCommand extends Subcommand {
 
   @Mixin private final DataInput input = new DataInput();
 
@@ -78,10 +76,6 @@ public final class CreateCommand implements Callable<Integer> {
       description = "Access control list as in set-acl; default: that of the parent.")
   private @Nullable String acl;
 
-  public CreateCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean limited = ttl != null;
@@ -106,21 +100,20 @@ public final class CreateCommand implements Callable<Integer> {
             lifetime("--ttl", ttl),
             lifetime("--expire-after", expireAfter),
             /* createsParents= */ false);
-    byte[] data = input.read(quorate.context());
+    byte[] data = input.read(context());
     boolean keepsSession = ephemeral && !quorate.client.isInShell();
     if (keepsSession) {
-      quorate.context().stop().arm();
+      context().stop().arm();
     }
     QuorateClient connected = quorate.client.connect();
     quorate.print(create(connected, input.path(), data, options, parents));
     if (keepsSession) {
-      quorate.context().err().println("ephemeral; Ctrl-C ends the session and removes it");
+      quorate.remark("ephemeral; Ctrl-C ends the session and removes it");
       AtomicBoolean lost = new AtomicBoolean();
       connected.onSessionLost(loss -> lost.set(true));
       quorate.awaitStop(lost::get);
       if (lost.get()) {
-        throw new CommandFailure(
-            ExitCodes.FAILED, "the session was lost, and the znode is deleted with it");
+        throw new CommandFailure("the session was lost, and the znode is deleted with it");
       }
     }
     return ExitCodes.OK;

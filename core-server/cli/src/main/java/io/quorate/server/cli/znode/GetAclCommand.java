@@ -3,13 +3,11 @@ package io.quorate.server.cli.znode;
 import io.quorate.client.ZnodeAcl;
 import io.quorate.server.access.AclText;
 import io.quorate.server.cli.command.KeepsData;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate get-acl}. */
@@ -24,28 +22,15 @@ import picocli.CommandLine.Parameters;
     })
 @Traits(group = Traits.Group.SECURITY)
 @KeepsData
-public final class GetAclCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+public final class GetAclCommand extends Subcommand {
 
   @Parameters(paramLabel = "PATH")
   private String path = "";
-
-  @Option(
-      names = {"-s", "--stat"},
-      description = QuorateCommand.STAT)
-  private boolean stat;
-
-  public GetAclCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
 
   @Override
   public Integer call() throws InterruptedException {
     ZnodeAcl found = quorate.client.connect().getAcl(path);
     found.acl().forEach(entry -> quorate.print(TextTable.printable(AclText.of(entry))));
-    if (stat) {
-      StatView.print(quorate, path, found.stat());
-    }
     return ExitCodes.OK;
   }
 }

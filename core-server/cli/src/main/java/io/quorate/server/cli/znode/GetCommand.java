@@ -3,9 +3,9 @@ package io.quorate.server.cli.znode;
 import io.quorate.client.Znode;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,16 +18,10 @@ import picocli.CommandLine.Parameters;
     description = "Prints the data of a znode and a line end.")
 @Traits(group = Traits.Group.ZNODES)
 @KeepsData
-public final class GetCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+public final class GetCommand extends Subcommand {
 
   @Parameters(paramLabel = "PATH")
   private String path = "";
-
-  @Option(
-      names = {"-s", "--stat"},
-      description = QuorateCommand.STAT)
-  private boolean stat;
 
   @Option(names = "--raw", description = "Print only the bytes of the data.")
   private boolean raw;
@@ -35,23 +29,17 @@ public final class GetCommand implements Callable<Integer> {
   @Option(names = "--linearizable", description = QuorateCommand.LINEARIZABLE)
   private boolean linearizable;
 
-  public GetCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     Znode znode = quorate.client.connect().get(path, QuorateCommand.consistency(linearizable));
     byte[] data = znode.data();
     if (data != null) {
-      quorate.context().out().write(data, 0, data.length);
+      context().out().write(data, 0, data.length);
     }
     if (!raw) {
       quorate.print("");
     }
-    if (stat) {
-      StatView.print(quorate, path, znode.stat());
-    }
+
     return ExitCodes.OK;
   }
 }

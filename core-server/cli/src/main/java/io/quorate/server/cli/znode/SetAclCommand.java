@@ -7,9 +7,9 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.access.AclText;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,12 +18,11 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate set-acl}. */
 @Command(
     name = "set-acl",
-    header = "Replace the access control list of a znode",
+    header = "Set the access control list of a znode",
     footer = "quorate set-acl /config world:anyone:r,user:ann:cdrwa",
     description = "Replaces the access control list of a znode and prints its new version.")
 @Traits(group = Traits.Group.SECURITY)
-public final class SetAclCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+public final class SetAclCommand extends Subcommand {
 
   @Parameters(index = "0", paramLabel = "PATH")
   private String path = "";
@@ -42,10 +41,6 @@ public final class SetAclCommand implements Callable<Integer> {
       description = "Expected version of the list (aversion). The exit code is 1 if it differs.")
   private @Nullable Integer expected;
 
-  public SetAclCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     QuorateClient connected = quorate.client.connect();
@@ -53,13 +48,10 @@ public final class SetAclCommand implements Callable<Integer> {
         connected.setAcl(path, AclText.parse(acl), QuorateCommand.version(expected));
     quorate.print("aversion = " + changed.aversion());
     if (losesItsList(connected, path)) {
-      quorate
-          .context()
-          .err()
-          .println(
-              ("warning: %s is a container. It is deleted after its last child, and a new one gets"
-                      + " the list of its parent. Keep it with: quorate create %s")
-                  .formatted(path, ZnodePath.child(path, ".kept")));
+      quorate.remark(
+          ("warning: %s is a container. It is deleted after its last child, and a new one gets"
+                  + " the list of its parent. Keep it with: quorate create %s")
+              .formatted(path, ZnodePath.child(path, ".kept")));
     }
     return ExitCodes.OK;
   }

@@ -6,24 +6,28 @@ import io.quorate.client.NodeExistsException;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.cli.command.DataInput;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import java.io.IOException;
-import java.util.concurrent.Callable;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code quorate set}. */
 @Command(
     name = "set",
-    header = "Replace the data of a znode",
+    header = "Set the data of a znode",
     footer = {"quorate set /greeting hello", "quorate set /logo --file logo.png"},
     description = "Replaces the data of a znode and prints its new version.")
 @Traits(group = Traits.Group.ZNODES)
-public final class SetCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+public final class SetCommand extends Subcommand {
+
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private final DataInput input = new DataInput();
 
@@ -35,16 +39,20 @@ public final class SetCommand implements Callable<Integer> {
       description = "Create the znode and its parents if they are missing.")
   private boolean parents;
 
-  public SetCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
-
   @Override
   public Integer call() throws InterruptedException, IOException {
     if (parents && expected != null) {
       throw new IllegalArgumentException("use only one of -p and --version");
     }
-    byte[] data = input.required(quorate.context());
+    // In etcd and Consul, put also creates.
+    List<String> words = spec.root().commandLine().getParseResult().originalArgs();
+    parents |=
+        expected == null
+            && words.stream()
+                .dropWhile(word -> !word.matches("set|put"))
+                .limit(1)
+                .anyMatch("put"::equals);
+    byte[] data = input.required(context());
     quorate.print("version = " + store(quorate.client.connect(), data));
     return ExitCodes.OK;
   }

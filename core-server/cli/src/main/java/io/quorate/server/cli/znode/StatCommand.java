@@ -2,11 +2,11 @@ package io.quorate.server.cli.znode;
 
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,8 +20,7 @@ import picocli.CommandLine.Parameters;
     description = "Prints the stat of a znode, one field per line.")
 @Traits(group = Traits.Group.ZNODES)
 @KeepsData
-public final class StatCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+public final class StatCommand extends Subcommand {
 
   @Parameters(paramLabel = "PATH")
   private String path = "";
@@ -31,23 +30,17 @@ public final class StatCommand implements Callable<Integer> {
 
   @Mixin private Display display = new Display();
 
-  public StatCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     display.show(
-        quorate.context(),
+        context(),
         () ->
             quorate
                 .client
                 .connect()
                 .exists(path, QuorateCommand.consistency(linearizable))
                 .map(stat -> StatView.of(path, stat))
-                .orElseThrow(
-                    () ->
-                        new CommandFailure(ExitCodes.FAILED, "stat " + path + ": no such znode")));
+                .orElseThrow(() -> new CommandFailure("stat " + path + ": no such znode")));
     return ExitCodes.OK;
   }
 }

@@ -4,7 +4,6 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.internal.lock.LockQueue;
-import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.Display;
 import java.time.Instant;
 import java.util.List;
@@ -69,11 +68,5 @@ record StatView(
             "fencingToken = " + fencingToken)
         .filter(line -> !line.endsWith(" = "))
         .toList();
-  }
-
-  /** Prints an empty line and the stat. */
-  static void print(QuorateCommand quorate, String path, ZnodeStat stat) {
-    quorate.print("");
-    of(path, stat).lines().forEach(quorate::print);
   }
 }

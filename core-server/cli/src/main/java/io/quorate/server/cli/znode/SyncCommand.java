@@ -1,9 +1,8 @@
 package io.quorate.server.cli.znode;
 
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /** {@code quorate sync}. */
@@ -16,12 +15,7 @@ import picocli.CommandLine.Command;
       "The exit code is 69 if there is no quorum in time."
     })
 @Traits(group = Traits.Group.ZNODES)
-public final class SyncCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
-
-  public SyncCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
+public final class SyncCommand extends Subcommand {
 
   @Override
   public Integer call() throws InterruptedException {

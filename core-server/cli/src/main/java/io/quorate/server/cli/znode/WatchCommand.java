@@ -5,10 +5,9 @@ import io.quorate.client.WatchListener;
 import io.quorate.client.WatchScope;
 import io.quorate.data.internal.Zxid;
 import io.quorate.server.cli.command.KeepsData;
-import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,30 +24,25 @@ import picocli.CommandLine.Parameters;
     })
 @Traits(group = Traits.Group.ZNODES, logs = true)
 @KeepsData
-public final class WatchCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+public final class WatchCommand extends Subcommand {
 
   @Parameters(paramLabel = "PATH")
   private String path = "";
 
   @Option(
-      names = {"-R", "--recursive"},
+      names = {"-r", "-R", "--recursive"},
       description = "Watch the whole subtree. There are no CHILDREN_CHANGED events then.")
   private boolean recursive;
 
-  public WatchCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    quorate.context().stop().arm();
+    context().stop().arm();
     WatchListener listener =
         event -> quorate.print(Zxid.format(event.zxid()) + " " + event.type() + " " + event.path());
     WatchScope scope = recursive ? WatchScope.RECURSIVE : WatchScope.ZNODE;
     try (Watch watch = quorate.client.connect().watch(path, scope, listener)) {
       watch.await();
-      quorate.context().err().println("watching " + path + "; Ctrl-C ends it");
+      quorate.remark("watching " + path + "; Ctrl-C ends it");
       quorate.awaitStop(() -> false);
     }
     return ExitCodes.OK;

@@ -94,6 +94,7 @@ class MemberComparisonTest {
         List.of(),
         1,
         1,
-        MEMBERS_ZXID);
+        MEMBERS_ZXID,
+        ServerStatus.Host.NONE);
   }
 }

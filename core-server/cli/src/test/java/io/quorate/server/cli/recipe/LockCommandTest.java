@@ -236,7 +236,8 @@ class LockCommandTest {
       CommandRun recall = CommandRun.of(ensemble.connectString(), "recall", path);
 
       assertThat(recall.exitCode()).isZero();
-      assertThat(recall.out()).startsWith("asked client 'quorate lock', session 0x");
+      assertThat(recall.out())
+          .containsPattern("^asked client 'quorate lock on .* pid \\d+', session 0x");
       assertThat(exitCode(process)).isEqualTo(ExitCodes.FAILED);
       assertThat(command.isAlive()).isFalse();
       assertThat(names()).isEmpty();

@@ -51,7 +51,8 @@ class RecipeCommandsTest {
 
   @Test
   void who_showsTheHolderThenTheWaiters() throws InterruptedException {
-    assertThat(succeed("who", "/lock")).startsWith("/lock does not exist.");
+    assertThat(succeed("who", "/lock"))
+        .isEqualTo("Nobody holds or waits for /lock, which does not exist.\n");
     succeed("create", "/lock");
     assertThat(succeed("who", "/lock")).isEqualTo("Nobody holds or waits for /lock.\n");
     Grant grant = ann.lock("/lock").acquire();
@@ -129,7 +130,7 @@ class RecipeCommandsTest {
     assertThat(succeed("locks", "--json", "/all"))
         .hasLineCount(1)
         .contains("\"token\":\"" + token + "\"", "\"unreadable\":[\"/all/hidden\"]");
-    for (String list : List.of("who", "leader ls", "queue ls", "config ls")) {
+    for (String list : List.of("leader ls", "queue ls", "config ls")) {
       assertThat(succeed((list + " /all").split(" ")))
           .as(list)
           .contains("not read all of /all/hidden");
@@ -156,11 +157,9 @@ class RecipeCommandsTest {
             Codec.TEXT.encode("host"),
             CreateMode.EPHEMERAL_SEQUENTIAL);
 
-    for (String command : List.of("locks", "who")) {
-      assertThat(succeed(command, "/crowded"))
-          .containsPattern(
-              "\n/crowded/accounts +lock +host .*\n/crowded/accounts/customer-1 +lock +ann ");
-    }
+    assertThat(succeed("locks", "/crowded"))
+        .containsPattern(
+            "\n/crowded/accounts +lock +host .*\n/crowded/accounts/customer-1 +lock +ann ");
   }
 
   @Test
@@ -171,8 +170,7 @@ class RecipeCommandsTest {
     succeed("config", "set", "/parent/config", "value");
 
     assertThat(succeed("who", "/parent"))
-        .containsPattern("\n/parent/lock +lock +ann ")
-        .doesNotContain("Nobody");
+        .contains("Locks below it: /parent/election, /parent/lock");
     assertThat(succeed("queue", "ls", "/parent")).containsPattern("\n/parent/queue +1 +0 +0 +0\n$");
     assertThat(succeed("config", "ls", "/parent")).containsPattern("\n/parent/config +0 +5 ");
     assertThat(succeed("service", "ls", "absent")).contains("There is no service absent");
@@ -181,9 +179,7 @@ class RecipeCommandsTest {
             "/parent/lock",
             "leader depose /parent",
             "/parent/election",
-            "queue stat /parent",
-            "/parent/queue",
-            "queue dead /parent",
+            "queue show /parent",
             "/parent/queue",
             "queue put /parent item",
             "/parent/queue",
@@ -217,7 +213,7 @@ class RecipeCommandsTest {
 
     assertThat(succeed("break", "/stuck/e", "--token", token)).contains("'a'", "in 10000 ms");
 
-    for (String list : List.of("who /stuck/e", "who /stuck", "locks /stuck", "leader ls /stuck")) {
+    for (String list : List.of("who /stuck/e", "locks /stuck", "leader ls /stuck")) {
       assertThat(succeed(list.split(" ")))
           .containsPattern("/stuck/e waits for the safe time .*~broken.* until 2");
     }
@@ -282,7 +278,8 @@ class RecipeCommandsTest {
         .containsPattern("\nholds +lock +ann .*\nwaits +lock \\(kazoo\\) +host ")
         .containsPattern("\nholds +leadership \\(Curator\\) +host ")
         .contains(
-            "Warning: With its defaults, Curator's LeaderLatch does not wait for Quorate's lock");
+            "Warning: /mixed: With its defaults, Curator's LeaderLatch does not wait for Quorate's"
+                + " lock");
     assertThat(succeed("who", "--json", "/mixed"))
         .contains("\"library\":\"kazoo\"", "\"warnings\":[\"With");
   }
@@ -348,7 +345,7 @@ class RecipeCommandsTest {
   void watch_printsEachChange() throws InterruptedException {
     CommandRun watch =
         CommandRun.begin(ensemble.connectString(), "who", "--watch", "--json", "/watched");
-    ensemble.await("the first state", () -> watch.out().contains("[]"));
+    ensemble.await("the first state", () -> watch.out().contains("null"));
     ann.lock("/watched").acquire();
     ensemble.await("the holder", () -> watch.out().contains("ann"));
 
@@ -369,7 +366,7 @@ class RecipeCommandsTest {
             List.of(
                 succeed("who", "/hostile/election"),
                 succeed("leader", "ls", "/hostile"),
-                succeed("queue", "stat", "/hostile/queue"),
+                succeed("queue", "show", "/hostile/queue"),
                 succeed("config", "show", "/hostile/config"),
                 succeed("leader", "depose", "/hostile/election")))
         .allSatisfy(out -> assertThat(out).contains("\\u001b[2J").matches("[ -~\n]*"));
@@ -384,12 +381,11 @@ class RecipeCommandsTest {
 
     assertThat(succeed("leader", "ls", "/leaders"))
         .hasLineCount(2)
-        .containsPattern("\n/leaders/eu/billing +a +\\d+ +b\n");
-    assertThat(succeed("leader", "depose", "/leaders/eu/billing")).isEqualTo("asked a\n");
+        .containsPattern("\n/leaders/eu/billing +election +a +\\d+ .* 1\n");
+    assertThat(succeed("leader", "depose", "/leaders/eu/billing")).startsWith("asked client 'a'");
     second.await(TIMEOUT);
     assertThat(run("leader", "depose", "/leaders/none").exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(run("leader", "depose", "/leaders/none").err()).contains("nobody leads");
-    assertThat(run("leader", "depose", "/leaders/lock").err()).contains("nobody leads");
+    assertThat(run("leader", "depose", "/leaders/none").err()).contains("nobody holds");
   }
 
   @Test
@@ -401,14 +397,15 @@ class RecipeCommandsTest {
     var depose = run("leader", "depose", "/latch");
 
     assertThat(depose.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(depose.err()).contains("another library (Curator)").doesNotContain("nobody leads");
-    assertThat(succeed("leader", "ls", "/latch")).containsPattern("\n/latch +host +\\d+ ");
+    assertThat(depose.err()).contains("Curator");
+    assertThat(succeed("leader", "ls", "/latch"))
+        .containsPattern("\n/latch +election +host +\\d+ ");
   }
 
   @Test
   void queue_takesItemsAndRepairsDeadLetters() throws InterruptedException {
     WorkQueue<String> queue = ann.queue("/mail", Codec.TEXT).maxAttempts(1);
-    assertThat(run("queue", "stat", "/mail").err()).contains("queue /mail does not exist");
+    assertThat(run("queue", "show", "/mail").err()).contains("queue /mail does not exist");
     String first = succeed("queue", "put", "/mail", "one").strip();
     String second = succeed("queue", "put", "/mail", "two").strip();
     for (String expected : List.of("one", "two")) {
@@ -417,30 +414,34 @@ class RecipeCommandsTest {
         item.retry("no such user");
       }
     }
-    assertThat(succeed("queue", "dead", "/mail"))
+    assertThat(succeed("queue", "show", "/mail"))
         .containsPattern(first + " +1 .*no such user +one\n")
         .contains(second);
 
-    succeed("queue", "discard", "/mail", second);
+    succeed("queue", "delete", "/mail", second);
     succeed("queue", "requeue", "/mail", first);
     long requeued = queue.oldest().orElseThrow().sinceMillis();
     ensemble.await("a later time", () -> System.currentTimeMillis() > requeued + 20);
     queue.withPriority(9).put("urgent, but younger");
 
-    assertThat(succeed("queue", "stat", "/mail")).containsPattern("\n2 +0 +0 +0 .* one\n");
+    assertThat(succeed("queue", "show", "/mail"))
+        .containsPattern("\n/mail +2 +0 +0 +0\n\n.*\noldest .* one\n");
     assertThat(run("queue", "requeue", "/mail", second).exitCode()).isEqualTo(ExitCodes.FAILED);
   }
 
   @Test
   void service_showsHealthAndUnreadableInstances() throws InterruptedException {
     ann.register("pay", Instance.at("a", 80).id("1").zone("eu")).start().await(TIMEOUT);
-    Instance failing = Instance.at("b", 81).id("2").health(Health.DEGRADED).draining(true);
+    Instance failing =
+        Instance.at("b", 81).id("2").health(Health.DEGRADED, "slow disk").draining(true);
     bob.register("pay", failing).start().await(TIMEOUT);
     succeed("create", "-p", "/services/shop/broken", "no JSON");
 
     assertThat(succeed("service", "ls"))
         .containsPattern(
-            "pay +1 +a:80 +UP +eu +1 +yes +-\npay +2 +b:81 +DEGRADED, draining +- +1 +no +-\n")
+            "pay +ann +1 +a:80 +UP +eu +1 +yes +-\n"
+                + "pay +bob +2 +b:81 +DEGRADED +- +1 +no +degraded: slow disk; draining by"
+                + " itself\n")
         .contains("/services/shop/broken");
     assertThat(succeed("service", "ls", "pay")).doesNotContain("shop");
   }

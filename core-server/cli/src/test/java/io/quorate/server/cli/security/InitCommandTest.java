@@ -1,5 +1,6 @@
 package io.quorate.server.cli.security;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,16 +16,26 @@ import io.quorate.server.security.Authority;
 import io.quorate.server.transport.Await;
 import io.quorate.tls.Certificates;
 import io.quorate.tls.TlsFiles;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertPathValidator;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.PKIXParameters;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,6 +139,62 @@ class InitCommandTest {
     assertThat(run("certificate renew").err()).contains("expected the key of");
   }
 
+  @Test
+  void rotation_keepsEveryCertificateTrusted_andLaterOnesComeFromTheNewAuthority()
+      throws Exception {
+    succeed("init n1");
+    succeed("certificate issue billing");
+    assertThat(run("certificate rotate 2").err()).contains("expected step 1");
+    String first = Files.readString(root.resolve("billing/tls.crt"));
+    for (int step = 1; step <= 3; step++) {
+      String trustedBefore = Files.readString(root.resolve("n1/ca.crt"));
+      String usedBefore = Files.readString(root.resolve("billing/tls.crt"));
+
+      if (step == 2) {
+        assertThat(run("certificate rotate 2 --days 0").exitCode()).isNotZero();
+        assertThat(run("certificate rotate 3").err()).contains("Repeat step 2");
+      }
+      succeed("certificate rotate " + step);
+      succeed("certificate rotate " + step);
+      succeed("certificate issue app" + step);
+
+      String trusted = Files.readString(root.resolve("n1/ca.crt"));
+      assertThat(trusts(trusted, usedBefore)).isTrue();
+      for (String name : List.of("n1", "billing", "app1", "app" + step)) {
+        String certificate = Files.readString(root.resolve(name + "/tls.crt"));
+        assertThat(List.of(trustedBefore, trusted))
+            .as(name)
+            .allMatch(it -> trusts(it, certificate));
+        assertThat(root.resolve(name + "/ca.crt")).hasContent(trusted);
+      }
+    }
+    assertThat(trusts(Files.readString(root.resolve("n1/ca.crt")), first)).isFalse();
+  }
+
+  private static boolean trusts(String authorities, String certificate) {
+    try {
+      CertificateFactory factory = CertificateFactory.getInstance("X.509");
+      PKIXParameters parameters =
+          new PKIXParameters(
+              factory
+                  .generateCertificates(new ByteArrayInputStream(authorities.getBytes(UTF_8)))
+                  .stream()
+                  .map(it -> new TrustAnchor((X509Certificate) it, null))
+                  .collect(Collectors.toSet()));
+      parameters.setRevocationEnabled(false);
+      CertPathValidator.getInstance("PKIX")
+          .validate(
+              factory.generateCertPath(
+                  List.of(
+                      factory.generateCertificate(
+                          new ByteArrayInputStream(certificate.getBytes(UTF_8))))),
+              parameters);
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
   /** Java compares a host with the common name of a certificate that has no other names. */
   @Test
   void certificateOfAnApplication_doesNotPassForAServer() {
@@ -201,6 +268,9 @@ class InitCommandTest {
             .doesNotContain("user:admin");
       }
 
+      Instant expiry = Authority.expiryOf(Files.readString(root.resolve("localhost/tls.crt")));
+      assertThat(as("admin/token", port, "status").out())
+          .contains("CERTIFICATE-UNTIL", LocalDate.ofInstant(expiry, ZoneOffset.UTC).toString());
       Path backups = Files.createDirectory(root.resolve("backups"));
       Path old = Files.createFile(backups.resolve("quorate-20200101T000000Z-a1.backup"));
       String backup = "backup https://localhost:" + ports.get(1) + " ";
@@ -226,6 +296,11 @@ class InitCommandTest {
       assertThat(new LastBackup(data).ageSeconds()).isFinite();
       assertThat(CommandRun.of("", "restore", backups.toString(), "--dry-run").out())
           .contains("reading " + file);
+      assertThat(
+              as("localhost/backup.token", port, "backup " + root.resolve("without-url"))
+                  .exitCode())
+          .isZero();
+      assertThat(root.resolve("without-url")).isNotEmptyFile();
       Await.until(
           "the file says that the server is ready",
           () -> textOf(ready).equals("Mode: standalone\n"));

@@ -125,6 +125,11 @@ class SecurityCommandsTest {
         CommandRun.of("", "server", "--zoo-cfg", file.toString(), "--check-config");
 
     assertThat(refused.exitCode()).isEqualTo(ExitCodes.CONFIG);
-    assertThat(refused.err()).contains("java.env:1", "SERVER_JVMFLAGS");
+    assertThat(refused.err()).contains("java.env", "SERVER_JVMFLAGS");
+
+    ZooCfgFiles.write(file, "clientPort=2181\nquorate.options.copied=yes\ndataDir=" + directory);
+    assertThat(
+            CommandRun.of("", "server", "--zoo-cfg", file.toString(), "--check-config").exitCode())
+        .isZero();
   }
 }

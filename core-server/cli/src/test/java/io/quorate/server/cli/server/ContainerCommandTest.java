@@ -165,10 +165,13 @@ class ContainerCommandTest {
   void secondServer_foundsNoEmptyEnsemble(@TempDir Path empty) throws InterruptedException {
     List<Integer> ports = FreePorts.find(4);
     CommandRun one = CommandRun.begin(member(1, empty, ports), "server", "--container");
+    Await.until(one::err, () -> one.out().contains("server 1 of"));
+    CommandRun two = CommandRun.begin(member(2, data, ports), "server", "--container");
     try {
-      assertThat(CommandRun.in(member(2, data, ports), "server", "--container").err())
-          .contains("without comparing their data", "Server 1 needs files of ZooKeeper");
+      Await.until(
+          two::out, () -> two.out().contains("without comparing their data. Only on that host"));
     } finally {
+      two.stop();
       one.stop();
     }
   }

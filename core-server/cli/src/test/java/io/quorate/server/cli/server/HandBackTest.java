@@ -168,7 +168,7 @@ class HandBackTest {
     client("create", "/expiring", "--expire-after", "1h");
     client("create", "/private", "--acl", "world:anyone:ra,user:ann:w");
     client("create", "/service/.quorate-missing/a", "--parents");
-    client("quota", "set", "/private", "--count", "5");
+    client("quota", "set", "/private", "--count-hard", "5");
     client("config", "set", "/config/limit", "1");
     client("config", "policy", "/config", "--stages", "1");
     Map<String, String> before = tree(young);

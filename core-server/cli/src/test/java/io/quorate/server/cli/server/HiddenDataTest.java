@@ -129,13 +129,11 @@ class HiddenDataTest {
 
     assertRefused("move " + directory.resolve("old/quorate") + " away");
     CommandRun handBack =
-        CommandRun.of(
-            "",
+        CommandRun.in(
+            new Environment(Map.of("QUORATE_DATA_DIR", directory + "/disk"), ""),
             "hand-back",
             "--zoo-cfg",
-            directory + "/zoo.cfg",
-            "--data-dir",
-            directory + "/disk");
+            directory + "/zoo.cfg");
     assertThat(handBack.exitCode()).isEqualTo(ExitCodes.CONFIG);
 
     Files.move(directory.resolve("old/quorate"), directory.resolve("outdated"));

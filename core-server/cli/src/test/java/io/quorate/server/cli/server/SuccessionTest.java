@@ -9,11 +9,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.launcher.Directories;
+import io.quorate.server.config.Environment;
 import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.faults.CapturedLog;
 import io.quorate.server.transport.Await;
 import io.quorate.server.zookeeper.ApachePeer;
+import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.migration.SourceServer;
+import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import java.io.File;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -43,6 +47,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: the steps in docs/operations/migrate-from-zookeeper.md lose no write, in whichever order
@@ -164,6 +169,11 @@ class SuccessionTest {
     for (int id = 1; id <= 3; id++) {
       awaitOutput(id, "is ready to take over");
     }
+    assertThat(run("status", "--zoo-cfg", zooCfg(2)))
+        .returns(0, CommandRun::exitCode)
+        .extracting(CommandRun::out)
+        .asString()
+        .hasLineCount(3);
     assertThat(servers.get(1).out()).contains("kept 3 sessions with 3 ephemeral znodes");
 
     int leader = old.keySet().stream().filter(id -> old.get(id).isLeader()).findAny().orElseThrow();
@@ -228,6 +238,123 @@ class SuccessionTest {
     } catch (IOException e) {
       return false;
     }
+  }
+
+  @Test
+  void otherSecretAndTakenPort_areShownByOneCommand_whileZooKeeperRuns() throws Exception {
+    stoppedWith(1, 1, 1);
+    assertThat(run("status", "--zoo-cfg", zooCfg(1), "--timeout", "100ms"))
+        .returns(ExitCodes.FAILED, CommandRun::exitCode)
+        .extracting(CommandRun::out)
+        .asString()
+        .contains("No standby");
+    ServerSocket elections = electionPort(1);
+    try (elections;
+        ServerSocket taken = new ServerSocket(0);
+        CapturedLog log = new CapturedLog()) {
+      rewrite(1, text -> text + "quorate.peer.secret=the secret of servers 1 and 3");
+      rewrite(2, text -> text + "quorate.peer.secret=another secret of server 2");
+      rewrite(
+          3,
+          text ->
+              text
+                  + "quorate.peer.secret=the secret of servers 1 and 3\nquorate.admin.port="
+                  + taken.getLocalPort());
+      start(1, 2, 3);
+
+      Path file = zooCfg(1);
+      Await.until(
+          () -> run("status", "--zoo-cfg", file).out(),
+          () ->
+              run("status", "--zoo-cfg", file)
+                  .out()
+                  .matches(
+                      "(?s)standby 1 is NOT READY.*different shared secret.*standby 3 is NOT READY:"
+                          + " its admin port.*"));
+      assertThat(run("status", "--zoo-cfg", file).exitCode()).isEqualTo(ExitCodes.FAILED);
+      assertThat(servers.values()).noneMatch(server -> server.out().contains("is ready"));
+      assertThat(log.text()).doesNotContain("elected leader");
+    }
+  }
+
+  @Test
+  void newHost_needsAConfirmationOfItsOptions_andItsPeerPort() throws Exception {
+    stoppedWith(1, 1, 1);
+    Directories.delete(dataDir(1).resolve("version-2"));
+
+    try (ServerSocket elections = electionPort(2);
+        ServerSocket stranger =
+            new ServerSocket(
+                ZooCfg.read(zooCfg(1), Environment.EMPTY).config().ensemble().port())) {
+      rewrite(1, text -> text.replace("copied=yes", "copied=no"));
+      assertThat(run("server", "--zoo-cfg", zooCfg(1)).err())
+          .contains("This new host", "options.copied");
+      rewrite(1, text -> text.replace("copied=no", "copied=yes"));
+      start(1);
+      awaitOutput(1, "another program listens at its peer port");
+    }
+  }
+
+  @Test
+  void invisibleZooKeeper_needsAConfirmationOfItsOptions() throws Exception {
+    stoppedWith(1, 1, 1);
+    rewrite(1, text -> text.replace("copied=yes", "copied=no"));
+    try (ServerSocket clients =
+        new ServerSocket(ZooCfg.read(zooCfg(1), Environment.EMPTY).config().client().port())) {
+      start(1);
+      awaitOutput(1, "it cannot see ZooKeeper's process");
+    }
+  }
+
+  @Test
+  void takenPort_keepsAllServersFromFencingZooKeeper() throws Exception {
+    stoppedWith(3, 3, 3);
+    try (ServerSocket taken = new ServerSocket(0)) {
+      rewrite(3, text -> text + "quorate.admin.port=" + taken.getLocalPort());
+      start(1, 2, 3);
+      awaitOutput(3, "waits, because its admin port");
+      awaitOutput(1, "waits for the servers [3]");
+      assertUntouched(1, 2, 3);
+    }
+    assertThat(znodes()).contains("3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void emptyHostWithTheLowestId_fetchesTheData(boolean zooKeeperRuns) throws Exception {
+    stoppedWith(1, 2, 3);
+    Directories.delete(dataDir(1).resolve("version-2"));
+    try (ServerSocket elections = zooKeeperRuns ? electionPort(2) : null) {
+      start(2, 3);
+      awaitOutput(3, elections == null ? "waits for the servers [1]" : "no link with standby 1");
+      start(1);
+      awaitOutput(1, elections == null ? "has the newest transaction" : "is ready to take over");
+    }
+    assertThat(connect(1, 30_000).getChildren("/", false)).contains("3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void emptyHostThatStartsFirst_endsNoOtherServer(boolean othersAreFenced) throws Exception {
+    stoppedWith(1, 2, 3);
+    for (int id : othersAreFenced ? List.of(2, 3) : List.<Integer>of()) {
+      new ZooKeeperVolume(dataDir(id), null).directories().fence();
+    }
+    Directories.delete(dataDir(1).resolve("version-2"));
+    start(1);
+    awaitOutput(1, "server 1 of 3");
+    start(2, 3);
+    awaitOutput(2, "Only on that host");
+    awaitOutput(3, "Only on that host");
+    if (!othersAreFenced) {
+      assertUntouched(2, 3);
+    }
+
+    stop(1);
+    Directories.delete(dataDir(1).resolve("version-2"));
+    Directories.delete(dataDir(1).resolve("quorate"));
+    start(1);
+    assertThat(znodes()).contains("3");
   }
 
   // --- beside their files ------------------------------------------------------------------------
@@ -359,7 +486,7 @@ class SuccessionTest {
       awaitOutput(1, "NOT READY: " + zooCfg(1));
       rewrite(1, text -> text.replace("#dataDir", "dataDir"));
       authority.issue(tls, "CN=zk", "127.0.0.1");
-      awaitOutput(1, "is ready to take over");
+      awaitOutput(1, "NOT READY: it has no link with standby 2");
     }
   }
 
@@ -528,7 +655,13 @@ class SuccessionTest {
     Path file = directory.resolve("zoo" + id + ".cfg");
     return Files.exists(file)
         ? file
-        : ApachePeer.writeZooCfg(file, dataDir(id), id, 3, ports, "admin.serverAddress=127.0.0.1");
+        : ApachePeer.writeZooCfg(
+            file,
+            dataDir(id),
+            id,
+            3,
+            ports,
+            "admin.serverAddress=127.0.0.1\nquorate.options.copied=yes");
   }
 
   /** Changes a zoo.cfg in one step, as ZooKeeper does. */

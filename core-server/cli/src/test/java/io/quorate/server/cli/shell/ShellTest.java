@@ -16,7 +16,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -59,23 +58,21 @@ class ShellTest {
             """
             create -p /cd/a/b 1
             cd /cd/a/
-            pwd
             ls
-            count
+            list --count
             get ./b/
             create --sequential b/
             config set ../limit 5
             cd ..
             config get limit
             cd
-            pwd
+            get cd/limit
             cd missing
             """);
 
     assertThat(run.out().lines())
         .containsExactly(
             "/cd/a/b",
-            "/cd/a",
             "b",
             "1",
             "1",
@@ -84,7 +81,7 @@ class ShellTest {
             "Stored release 1.",
             "No running process reports that it uses this change.",
             "5",
-            "/");
+            "5");
     assertThat(run.err()).isEqualTo("quorate cd: znode /missing does not exist\n");
   }
 
@@ -110,23 +107,10 @@ class ShellTest {
         .startsWith("Examples:\n  locks ")
         .contains("\n  cd ")
         .doesNotContain("Run servers", "--connect");
-    assertThat(shell("help ls").out()).startsWith("Usage: ls ").contains("\n  ls -R /config\n");
+    assertThat(shell("help ls").out()).startsWith("Usage: list ").contains("\n  list -R /config\n");
     assertThat(shell("config wacth").err())
         .contains("Did you mean 'watch'", "?\nTry: help config\n");
     assertThat(shell("lock /a true").err()).contains("run 'quorate lock'");
-  }
-
-  @Test
-  @Tag("slow")
-  @EnabledOnOs(value = OS.LINUX, disabledReason = "script of util-linux provides the terminal")
-  void top_endsWithQ_andRestoresTheTerminal(@TempDir Path home) throws Exception {
-    try (Terminal terminal = new Terminal(home, "top", "--connect", ensemble.connectString())) {
-      terminal.expect("Press q to quit.");
-      terminal.type("q");
-
-      assertThat(terminal.process.waitFor()).isZero();
-      assertThat(terminal.settings()).contains(" icanon ", " echo ");
-    }
   }
 
   @Test
@@ -177,7 +161,7 @@ class ShellTest {
       terminal.enter(Terminal.CTRL_C, "");
       terminal.enter("get /mine --auth digest:ann:secret\r", "when you start the shell");
 
-      terminal.enter("count /ma\t\r", "1000\r\n");
+      terminal.enter("list --count /ma\t\r", "1000\r\n");
       terminal.enter("cd ma\t\r", "\r\n");
       terminal.enter("get n-1986\t\r", "value 1986");
       terminal.enter("get ../ma\tn-1985\t\r", "value 1985");
@@ -188,10 +172,7 @@ class ShellTest {
       terminal.enter("sync\r", "");
       terminal.enter("get o\t\r", "odd name");
 
-      terminal.type("top\r");
-      terminal.expect("Press q to quit.");
-      terminal.enter("q", "");
-      terminal.enter("pwd\r", "/many\r\n");
+      terminal.enter("list --count\r", "1001\r\n");
       assertThat(client.exists("/mine")).isPresent();
 
       terminal.type(CTRL_D);

@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -74,9 +73,6 @@ class CommandsTest {
     assertThat(run("create", "-q", "/c/s").out()).isEqualTo("/c/s0000000000\n");
     assertThat(run("create", "/c/a").out()).isEqualTo("/c/a\n");
     assertThat(run("ls", "/c").out()).isEqualTo("a\ns0000000000\n");
-    assertThat(run("ls", "-s", "/c").out())
-        .startsWith("a\ns0000000000\n\nczxid = 0x")
-        .endsWith("dataLength = 5\nnumChildren = 2\n");
     assertThat(run("rm", "/c/a").exitCode()).isZero();
     assertThat(run("ls", "/c").out()).isEqualTo("s0000000000\n");
   }
@@ -94,15 +90,19 @@ class CommandsTest {
   }
 
   @Test
-  void top_showsRatesAndProblemsUntilItIsStopped() throws InterruptedException {
-    CommandRun top = CommandRun.begin(connect + "," + NOBODY, "top");
-    Pattern someWrites = Pattern.compile(" leader +\\S+ +[1-9]");
-    ensemble.await(
-        "a rate",
-        () -> run("create", "-q", "/top").exitCode() == 0 && someWrites.matcher(top.out()).find());
+  void status_repeatsUntilItIsStopped() throws InterruptedException {
+    CommandRun watch = CommandRun.begin(connect + "," + NOBODY, "status", "--watch");
+    ensemble.await("a second table", () -> watch.out().contains("\n\nSERVER"));
 
-    assertThat(top.stop().exitCode()).isZero();
-    assertThat(top.out()).contains("WRITES/S", NOBODY + " does not answer").doesNotContain("\033");
+    assertThat(watch.stop().exitCode()).isZero();
+    assertThat(watch.out()).contains(" leader ", NOBODY + " does not answer");
+  }
+
+  @Test
+  void put_createsTheZnode_butSetDoesNot() {
+    assertThat(run("set", "/guessed/key", "put").exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run("put", "/guessed/key", "set").exitCode()).isZero();
+    assertThat(run("get", "/guessed/key").out()).isEqualTo("set\n");
   }
 
   @Test
@@ -122,15 +122,7 @@ class CommandsTest {
     for (String path : new String[] {"/l", "/l/a", "/l/a/x", "/l/b", "/l/c"}) {
       run("create", path);
     }
-    assertThat(run("ls", "--limit", "2", "/l").out()).isEqualTo("a\nb\n");
-    assertThat(run("ls", "--limit", "2", "/l").err())
-        .isEqualTo("There are more children. Continue with --after b\n");
-    assertThat(run("ls", "--after", "b", "/l").out()).isEqualTo("c\n");
     assertThat(run("ls", "-R", "/l").out()).isEqualTo("/l\n/l/a\n/l/a/x\n/l/b\n/l/c\n");
-    assertThat(run("ls", "-R", "--limit", "3", "/l").out()).isEqualTo("/l\n/l/a\n/l/a/x\n");
-    assertThat(run("ls", "-R", "--stat", "/l/a").out())
-        .startsWith("/l/a\n/l/a/x\n\nczxid = 0x")
-        .endsWith("numChildren = 1\n");
     assertThat(run("stat", "/l").out()).startsWith("czxid = 0x").endsWith("numChildren = 3\n");
   }
 
@@ -153,7 +145,7 @@ class CommandsTest {
     assertThat(removal.out()).isEmpty();
     assertThat(removal.err()).isEqualTo("deleted " + (count + 2) + "\n");
     assertThat(run("stat", "/r").exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(run("rm", "-r", "/r").err()).isEqualTo("quorate rm: delete /r: no such znode\n");
+    assertThat(run("rm", "-r", "/r").err()).isEqualTo("quorate delete: delete /r: no such znode\n");
   }
 
   @Test
@@ -181,7 +173,7 @@ class CommandsTest {
     assertThat(run("quota", "rm", "/quota", "--auth", "digest:ann:1").exitCode()).isZero();
     assertThat(run("create", "/quota/b").exitCode()).isZero();
     assertThat(run("quota", "ls", "/quota").exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(run("count", "/quota").out()).isEqualTo("2\n");
+    assertThat(run("list", "--count", "/quota").out()).isEqualTo("2\n");
   }
 
   @Test
@@ -262,8 +254,6 @@ class CommandsTest {
               rm -r /none                     | 1  | delete /none: no such znode
               rm -r /                         | 64 | would delete everything
               rm -r --version 1 /a            | 64 | --version does not go with -r
-              ls --limit 0 /                  | 64 | --limit: expected 1 or more
-              ls -R --after a /               | 64 | --after does not go with -R
               create -e --container /x        | 64 | only one of -e
               create --ttl 1 /x               | 64 | a duration with its unit
               create --ttl 0s /x              | 64 | --ttl: expected 1ms or more
@@ -301,7 +291,7 @@ class CommandsTest {
               frobnicate                      | 64 | 'frobnicate'
               ls / --connect 127.0.0.1:1 --timeout 200ms | 69 | 127.0.0.1:1
               check no-such-directory        | 2  | no-such-directory
-              ensemble --dir x --observers 9  | 64 | --observers: expected 0 to 6, found 9
+              ensemble --dir x --observers 9  | 64 | --observers must be in [0, 6], found 9
               server --config no-such-file   | 78 | none of that name
           """)
   void failure_isToldInOneLineWithItsExitCode(String line, int exitCode, String told) {

@@ -14,12 +14,15 @@ const IN_USE = 'main table a:focus-visible, .journal:hover';
 /** The key of the sign-in token in the browser's storage. A proxy can serve several consoles at one origin. */
 const TOKEN = `quorate-sign-in:${location.pathname}`;
 
+const ENVIRONMENT = `quorate-environment:${location.pathname}`;
+
 export const shared = {
   me: null,
   token: withStorage((storage) => storage.getItem(TOKEN)),
   signInEnded: false, // whether the server has refused the last token
   drafts: {}, // only in memory, because a text can contain secrets; see drafts.js
   sent: {}, // the drafts of each rollout, in case it is rolled back
+  environment: withStorage((storage) => storage.getItem(ENVIRONMENT)) ?? '', // a path, or empty for all
   editing: null, // { permit, untilMillis }
   edit: null, // the edit whose dialog is open
   paused: false,
@@ -49,6 +52,11 @@ function withStorage(action) {
 export function setToken(token, signInEnded = false) {
   withStorage((storage) => (token ? storage.setItem(TOKEN, token) : storage.removeItem(TOKEN)));
   update({ token, signInEnded, me: null, editing: null, edit: null });
+}
+
+export function setEnvironment(environment) {
+  withStorage((storage) => storage.setItem(ENVIRONMENT, environment));
+  update({ environment });
 }
 
 // Another tab has signed in or out.
@@ -121,10 +129,7 @@ export async function call(method, body, authorization) {
     return result;
   } catch {
     if (isProbe) setOffline(true);
-    const unknown =
-      method.startsWith('v1/') || ['publish', 'approve', 'abort'].includes(method)
-        ? ' It may have made the change.'
-        : '';
+    const unknown = method.startsWith('v1/') || method === 'publish' ? ' It may have made the change.' : '';
     return { problem: `This server does not answer.${unknown}`, transient: true };
   }
 }
@@ -137,8 +142,8 @@ export const backoffMillis = (failures) => Math.min(RETRY_MILLIS_MAX, RETRY_MILL
  * With everyMillis = 0, it stops at the first answer. It calls nothing if the method is null.
  */
 export function useApi(method, parameters = {}, everyMillis = 2000) {
-  const { revision } = useShared();
-  const address = method && method + queryOf(parameters);
+  const { revision, environment } = useShared();
+  const address = method && method + queryOf({ ...parameters, environment: parameters.environment ?? environment });
   const [state, setState] = useState({});
   const [self] = useState({});
   useEffect(() => () => loadTimes.delete(self), [address]);

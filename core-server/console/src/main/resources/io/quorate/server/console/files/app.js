@@ -1,8 +1,9 @@
 // The frame of the page: navigation, sign-in, and the view that the address names.
-import { backoffMillis, call, setToken, shared, toBase64, update, useApi, useShared } from './api.js';
+import { Application, Applications } from './applications.js';
+import { backoffMillis, call, setEnvironment, setToken, shared, toBase64, update, useApi, useShared } from './api.js';
 import { Change, Changes } from './changes.js';
 import { Client, Clients } from './clients.js';
-import { Configs, Processes, Release, Releases, Rollouts, Sources } from './configs.js';
+import { Comparison, Configs, Processes, Release, Releases, Rollouts, Sources } from './configs.js';
 import { Age, Outage, isOld } from './connection.js';
 import { hasDrafts } from './drafts.js';
 import { EditDialog } from './edit.js';
@@ -15,7 +16,7 @@ import { Queue, Queues } from './queues.js';
 import { Rollout } from './rollouts.js';
 import { SearchBox } from './search.js';
 import { Service, Services } from './services.js';
-import { Largest, Tree } from './tree.js';
+import { Tree } from './tree.js';
 
 const { useEffect, useRef, useState } = preactHooks;
 
@@ -24,6 +25,7 @@ const FRAME_EVERY_MILLIS = 4000;
 
 const TABS = {
   '': 'Overview',
+  applications: 'Applications',
   ...Object.fromEntries(Object.values(RECIPES).map(({ list, title }) => [list, title])),
   clients: 'Clients',
   tree: 'Tree',
@@ -33,6 +35,8 @@ const TABS = {
 /** For each view: its component and its tab. */
 const VIEWS = new Map([
   ['', [Overview, '']],
+  ['applications', [Applications, 'applications']],
+  ['application', [Application, 'applications']],
   ['locks', [Locks, 'locks']],
   ['lock', [Lock, 'locks']],
   ['leaders', [Leaders, 'leaders']],
@@ -46,6 +50,7 @@ const VIEWS = new Map([
   ['configuration', [Configs, 'configuration']],
   ['config', [Config, 'configuration']],
   ['sources', [Sources, 'configuration']],
+  ['comparison', [Comparison, 'configuration']],
   ['releases', [Releases, 'configuration']],
   ['release', [Release, 'configuration']],
   ['processes', [Processes, 'configuration']],
@@ -56,7 +61,6 @@ const VIEWS = new Map([
   ['clients', [Clients, 'clients']],
   ['client', [Client, 'clients']],
   ['tree', [Tree, 'tree']],
-  ['largest', [Largest, 'tree']],
   ['changes', [Changes, 'changes']],
   ['change', [Change, 'changes']],
 ]);
@@ -175,6 +179,23 @@ function Navigation({ tab, overview, summary }) {
   </nav>`;
 }
 
+/** The page of one thing belongs to its environment, so a switch leads to the list. */
+function Environments({ summary, tab }) {
+  const { environment } = useShared();
+  const paths = [...new Set([environment, ...(summary?.environments ?? [])])].filter((path) => path.length > 1);
+  function choose({ target }) {
+    setEnvironment(target.value);
+    if (tab !== 'applications') location.hash = to(tab);
+  }
+  return (
+    paths.length > 0 &&
+    html`<select aria-label="Environment" value=${environment} onChange=${choose}>
+      <option value="">All environments</option>
+      ${paths.sort().map((path) => html`<option value=${path}>${path}</option>`)}
+    </select>`
+  );
+}
+
 function App() {
   const { me, token, signInEnded, paused, edit, revision, announcement } = useShared();
   const { name, parameters } = useAddress();
@@ -183,11 +204,11 @@ function App() {
   const [signsIn, setSignsIn] = useState(false);
   const main = useRef();
   const isDetail = name !== tab;
-  const subject = isDetail ? (parameters.path ?? parameters.id ?? '') : '';
+  const subject = isDetail ? (parameters.path ?? parameters.id ?? parameters.name ?? '') : '';
   const page = name + subject;
   const shownPage = useRef(page);
   const everyMillis = name === '' ? undefined : FRAME_EVERY_MILLIS;
-  const overview = useApi(me?.mayView ? 'overview' : null, {}, everyMillis);
+  const overview = useApi(me?.mayView ? 'overview' : null, { environment: '' }, everyMillis);
   const summary = useApi(me?.mayView ? 'summary' : null, {}, everyMillis);
 
   useEffect(() => setSignsIn(false), [me, page]);
@@ -211,6 +232,7 @@ function App() {
       ${
         me &&
         html`<div class="tools">
+        <${Environments} summary=${summary.data} tab=${tab} />
         <${Age} overview=${overview} />
         ${
           me.mayView &&

@@ -32,8 +32,8 @@ const PERIODS = [
 ];
 const TRAFFIC = [
   ['', 'Without lock and queue traffic'],
+  ['events', 'Only events of services and jobs'],
   ['shown', 'With lock and queue traffic'],
-  ['aliases', 'With traffic and lock aliases'],
 ];
 const RECENT_MAX = 8;
 const RECENT_EVERY_MILLIS = 4000;
@@ -68,9 +68,9 @@ export function Changes({ parameters }) {
 export function RecentChanges({ filter }) {
   const result = useApi('changes', filter, RECENT_EVERY_MILLIS);
   const all = html`<a class="quiet" href=${to('changes', { ...filter, traffic: 'shown' })}>All changes</a>`;
-  return html`<${Section} title="Recent changes" tools=${all}>
+  return html`<${Section} title=${filter.traffic ? 'Recent events' : 'Recent changes'} tools=${all}>
     <${Loaded} result=${result}>${({ rows, truncatedAtMillis }) => html`
-      <${Rows} rows=${rows.slice(0, RECENT_MAX)} pageSizes=${[RECENT_MAX, 3]} />
+      <${filter.traffic ? Events : Rows} rows=${rows.slice(0, RECENT_MAX)} pageSizes=${[RECENT_MAX, 3]} />
       ${rows.length <= RECENT_MAX && html`<${Truncation} millis=${truncatedAtMillis} />`}`}<//>
   <//>`;
 }
@@ -80,6 +80,9 @@ const Truncation = ({ millis }) =>
   html`<${Notice}>
   The journal begins <${Ago} millis=${millis} />. It has dropped older changes to stay within journal.bytes.max.
 <//>`;
+
+const Events = ({ rows, pageSizes }) => html`<${Table} rows=${rows} pageSizes=${pageSizes} empty="The journal has none."
+  columns=${[['Time', (row) => clock(row.timeMillis), 'short time'], ['Event', (row) => row.event, 'wide']]} />`;
 
 function Rows({ rows, pageSizes }) {
   return html`<div class="changes"><${Table} rows=${rows} pageSizes=${pageSizes} empty="The journal has no such change."
@@ -115,6 +118,7 @@ const Replaced = ({ before, after }) => html`<span class="highlight">
 function summaryOf(row) {
   const { operation, detail, before, after } = row;
   if (operation === 'gap') return GAP;
+  if (row.event) return html`<span class="highlight">${row.event}</span>`;
   if (operation !== 'set') return detail || (operation === 'create' ? after : before);
   return before != null && before === after
     ? after

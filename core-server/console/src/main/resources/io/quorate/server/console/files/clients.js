@@ -1,9 +1,10 @@
 // The sessions of the ensemble, grouped by client, and one session.
 import { useApi } from './api.js';
+import { Work } from './applications.js';
 import { RecentChanges } from './changes.js';
 import {
   Ago,
-  Badge,
+  ApplicationLink,
   ClientLink,
   Empty,
   Facts,
@@ -12,7 +13,6 @@ import {
   Loaded,
   Note,
   Notice,
-  RecipeLink,
   Section,
   Table,
   TreeLink,
@@ -20,7 +20,6 @@ import {
   duration,
   html,
   number,
-  parentOf,
   to,
 } from './parts.js';
 
@@ -47,28 +46,20 @@ export function Clients({ parameters, overview }) {
       <${Filters} view="clients" parameters=${parameters}
         fields=${[['q', 'Name, identity or id'], ['address', 'Address'], ['server', 'Server', servers]]} />
     <//>
-    <${Loaded} result=${result}>${({ total, matching, clients, sessions }) =>
+    <${Loaded} result=${result}>${({ total, matching, addresses, sessions }) =>
       total === 0
         ? html`<section><${Empty} icon="clients" title="No client is connected." code="quorate shell">
           Each connected client has a session, which appears here. Open one:
         <//></section>`
         : html`
-      <${Section} title="Clients with the most sessions"
+      <${Section} title="Addresses with the most sessions"
         tools=${html`<span class="note">
           ${matching < total && `${number(matching)} of `}${count(total, 'session')}
         </span>`}>
-        <${Table} rows=${clients} id=${(client) => client.name + client.address + client.protocol} pageSizes=${[10, 5]}
-          empty="No client matches." columns=${[
-            [
-              'Client',
-              ({ name, address }) => html`<a href=${to('clients', { q: name, address })}>${name || NAMELESS}</a>`,
-            ],
-            ['Sessions', (client) => number(client.sessions), 'number'],
-            ['Address', (client) => client.address || UNKNOWN],
-            ['Protocol', (client) => client.protocol, 'extra'],
-            ['Watches', (client) => number(client.watches), 'number extra'],
-            ['Requests', (client) => number(client.requests), 'number'],
-          ]} />
+        <${Table} rows=${addresses.flatMap(Object.entries)} pageSizes=${[5, 3]} empty="No client matches." columns=${[
+          ['Address', ([address]) => html`<a href=${to('clients', { address })}>${address || UNKNOWN}</a>`],
+          ['Sessions', ([, sessions]) => number(sessions), 'number'],
+        ]} />
       <//>
       <${Section} title="Sessions with the most requests">
         <${Table} rows=${sessions} id=${(session) => session.id} pageSizes=${[10, 5]} empty="No session matches."
@@ -93,12 +84,14 @@ export function Clients({ parameters, overview }) {
 
 export function Client({ parameters: { id } }) {
   const result = useApi('session', { id });
+  const work = useApi('application', { id, environment: '' });
   const name = result.data?.session.name;
   return html`<${Heading} title=${name || `Session ${id}`} parent=${[to('clients'), 'Clients']}>
       ${name && html`<a class="quiet" href=${to('clients', { q: name })}>All sessions with this name</a>`}
     <//>
     <${Loaded} result=${result}>${({ session: { timeoutMillis, connection }, owned, watches, truncated }) => html`
       <section><${Facts} facts=${[
+        ['Application', work.data && html`<${ApplicationLink} name=${work.data.name} />`],
         ['Session', html`<span class="data">${id}</span>`],
         [
           'Address',
@@ -117,24 +110,15 @@ export function Client({ parameters: { id } }) {
         ['Requests', connection && number(connection.requests)],
         ['Timeout', duration(timeoutMillis)],
       ]} /></section>
+      <${Loaded} result=${work}>${(it) => html`<${Work} ...${it} />`}<//>
       ${truncated && html`<${Notice}>Some paths are left out, because they are too many or too long.<//>`}
       <div class="halves">
-        <${Section} title="Locks and ephemeral znodes">
-          <${Table} rows=${owned} id=${(each) => each.path} pageSizes=${[10, 4]}
-            columns=${[['This session', (each) => html`<${Owned} ...${each} />`]]} />
-        <//>
-        <${Section} title="Watches">
-          <${Table} rows=${watches} id=${(path) => path} pageSizes=${[10, 4]}
-            columns=${[['Path', (path) => html`<${Znode} path=${path} />`]]} />
-        <//>
+        <${Paths} title="Ephemeral znodes" paths=${owned} /><${Paths} title="Watches" paths=${watches} />
       </div>`}<//>
-    <${RecentChanges} filter=${{ who: id }} />`;
+    <${RecentChanges} filter=${{ who: id, environment: '' }} />`;
 }
 
-const Znode = ({ path }) => html`<span class="path">${path}</span> <${TreeLink} path=${path} />`;
-
-const Owned = ({ role, recipe, path }) =>
-  role
-    ? html`<${Badge} tone=${role === 'holds' || role === 'leads' ? 'holds' : ''}>
-      ${role}<//> <${RecipeLink} kind=${recipe} path=${parentOf(path)} />`
-    : html`<${Badge}>owns<//> <${Znode} path=${path} />`;
+const Paths = ({ title, paths }) => html`<${Section} title=${title}>
+  <${Table} rows=${paths} id=${(path) => path} pageSizes=${[10, 2]}
+    columns=${[['Path', (path) => html`<span class="path">${path}</span> <${TreeLink} path=${path} />`]]} />
+<//>`;

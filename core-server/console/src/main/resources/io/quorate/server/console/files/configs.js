@@ -30,6 +30,7 @@ const TABS = {
   processes: 'Processes',
   rollouts: 'Rollouts',
   releases: 'Releases',
+  comparison: 'Compare',
 };
 const KEYS_NAMED_MAX = 4;
 const HISTORY_EVERY_MILLIS = 5000;
@@ -37,17 +38,12 @@ const SHARED = 'application';
 
 const contains = (text, part = '') => text.toLowerCase().includes(part.trim().toLowerCase());
 
-const Suggestions = ({ id, values }) =>
-  html`<datalist id=${id}>${[...new Set(values)].filter(Boolean).map((it) => html`<option value=${it} />`)}</datalist>`;
-
-const Names = ({ values }) => html`<${Suggestions} id="applications" values=${values.map((it) => it.application)} />
-  <${Suggestions} id="profiles" values=${values.map((it) => it.profile)} />`;
-
 /** The child is a function of the root and its values. */
 function Frame({ view, parameters, summary, children: show }) {
-  const { me } = useShared();
-  const roots = summary.data?.configRoots ?? [];
-  const root = parameters.root ?? (roots.length === 0 || roots.includes('/config') ? '/config' : roots[0]);
+  const { me, environment } = useShared();
+  const roots = (summary.data?.configRoots ?? []).filter((each) => each.startsWith(`${environment}/`));
+  const usual = `${environment}/config`;
+  const root = parameters.root ?? (roots.length === 0 || roots.includes(usual) ? usual : roots[0]);
   const result = useApi('configuration', { root });
   const [adds, setAdds] = useState(false);
   function choose({ target }) {
@@ -67,7 +63,6 @@ function Frame({ view, parameters, summary, children: show }) {
         html`<a href=${to(name, { root })} aria-current=${name === view ? 'page' : undefined}>${title}</a>`,
     )}</div>
     <${DraftBars} /><${RolloutBars} root=${root} />
-    <${Names} values=${result.data?.values ?? []} />
     ${adds && html`<${NewValue} root=${root} onClose=${() => setAdds(false)} />`}
     <${Loaded} result=${result}>${show}<//>`;
 }
@@ -91,8 +86,8 @@ function NewValue({ root, onClose }) {
     <h2 id="new-title">New value <span class="path note">${root}</span></h2>
     ${problem && html`<p class="problem" role="alert">${problem}</p>`}
     <form class="stacked" onSubmit=${submit}>
-      <label>Application <input list="applications" placeholder="All" onInput=${typed('application')} /></label>
-      <label>Profile <input list="profiles" placeholder="All" onInput=${typed('profile')} /></label>
+      <label>Application <input  placeholder="All" onInput=${typed('application')} /></label>
+      <label>Profile <input  placeholder="All" onInput=${typed('profile')} /></label>
       <label>Name <input required value=${name} onInput=${typed('name')} /></label>
       <${Note}>The extension sets the format: .yml, .properties or .json. A name such as shop/db/url is one value.<//>
       <p class="buttons">
@@ -113,14 +108,7 @@ export const Configs = ({ parameters, ...rest }) => html`<${Frame} ...${rest} pa
 <//>`;
 
 function Values({ root, values, parameters }) {
-  const rank = ({ application }) => (application === SHARED ? 0 : application ? 1 : 2);
-  const rows = values
-    .filter((value) => contains(value.key, parameters.q))
-    .sort(
-      (a, b) => rank(a) - rank(b) || a.application.localeCompare(b.application) || a.profile.localeCompare(b.profile),
-    );
-  const link = (application, profiles, text) =>
-    html`<a href=${to('sources', { root, application, profiles })}>${text}</a>`;
+  const rows = values.filter((value) => contains(value.key, parameters.q));
   return html`<${Section} title=${count(rows.length, 'value')}
     tools=${html`<${Filters} view="configuration" parameters=${parameters} kept=${{ root }}
       fields=${[['q', 'Filter by name']]} />`}>
@@ -134,12 +122,6 @@ function Values({ root, values, parameters }) {
       }
       columns=${[
         [
-          'Application',
-          ({ application: name }) => name && link(name, '', name === SHARED ? 'All applications' : name),
-          'name',
-        ],
-        ['Profile', ({ application, profile }) => profile && link(application, profile, profile)],
-        [
           'Value',
           ({ key, isBroken }) => html`<${ValueLink} root=${root} name=${key} />${' '}
           ${isBroken && html`<${Badge} tone="bad">syntax error<//>`}
@@ -148,13 +130,7 @@ function Values({ root, values, parameters }) {
         ],
         ['Changed', (row) => html`<${Ago} millis=${row.modifiedMillis} />`],
       ]} />
-    ${
-      rows.some((row) => row.key.includes('-')) &&
-      html`<${Note}>
-        The first two columns are a guess, because a hyphen can be part of an application’s name.
-      <//>`
-    }
-  <//>`;
+    <//>`;
 }
 
 // ---- what an application reads
@@ -170,9 +146,9 @@ function SourceList({ root, parameters: { application = SHARED, profiles = '' } 
     location.hash = to('sources', { root, ...Object.fromEntries(new FormData(event.currentTarget)) });
   }
   return html`<form class="filters question" onSubmit=${submit}>
-      <label>Application <input name="application" list="applications" placeholder="Any" autocomplete="off"
+      <label>Application <input name="application"  placeholder="Any" autocomplete="off"
         defaultValue=${application === SHARED ? '' : application} /></label>
-      <label>Profiles, with commas <input name="profiles" list="profiles" placeholder="default" autocomplete="off"
+      <label>Profiles, with commas <input name="profiles"  placeholder="default" autocomplete="off"
         defaultValue=${profiles} /></label>
       <button>Show</button>
     </form>
@@ -192,6 +168,28 @@ function SourceList({ root, parameters: { application = SHARED, profiles = '' } 
       <//>
       <${Note}>Enter all active profiles, including the members of groups. The Actuator endpoint${' '}
         <code>env</code> of a running application shows each property with its origin.<//>`}<//>`;
+}
+
+// ---- two roots
+
+export const Comparison = (props) => html`<${Frame} ...${props}>
+  ${({ root }) => html`<${Compared} root=${root} ...${props} />`}
+<//>`;
+
+function Compared({ root, parameters, summary }) {
+  const others = (summary.data?.configRoots ?? []).filter((each) => each !== root);
+  const other = parameters.with ?? others[0];
+  const result = useApi(other ? 'comparison' : null, { root, with: other });
+  const [shown, pager] = usePages(result.data?.changes ?? [], [10, 3]);
+  const labels = { create: `only in ${other}`, change: 'differs', delete: `only in ${root}` };
+  const choice = html`<${Filters} view="comparison" parameters=${{ with: other }} kept=${{ root }}
+    fields=${[['with', 'Compare with', others.map((each) => [each, each])]]} />`;
+  if (!other) return html`<${Note}>There is no other root to compare with.<//>`;
+  return html`<${Section} title=${`− ${root}, + ${other}`} tools=${choice}><${Loaded} result=${result}>${({
+    gaps,
+  }) => html`
+    <${Gaps} gaps=${gaps} /><${Differences} root=${root} changes=${shown} labels=${labels} />${pager}
+    ${shown.length === 0 && html`<${Note}>All values are equal.<//>`}`}<//><//>`;
 }
 
 // ---- processes and rollouts

@@ -59,13 +59,20 @@ export const ValueLinks = ({ root, keys }) =>
 
 const CHANGE_LABELS = { create: 'new', change: 'edited', delete: 'deleted' };
 
-export const Differences = ({ root, changes }) =>
+export const Differences = ({ root, changes, labels = CHANGE_LABELS }) =>
   changes.map(
     ({ key, kind, difference }) => html`<div key=${key} class="file">
-    <p><${RecipeLink} kind="CONFIG" path=${pathIn(root, key)} /> <${Badge}>${CHANGE_LABELS[kind]}<//></p>
+    <p><${RecipeLink} kind="CONFIG" path=${pathIn(root, key)} /> <${Badge}>${labels[kind]}<//></p>
     ${difference.length > 0 && html`<${Difference} lines=${difference} />`}
   </div>`,
   );
+
+export const GitOwns = ({ paths }) =>
+  paths?.length > 0 &&
+  html`<${Notice} tone="weak">
+    <strong>Git owns ${paths.join(', ')}.</strong> Make the change there too. Until then,${' '}
+    “quorate config apply” refuses to overwrite yours.
+  <//>`;
 
 /** A release has one root, so each root with drafts has a bar. */
 export function DraftBars() {
@@ -183,6 +190,7 @@ export function ReleaseDialog({ title, request, next, onClose }) {
       ${text} <a href=${toRecipe('CONFIG', path)}>Open it</a>
     </p>`,
     )}
+    <${GitOwns} paths=${data?.applied} />
     ${data && html`<${Differences} root=${data.root} changes=${data.changes} />`}
     ${data?.changes.length === 0 && data.obstacles.length === 0 && html`<${Note}>This would change nothing.<//>`}
     <form id="release" class="stacked" onSubmit=${publish}>

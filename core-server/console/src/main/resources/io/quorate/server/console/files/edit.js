@@ -32,96 +32,88 @@ export function EditDialog({ edit }) {
   return html`<${['RECALL', 'BREAK'].includes(edit.action) ? LockDialog : DataDialog} edit=${edit} />`;
 }
 
-/** An edit is { title, action, path, weight }, with the path of an instance. */
-function TrafficDialog({ edit: { title, action, path, weight } }) {
+/** Asks before an edit. The button has the title of the edit, and sends the request. */
+function Confirmation({ edit: { title, path }, request, isBlocked, children }) {
   const dialog = useRef();
-  const [draft, setDraft] = useState({ weight: weight ?? '', reason: '' });
-  const [problem, setProblem] = useState();
-  const [busy, setBusy] = useState(false);
-  useEffect(() => dialog.current.showModal(), []);
+  const [{ problem, busy }, setState] = useState({});
+  useEffect(() => {
+    dialog.current.showModal();
+    dialog.current.querySelector('input:not([type=checkbox]), button').focus();
+  }, []);
 
-  async function apply(event) {
+  async function submit(event) {
     event.preventDefault();
-    setBusy(true);
-    const { problem } = await call(`v1/services/traffic/${action.toLowerCase()}`, {
-      root: parentOf(parentOf(path)),
-      service: nameOf(parentOf(path)),
-      id: nameOf(path),
-      reason: draft.reason,
-      ...(draft.weight !== '' && { weight: Number(draft.weight) }),
-    });
-    setBusy(false);
-    setProblem(problem);
+    setState({ busy: true });
+    const { problem } = await call(...request);
+    setState({ problem });
     if (problem) return;
     dialog.current.close();
     announce(`Done: ${title}, ${path}`);
     reload();
   }
 
-  const typed = (field) => (event) => setDraft({ ...draft, [field]: event.target.value });
   return html`<dialog ref=${dialog} aria-labelledby="edit-title" onClose=${() => update({ edit: null })}>
     <h2 id="edit-title">${title} <span class="path">${path}</span></h2>
     ${problem && html`<p class="problem" role="alert">${problem}</p>`}
-    <p>${TRAFFIC[action]}</p>
-    <form class="stacked" onSubmit=${apply}>
-      ${
-        action === 'WEIGHT' &&
-        html`<label>Weight <input type="number" min="0" value=${draft.weight} onInput=${typed('weight')} /></label>`
-      }
-      <label>Reason <input required=${action !== 'RESUME'} value=${draft.reason} onInput=${typed('reason')} /></label>
+    <form class="stacked" onSubmit=${submit}>
+      ${children}
       <p class="buttons">
         <button type="button" onClick=${() => dialog.current.close()}>Cancel</button>
-        <button class="primary" disabled=${busy}>Apply</button>
+        <button class="primary" disabled=${busy || isBlocked}>${title}</button>
       </p>
     </form>
   </dialog>`;
 }
 
+/** An edit is { title, action, path, weight, isLast }, with the path of an instance. */
+function TrafficDialog({ edit }) {
+  const { action, path } = edit;
+  const [{ weight, reason, accepts }, setDraft] = useState({ weight: edit.weight ?? '', reason: '' });
+  const set =
+    (field, from = 'value') =>
+    ({ target }) =>
+      setDraft((last) => ({ ...last, [field]: target[from] }));
+  const instance = { root: parentOf(parentOf(path)), service: nameOf(parentOf(path)), id: nameOf(path) };
+  const body = { ...instance, reason, ...(weight !== '' && { weight: Number(weight) }) };
+  const isLast = action === 'DRAIN' && edit.isLast;
+  return html`<${Confirmation} edit=${edit} isBlocked=${isLast && !accepts}
+    request=${[`v1/services/traffic/${action.toLowerCase()}`, body]}>
+    <p>${TRAFFIC[action]}</p>
+    ${
+      action === 'WEIGHT' &&
+      html`<label>Weight <input type="number" min="0"
+      value=${weight} onInput=${set('weight')} /></label>`
+    }
+    <label>Reason <input required=${action !== 'RESUME'} value=${reason} onInput=${set('reason')} /></label>
+    ${
+      isLast &&
+      html`<label class="choice problem">
+        <input type="checkbox" checked=${accepts} onChange=${set('accepts', 'checked')} />
+      This is the last instance that gets calls. I accept that the calls to ${instance.service} can fail.</label>`
+    }
+  <//>`;
+}
+
 /** An edit is { title, action, path, owner }. Only this owner is affected, even if the lock has moved on since. */
-function LockDialog({ edit: { title, action, path, owner } }) {
-  const dialog = useRef();
+function LockDialog({ edit }) {
+  const { path, owner } = edit;
   const [unsafe, setUnsafe] = useState(false);
-  const [problem, setProblem] = useState();
-  const [busy, setBusy] = useState(false);
-  const breaks = action === 'BREAK';
-  useEffect(() => {
-    dialog.current.showModal();
-    dialog.current.querySelector('button').focus();
-  }, []);
-
-  async function apply() {
-    setBusy(true);
-    const holder = { path, fencingToken: owner?.token };
-    const { problem } = await (breaks
-      ? call('v1/locks/break', { ...holder, unsafe })
-      : call('v1/locks/recall', holder));
-    setBusy(false);
-    setProblem(problem);
-    if (problem) return;
-    dialog.current.close();
-    announce(`Done: ${title}, ${path}`);
-    reload();
-  }
-
+  const breaks = edit.action === 'BREAK';
+  const holder = { path, fencingToken: owner?.token };
+  const request = breaks ? ['v1/locks/break', { ...holder, unsafe }] : ['v1/locks/recall', holder];
   const who = owner && html`<strong>${owner.name}</strong> (token ${owner.token})`;
-  return html`<dialog ref=${dialog} aria-labelledby="edit-title" onClose=${() => update({ edit: null })}>
-    <h2 id="edit-title">${title} <span class="path">${path}</span></h2>
-    ${problem && html`<p class="problem" role="alert">${problem}</p>`}
+  return html`<${Confirmation} edit=${edit} request=${request} isBlocked=${!(owner || unsafe)}>
     ${!breaks && html`<p>This asks ${who} to give it up. If the client does not react, use Break.</p>`}
     ${breaks && !owner && html`<p>This ends the wait for all former holders of this path.</p>`}
     ${breaks && owner && html`<p>This removes ${who}. ${!unsafe && 'The next holder waits for its safe time.'}</p>`}
     ${
       breaks &&
-      html`<p><label class="choice">
-        <input type="checkbox" checked=${unsafe} onChange=${() => setUnsafe(!unsafe)} />
-        Unsafe: let the next holder begin at once, although the former one may still work
-      </label></p>`
+      html`<label class="choice">
+      <input type="checkbox" checked=${unsafe} onChange=${() => setUnsafe(!unsafe)} />
+      Unsafe: let the next holder begin at once, although the former one may still work
+    </label>`
     }
-    <p class="buttons">
-      <button onClick=${() => dialog.current.close()}>Cancel</button>
-      <button class="primary" disabled=${busy || !(owner || unsafe)} onClick=${apply}>Apply</button>
-    </p>
-  </dialog>`;
+  <//>`;
 }
 
 /**
@@ -184,7 +176,7 @@ function DataDialog({ edit }) {
           <p class="buttons">
             ${cancel}
             ${edit.asks && html`<button onClick=${() => setPreviewed(null)}>Back</button>`}
-            <button class="primary" disabled=${busy} onClick=${apply}>Apply</button>
+            <button class="primary" disabled=${busy} onClick=${apply}>${edit.asks ? 'Save' : edit.title}</button>
           </p>`
         : html`<form class="stacked" onSubmit=${preview}>
           ${creates && html`<label>Name <input required value=${draft.name} onInput=${typed('name')} /></label>`}

@@ -1,7 +1,7 @@
 // One value of the configuration, with its editor.
 import { call, toBase64, useApi, useShared } from './api.js';
 import { Latest } from './configs.js';
-import { DraftBars, drafts, setDraft } from './drafts.js';
+import { DraftBars, GitOwns, drafts, setDraft } from './drafts.js';
 import { Badge, Difference, Heading, Loaded, Note, Notice, Section, TreeLink, html, to } from './parts.js';
 import { ProcessCounts, RolloutBars } from './rollouts.js';
 import { Watchers } from './tree.js';
@@ -10,7 +10,7 @@ const { useEffect, useRef, useState } = preactHooks;
 
 const TYPING_MILLIS = 250;
 
-/** Posts a request when the user stops typing. Returns the last answer, and whether it belongs to this request. */
+/** Posts a request when the user stops typing. Returns the last answer. */
 function useAnswer(method, request) {
   const [answer, setAnswer] = useState({});
   const { revision } = useShared();
@@ -19,14 +19,14 @@ function useAnswer(method, request) {
     let ended = false;
     const timer = setTimeout(async () => {
       const result = request ? await call(method, request) : {};
-      if (!ended) setAnswer({ ...result, id });
+      if (!ended) setAnswer(result);
     }, TYPING_MILLIS);
     return () => {
       ended = true;
       clearTimeout(timer);
     };
   }, [id, revision]);
-  return { ...answer, isCurrent: answer.id === id };
+  return answer;
 }
 
 export function Config({ parameters: { path } }) {
@@ -37,7 +37,8 @@ export function Config({ parameters: { path } }) {
     <//>
     <${RolloutBars} root=${path} />
     <${Loaded} result=${result}>${(stored) => html`<div class="beside">
-      <div><${Value} path=${path} stored=${stored} /><${DraftBars} /></div>
+      <div><${GitOwns} paths=${stored.isApplied ? [path] : []} />
+        <${Value} path=${path} stored=${stored} /><${DraftBars} /></div>
       <div><${ProcessCounts} root=${path} /><${Latest} root=${stored.root} name=${stored.key} /></div>
     </div>`}<//>`;
 }
@@ -114,25 +115,15 @@ function Editor({ text, error, readOnly, onChange }) {
 }
 
 function Conflict({ path, draft, stored, resolve }) {
-  const { data, problem, isCurrent } = useAnswer('merge', {
+  const { data, problem } = useAnswer('difference', {
     path,
     revision: stored.revision,
-    base: toBase64(draft.base ?? ''),
-    data: draft.text && toBase64(draft.text),
+    data: toBase64(draft.base ?? ''),
   });
   return html`<div role="alert"><${Notice} tone="weak">
       <strong>Somebody has ${stored.exists ? 'changed' : 'deleted'} this value since you began.</strong>${' '}
       Your text is kept. ${problem ?? 'This is their change:'}
     <//></div>
-    ${data && html`<${Difference} lines=${data.difference} />`}
-    <p class="buttons">
-      ${
-        isCurrent &&
-        data?.merged != null &&
-        html`<button class="primary" onClick=${() => resolve(data.merged)}>
-          Merge it into my text
-        </button>`
-      }
-      <button onClick=${() => resolve(draft.text)}>Replace it with my change</button>
-    </p>`;
+    ${data && html`<${Difference} lines=${data} />`}
+    <p class="buttons"><button onClick=${() => resolve(draft.text)}>Replace it with my text</button></p>`;
 }

@@ -49,24 +49,31 @@ function Strip({ history }) {
   </svg>`;
 }
 
+function lastRunOf({ state: { history } }) {
+  const run = history.at(-1);
+  return run ? html`<${Badge} tone=${TONES[run.ending]}>${resultOf(run)}<//> ${time(run.plannedMillis)}` : 'none yet';
+}
+
+export const JobTable = ({
+  jobs,
+  empty,
+}) => html`<${Table} rows=${jobs} id=${pathOf} pageSizes=${[20, 5]} empty=${empty}
+  columns=${[
+    pathColumn('Job', 'JOB'),
+    ['State', stateOf],
+    ['Last run', lastRunOf, 'wide'],
+    ['History', (job) => html`<${Strip} history=${job.state.history} />`, 'extra'],
+    ['Next period', (job) => time(job.state.dueMillis), 'short extra'],
+    ['Processes', (job) => job.runners, 'number extra'],
+  ]} />`;
+
+const NO_JOB = html`<${Empty} icon="jobs" title="There is no job."
+  code=${'quorate.job("/jobs/report", Duration.ofMinutes(5), executor, run -> report()).start();'}>
+  A job appears when a process starts it:
+<//>`;
+
 export const Jobs = ({ parameters }) => html`<${RecipeList} kind="JOB" parameters=${parameters}>
-  ${({ jobs }, noMatch) => html`<${Section}>
-    <${Table} rows=${jobs} id=${pathOf} pageSizes=${[20, 8]}
-      empty=${
-        noMatch ||
-        html`<${Empty} icon="jobs" title="There is no job."
-          code=${'quorate.job("/jobs/report", Duration.ofMinutes(5), executor, run -> report()).start();'}>
-        A job appears when a process starts it:
-      <//>`
-      }
-      columns=${[
-        pathColumn('Job', 'JOB'),
-        ['State', stateOf],
-        ['Last runs', (job) => html`<${Strip} history=${job.state.history} />`],
-        ['Next period', (job) => time(job.state.dueMillis), 'extra'],
-        ['Processes', (job) => job.runners, 'number extra'],
-      ]} />
-  <//>`}
+  ${({ jobs }, noMatch) => html`<${Section}><${JobTable} jobs=${jobs} empty=${noMatch || NO_JOB} /><//>`}
 <//>`;
 
 export const Job = ({ parameters }) => html`<${RecipeDetail} kind="JOB" parameters=${parameters}

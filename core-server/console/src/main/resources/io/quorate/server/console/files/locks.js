@@ -18,7 +18,7 @@ import {
   since,
 } from './parts.js';
 import { RecipeDetail, RecipeList, pathColumn, pathOf } from './recipes.js';
-import { LongestHold, PAUSES, Timeline, lengthOf, longestFirst, modeOf } from './timeline.js';
+import { PAUSES, Timeline, modeOf } from './timeline.js';
 
 const KINDS = { LOCK: 'lock', READ_WRITE_LOCK: 'read-write lock', SEMAPHORE: 'semaphore', ELECTION: 'election' };
 const PERIODS = { 1: 'Last minute', 5: 'Last 5 minutes', 60: 'Last hour', 360: 'Last 6 hours' };
@@ -50,7 +50,6 @@ function List({ kind, parameters, minutes, headings: [past, present, recipe, hol
   return html`<${RecipeList} kind=${kind} parameters=${parameters} defaults=${{ minutes }}
     fields=${[periodField(minutes)]}>
     ${({ locks, timeline }, noMatch) => html`
-      ${kind === 'LOCK' && timeline.rows.length > 0 && html`<${Numbers} locks=${locks} rows=${timeline.rows} />`}
       ${
         timeline.rows.length > 0 &&
         html`<${Section} title=${past}><${Timeline} chart=${timeline} locks=${locks} kind=${kind} /><//>`
@@ -69,59 +68,22 @@ function List({ kind, parameters, minutes, headings: [past, present, recipe, hol
   <//>`;
 }
 
-/** The numbers cover the locks and the bars of this view. */
-function Numbers({ locks, rows }) {
-  const contended = locks.filter((lock) => lock.waiters > 0);
-  const [first] = contended
-    .flatMap((lock) =>
-      waitersOf(lock)
-        .filter((request) => request.requestedMillis)
-        .map((request) => ({ lock, request })),
-    )
-    .sort((one, other) => one.request.requestedMillis - other.request.requestedMillis);
-  const spans = longestFirst(rows.flatMap((row) => row.spans));
-  return html`<${Tiles} tiles=${[
-    {
-      label: 'Locks in use',
-      value: number(locks.length),
-      note: count(
-        locks.reduce((sum, lock) => sum + lock.holders, 0),
-        'holder',
-      ),
-    },
-    {
-      label: 'Waiters',
-      value: number(contended.reduce((sum, lock) => sum + lock.waiters, 0)),
-      note: `for ${count(contended.length, 'lock')}`,
-    },
-    {
-      label: 'Longest wait now',
-      value: first ? timeOf(first.request) : '–',
-      note: first?.lock.path,
-      tone: first?.lock.blocks ? 'weak' : '',
-    },
-    {
-      label: 'Median hold',
-      value: spans.length > 0 ? lengthOf(spans[spans.length >> 1]) : '–',
-      note: `of ${count(spans.length, 'grant')}`,
-    },
-  ]} />`;
-}
-
 function State({ lock }) {
   const holders = holdersOf(lock);
   const [tone, text] =
     lock.warnings.length > 0
       ? ['bad', 'unsafe']
-      : lock.pauses.length > 0
-        ? ['weak', PAUSES[lock.pauses.at(-1).kind]]
-        : lock.blocks
-          ? ['weak', 'long wait']
-          : holders.length === 0
-            ? ['', 'free']
-            : holders.every((holder) => holder.idle)
-              ? ['', 'idle']
-              : ['holds', lock.kind === 'ELECTION' ? 'elected' : 'held'];
+      : lock.sick.length > 0
+        ? ['weak', `${lock.sick.length} unhealthy`]
+        : lock.pauses.length > 0
+          ? ['weak', PAUSES[lock.pauses.at(-1).kind]]
+          : lock.blocks
+            ? ['weak', 'long wait']
+            : holders.length === 0
+              ? ['', 'free']
+              : holders.every((holder) => holder.idle)
+                ? ['', 'idle']
+                : ['holds', lock.kind === 'ELECTION' ? 'elected' : 'held'];
   return html`<${Badge} tone=${tone}>${text}<//>`;
 }
 
@@ -160,7 +122,6 @@ export function Lock({ parameters, view }) {
       ${
         timeline.rows.length > 0 &&
         html`<${Section} title=${kind === 'LOCK' ? 'Who held it' : 'Who led when'}>
-        <${LongestHold} spans=${timeline.rows[0].spans} />
         <${Timeline} chart=${timeline} locks=${lock ? [lock] : []} />
       <//>`
       }
@@ -176,6 +137,11 @@ function Present({ lock }) {
   const [waiter] = waitersOf(lock);
   return html`
     ${lock.warnings.slice(0, NAMED_MAX).map((warning) => html`<${Notice} tone="bad">${warning}<//>`)}
+    ${lock.sick.slice(0, NAMED_MAX).map(
+      ({ id, session, reason, sinceMillis }) => html`<${Notice} tone="weak">
+      <${ClientLink} id=${session} name=${id} /> has been unhealthy for ${since(sinceMillis)}: ${reason}
+    <//>`,
+    )}
     ${lock.pauses.slice(0, NAMED_MAX).map(
       ({ reason, untilMillis }) => html`<${Notice} tone="weak">
         Requests wait for ${reason}, ${untilMillis ? `until ${clock(untilMillis)}` : 'which has not begun yet'}.${' '}
@@ -221,13 +187,12 @@ const Requests = ({ lock }) => html`<${Section} title="Requests, in order">
     ['Session', (request) => request.owner.session, 'data extra'],
     useShared().editing && ['Take away', (request) => html`<${Actions} lock=${lock} request=${request} />`, 'wide'],
   ].filter(Boolean)} />
-  <${EditHint}>${lock.kind === 'ELECTION' ? 'depose the leader' : 'recall or break this lock'}<//>
+  <${EditHint}>${lock.kind === 'ELECTION' ? 'recall the leader' : 'recall or break this lock'}<//>
 <//>`;
 
-function Actions({ lock: { path }, request: { owner, holds, candidate } }) {
+function Actions({ lock: { path }, request: { owner, holds } }) {
   if (!holds || !owner.token) return null;
-  const title = candidate ? 'Depose' : 'Recall';
   return html`
-    <${EditButton} edit=${{ title, action: 'RECALL', path, owner }}>${title}<//>${' '}
+    <${EditButton} edit=${{ title: 'Recall', action: 'RECALL', path, owner }}>Recall<//>${' '}
     <${EditButton} edit=${{ title: 'Break', action: 'BREAK', path, owner }}>Break<//>`;
 }

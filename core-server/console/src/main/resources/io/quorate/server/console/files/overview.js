@@ -102,7 +102,7 @@ function Numbers({ overview: { servers, sessions, znodes, warnings, leader }, su
         },
     { label: 'Clients', value: number(sessions), note: `${number(writes)} writes/s`, href: to('clients') },
     ...['LOCK', 'SERVICE', 'QUEUE'].map(ofRecipes),
-    { label: 'Memory', value: percent(memory), note: count(znodes, 'znode'), href: to('largest', { by: 'bytes' }) },
+    { label: 'Memory', value: percent(memory), note: count(znodes, 'znode'), href: to('tree') },
   ]} />`;
 }
 

@@ -71,12 +71,15 @@ export const RecipeLink = ({ kind, path }) => html`<a class="path" href=${toReci
 
 export const TreeLink = ({ path }) => html`<a class="quiet" href=${to('tree', { path })}>Show in Tree</a>`;
 
+export const ApplicationLink = ({ name }) => html`<a href=${to('application', { name })}>${name || '(no name)'}</a>`;
+
 export const ClientLink = ({ id, name }) => (id ? html`<a href=${to('client', { id })}>${name || id}</a>` : name);
 
 // ---- components
 
 const ICONS = {
   '': 'M3 3h6v7H3zM11 3h6v4h-6zM11 9h6v8h-6zM3 12h6v5H3z',
+  applications: 'M10 3l6.5 3.5v7L10 17l-6.5-3.5v-7zM3.5 6.5 10 10l6.5-3.5M10 10v7',
   locks: 'M4.5 9h11v8h-11zM7 9V6a3 3 0 0 1 6 0v3M10 12v2',
   leaders: 'M5 17.50V3M5 4h11l-2.5 3.50L16 11H5',
   jobs: 'M10 3a7 7 0 1 0 0 14 7 7 0 0 0 0-14M10 6v4l3 2',

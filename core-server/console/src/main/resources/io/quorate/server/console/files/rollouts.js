@@ -3,6 +3,7 @@ import { call, reload, useApi, useShared } from './api.js';
 import { Differences, ValueLinks, drafts, sentDrafts, setDraft } from './drafts.js';
 import {
   Ago,
+  ApplicationLink,
   Badge,
   ClientLink,
   EditHint,
@@ -70,7 +71,7 @@ function resultOf({ phase, outcome, stages, withoutEvidence }) {
   return stages.length > 0 ? outcome : 'untried';
 }
 
-const State = ({ state }) => html`<${Badge} tone=${STATES[state].tone}>${STATES[state].text}<//>`;
+export const State = ({ state }) => html`<${Badge} tone=${STATES[state].tone}>${STATES[state].text}<//>`;
 
 function Progress({ rollout }) {
   const name = resultOf(rollout);
@@ -82,9 +83,12 @@ const titleOf = ({ id, message }) => message || `Rollout ${id}`;
 const RolloutLink = ({ root, rollout }) =>
   html`<a href=${to('rollout', { root, id: rollout.id })}>${titleOf(rollout)}</a>`;
 
+export const ReleaseLink = ({ path, release }) =>
+  release ? html`<a href=${to('release', { root: path, number: release })}>Release ${release}</a>` : 'No release';
+
 const PROCESS_COLUMNS = [
   ['Process', (row) => html`<${ClientLink} id=${row.sessionId} name=${row.name} />`, 'name'],
-  ['Application', (row) => row.application, 'name'],
+  ['Application', (row) => row.application && html`<${ApplicationLink} name=${row.application} />`, 'name'],
   ['Identity', (row) => row.identity, 'extra'],
   ['State', (row) => html`<${State} state=${row.state} />`, 'short'],
 ];
@@ -101,12 +105,7 @@ export function ProcessTable({ root, parameters }) {
       kept=${{ root }} fields=${[['q', 'Name or label']]} />`}>
       <${Table} rows=${readers} empty="No such process is running." columns=${[
         ...PROCESS_COLUMNS,
-        [
-          'Release',
-          ({ path, release }) =>
-            release ? html`<a href=${to('release', { root: path, number: release })}>${release}</a>` : 'none',
-          'short',
-        ],
+        ['Release', (row) => html`<${ReleaseLink} ...${row} />`, 'short'],
         ['Reads', (row) => html`<span class="path">${row.path}</span>`, 'wide'],
         [
           'Labels',
@@ -186,7 +185,10 @@ function Actions({ root, status: { id, stage, phase, outcome, release } }) {
   const { editing } = useShared();
   const sent = outcome === 'released' ? [] : sentDrafts(id);
   async function decide(method, done) {
-    announce((await call(method, { root, id, stage })).problem ?? done);
+    announce(
+      (await call(`v1/config/rollouts/${method}`, { path: root, rollout: id, ...(method === 'approve' && { stage }) }))
+        .problem ?? done,
+    );
     reload();
   }
   function editAgain() {

@@ -6,8 +6,14 @@ const { useEffect, useRef, useState } = preactHooks;
 
 const TYPING_MILLIS = 200;
 
-function optionsOf({ recipes, clients, znodes }) {
+function optionsOf({ recipes, clients, znodes }, applications = []) {
   return [
+    ...applications.map(({ name }) => ({
+      icon: 'applications',
+      text: name,
+      where: 'Applications',
+      href: to('application', { name }),
+    })),
     ...recipes.map(({ kind, path }) => ({
       icon: RECIPES[kind].list,
       text: path,
@@ -18,7 +24,7 @@ function optionsOf({ recipes, clients, znodes }) {
       icon: 'clients',
       text: name || session,
       where: sessions === 1 ? 'Clients' : `Clients, ${count(sessions, 'session')}`,
-      href: sessions === 1 ? to('client', { id: session }) : to('clients', { q: name }),
+      href: to('client', { id: session }),
     })),
     ...znodes.map(({ path }) => ({ icon: 'tree', text: path, where: 'Tree', href: to('tree', { path }) })),
   ];
@@ -38,8 +44,9 @@ export function SearchBox() {
   const [active, setActive] = useState(0);
   const [focused, setFocused] = useState(false);
   const result = useApi(q ? 'search' : null, { q }, 0);
-  const { data, problem } = q === text.trim() ? result : {};
-  const options = data ? optionsOf(data) : [];
+  const named = useApi(q ? 'applications' : null, { q }, 0);
+  const { data, problem } = q === text.trim() && (named.data || named.problem) ? result : {};
+  const options = data ? optionsOf(data, named.data?.applications) : [];
   const isOpen = focused && text.trim() !== '';
 
   useEffect(() => {
@@ -90,8 +97,8 @@ export function SearchBox() {
           : `${count(options.length, 'result')}.`);
   return html`<div class="search" role="search">
     <${Icon} name="search" />
-    <input ref=${input} role="combobox" aria-label="Search paths, clients and services"
-      placeholder="Search paths, clients and services"
+    <input ref=${input} role="combobox" aria-label="Search applications, paths and clients"
+      placeholder="Search applications, paths and clients"
       aria-keyshortcuts="/" aria-autocomplete="list" aria-controls="matches"
       aria-expanded=${isOpen && options.length > 0}
       aria-activedescendant=${isOpen && options[active] ? `match-${active}` : undefined}

@@ -28,7 +28,7 @@ const some = (names, total) =>
   names.join(', ') + (total > names.length ? ` and ${number(total - names.length)} more` : '');
 
 function instanceNames({ instances, count, missing }) {
-  const ids = instances.map(({ instance }) => instance.id);
+  const ids = instances.map(({ instance, process }) => process || instance.id);
   return some(ids, count + missing);
 }
 
@@ -70,46 +70,47 @@ export const Service = ({ parameters }) => html`<${RecipeDetail} kind="SERVICE" 
   ${({ services: [service] }) => html`
     ${service ? html`<${Instances} service=${service} />` : html`<${Missing} kind="SERVICE" noun="service" />`}
     ${service && html`<${Callers} service=${service} />`}
-    <${RecentChanges} filter=${{ path: parameters.path }} />`}
+    <${RecentChanges} filter=${{ path: parameters.path, traffic: 'events', environment: '' }} />`}
 <//>`;
 
-const State = ({ member: { instance, missing } }) => html`
+export const InstanceState = ({ status: { instance, missing } }) => html`
   <${Badge} tone=${missing ? 'weak' : TONES[instance.health]}>${missing ? 'missing' : instance.health.toLowerCase()}<//>
   ${instance.draining && html` <${Badge}>draining<//>`}`;
 
-function overrideOf({ override }) {
-  if (!override) return '';
-  const changes = [override.draining && 'drained', override.weight !== null && 'weight set'].filter(Boolean);
-  return `${changes.join(' and ')} by ${override.author}${override.reason && `: ${override.reason}`}`;
-}
-
-const attributesOf = ({ instance }) =>
-  Object.entries(instance.attributes)
-    .map((pair) => pair.join('='))
+const attributesOf = ({ attributes }) =>
+  Object.entries(attributes)
+    .flatMap((pair) => (pair[0] === 'health.reason' ? [] : pair.join('=')))
     .join(', ');
 
-function Actions({ member: { path, override } }) {
+const Name = ({ instance, process, session }) => html`<${ClientLink} id=${session} name=${process || instance.id} />
+  <div class="data note">${instance.uriText}</div>
+  <div class="note">${[instance.zone, attributesOf(instance)].filter(Boolean).join(', ')}</div>`;
+
+function Actions({ service, status: { instance, override, preferred } }) {
+  const path = `${service.path}/${instance.id}`;
   const title = override?.draining ? 'Resume' : 'Drain';
+  const isLast = preferred && service.instances.filter((it) => it.preferred && !it.missing).length <= 1;
   return html`<span class="together">
-    <${EditButton} edit=${{ title, action: title.toUpperCase(), path }}>${title}<//>${' '}
+    <${EditButton} edit=${{ title, action: title.toUpperCase(), path, isLast }}>${title}<//>${' '}
     <${EditButton} edit=${{ title: 'Set weight', action: 'WEIGHT', path, weight: override?.weight }}>Set weight<//>
   </span>`;
 }
 
-function Instances({ service: { count, preferred, missing, instances, invalid, callerCount } }) {
-  const { editing } = useShared();
-  const columns = [
-    ['Instance', ({ instance, session }) => html`<${ClientLink} id=${session} name=${instance.id} />`],
-    ['Health', (member) => html`<${State} member=${member} />`],
-    ['Zone', ({ instance }) => instance.zone],
-    ['Weight', ({ instance: { weight, warmth } }) => (warmth < 100 ? `${warmth}% of ${weight}` : weight), 'number'],
-    ['Gets calls', (member) => (member.preferred ? 'yes' : 'no')],
-    ['Address', ({ instance }) => instance.uriText, 'data wide'],
-    instances.some(attributesOf) && ['Attributes', attributesOf, 'wide'],
-    instances.some(overrideOf) && ['Override', overrideOf, 'wide'],
-    ['Since', (member) => html`<${Ago} millis=${member.sinceMillis} />`, 'extra'],
-    editing && ['Traffic', (member) => html`<${Actions} member=${member} />`, 'wide'],
-  ];
+export const InstanceTable = ({ service }) => html`<${Table} rows=${service.instances} id=${(it) => it.instance.id}
+    pageSizes=${[20, 3]} empty="No instance is registered now." columns=${[
+      ['Instance', (status) => html`<${Name} ...${status} />`, 'instance'],
+      ['Health', (status) => html`<${InstanceState} status=${status} />`],
+      ['Weight', ({ instance: { weight, warmth } }) => (warmth < 100 ? `${warmth}% of ${weight}` : weight), 'number'],
+      ['Gets calls', (status) => (status.preferred ? 'yes' : 'no')],
+      ['Reason', (status) => status.reason, 'wide whole'],
+      ['Since', (status) => html`<${Ago} millis=${status.sinceMillis} />`],
+      useShared().editing && ['Traffic', (status) => html`<${Actions} service=${service} status=${status} />`, 'wide'],
+    ].filter(Boolean)} />
+  <${Shown} rows=${service.instances} total=${service.count + service.missing} />
+  <${EditHint}>drain an instance or set its weight<//>`;
+
+function Instances({ service }) {
+  const { count, preferred, missing, invalid, callerCount } = service;
   return html`
     ${invalid.length > 0 && html`<${Notice} tone="weak">Callers ignore invalid znodes: ${invalid.join(', ')}.<//>`}
     <${Tiles} tiles=${[
@@ -118,12 +119,7 @@ function Instances({ service: { count, preferred, missing, instances, invalid, c
       { label: 'Get calls', value: number(preferred) },
       { label: 'Callers', value: number(callerCount) },
     ]} />
-    <${Section} title="Instances">
-      <${Table} rows=${instances} id=${pathOf} pageSizes=${[20, 4]} empty="No instance is registered now."
-        columns=${columns.filter(Boolean)} />
-      <${Shown} rows=${instances} total=${count + missing} />
-      <${EditHint}>drain an instance or set its weight<//>
-    <//>`;
+    <${Section} title="Instances"><${InstanceTable} service=${service} /><//>`;
 }
 
 const Shown = ({ rows, total }) =>

@@ -1,4 +1,4 @@
-// Who held which lock and when, with the elections of the servers across all rows.
+// Who held which lock and when.
 import { now } from './api.js';
 import { ClientLink, RecipeLink, Table, clock, count, duration, html, to, usePages } from './parts.js';
 
@@ -8,8 +8,6 @@ export const PAUSES = { BROKEN: 'broken', DELAY: 'lock delay', HOLD: 'minimum ho
 
 const BREAKS_NAMED_MAX = 3;
 const LEVELS_MAX = 4;
-const LEGEND_MAX = 8;
-const ELECTIONS_NAMED_MAX = 2;
 const TICK_PIXELS_MIN = 90;
 const TICK_SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21600];
 const SHOWN_MILLIS_MIN = 10_000;
@@ -36,7 +34,7 @@ function inLevels(spans) {
     });
 }
 
-export function lengthOf(span) {
+function lengthOf(span) {
   const millis = millisOf(span);
   if (!span.fromMillis) return 'unknown';
   return millis < 1000 ? `${millis} ms` : millis < 10_000 ? `${(millis / 1000).toFixed(1)} s` : duration(millis);
@@ -52,39 +50,9 @@ function tickLabel(agoMillis, stepMillis) {
   return `−${agoMillis / millis} ${unit}`;
 }
 
-/**
- * Shortens billing-1 to b1, and "shop on n1 pid 8425" to 8425, for narrow bars. Leaves out the names that would become
- * equal.
- */
-function shortNames(names) {
-  const shorten = (name) =>
-    /\bpid (\d+)$/.exec(name)?.[1] ??
-    (name.match(/\p{L}+|\d+/gu) ?? []).map((word) => (/\d/.test(word) ? word : [...word][0])).join('');
-  const groups = Map.groupBy(new Set(names), shorten);
-  return new Map(
-    [...groups].filter(([short, all]) => short && all.length === 1).map(([short, [name]]) => [name, short]),
-  );
-}
-
 const textOfBreak = ({ by, unsafe }) => `broken ${unsafe ? 'unsafely ' : ''}by ${by}`;
 
 const millisOf = (span) => (span.toMillis || now()) - span.fromMillis;
-
-/** Leaves out the spans that began before the journal. */
-export const longestFirst = (spans) =>
-  spans.filter((span) => span.fromMillis).sort((one, other) => millisOf(other) - millisOf(one));
-
-/** Names the client that held the lock longest. The present holder may not be the cause of long waits. */
-export function LongestHold({ spans }) {
-  const sorted = longestFirst(spans);
-  if (sorted.length < 3) return null;
-  const { owner, fromMillis } = sorted[0];
-  return html`<p>
-    <${ClientLink} id=${owner.session}
-      name=${owner.name} /> held it longest, for ${lengthOf(sorted[0])} from ${clock(fromMillis)}.${' '}
-    The median is ${lengthOf(sorted[sorted.length >> 1])}.
-  </p>`;
-}
 
 function useWidth() {
   const element = useRef();
@@ -98,7 +66,7 @@ function useWidth() {
 }
 
 /** With a kind, each row begins with a link to its recipe. The locks are those that have requests now. */
-export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }) {
+export function Timeline({ chart: { fromMillis, rows }, locks, kind }) {
   const [axis, width] = useWidth();
   const [pointed, setPointed] = useState();
   const [listed, setListed] = useState(false);
@@ -127,18 +95,12 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
       TICK_SECONDS.at(-1));
   const ticks = [];
   for (let millis = endMillis; millis >= startMillis; millis -= step) ticks.push(millis);
-  const marks = elections.filter((election) => election.timeMillis >= startMillis);
 
   const leads = rows.every((row) => row.kind === 'ELECTION');
-  const shorts = shortNames(all.map((span) => span.owner.name));
-  const shortened = new Set();
   function labelOf(name, mode, pixels) {
     const fits = (text) => text && text.length * LETTER_PIXELS + PADDING_PIXELS <= pixels;
     if (mode && fits(`${name} · ${mode}`)) return `${name} · ${mode}`;
-    if (fits(name) || pixels >= TICK_PIXELS_MIN) return name;
-    if (!fits(shorts.get(name))) return '';
-    shortened.add(name);
-    return shorts.get(name);
+    return fits(name) || pixels >= TICK_PIXELS_MIN / 2 ? name : '';
   }
 
   function bar(row, span) {
@@ -183,15 +145,10 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
         ${spans.map((span) => (span.owner ? bar(row, span) : pauseBar(row, span)))}
         ${row.breaks.map(
           (mark) =>
-            html`<span class="election break" title=${textOfBreak(mark)}
+            html`<span class="break" title=${textOfBreak(mark)}
               style=${{ left: `${100 * share(mark.timeMillis)}%` }} />`,
         )}
-        ${marks.map(
-          (election) =>
-            html`<span class="election" title=${election.text}
-              style=${{ left: `${100 * share(election.timeMillis)}%` }} />`,
-        )}
-      </div>
+        </div>
     </div>`;
   });
 
@@ -232,20 +189,11 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
         ${blocking.size > 0 && html`<span><span class="swatch weak" /> keeps others waiting long</span>`}
         <span><span class="swatch" /> ${leads ? 'led' : 'held'} earlier</span>
         ${all.some(isShared) && html`<span><span class="swatch shared" /> shared, may overlap</span>`}
-        ${pauses.length > 0 && html`<span><span class="swatch pause" /> kept for a former holder</span>`}
-        ${[...shortened]
-          .sort()
-          .slice(0, LEGEND_MAX)
-          .map((name) => html`<span class="short-name"><strong>${shorts.get(name)}</strong> ${name}</span>`)}
-        ${marks.slice(0, ELECTIONS_NAMED_MAX).map(
-          (election) =>
-            html`<span><span class="swatch election" /> ${clock(election.timeMillis)}: ${election.text.split(' (')[0]}
-              </span>`,
-        )}`
+        ${pauses.length > 0 && html`<span><span class="swatch pause" /> kept for a former holder</span>`}`
       }
       ${breaks.slice(0, BREAKS_NAMED_MAX).map(
         (mark) =>
-          html`<span class="breaker"><span class="swatch election break" />${' '}
+          html`<span class="breaker"><span class="swatch break" />${' '}
             ${clock(mark.timeMillis)}: ${kind && mark.path} ${textOfBreak(mark)}</span>`,
       )}
       <button class="quiet" onClick=${() => setListed(!listed)}>${listed ? 'Show as bars' : 'Show as a table'}</button>

@@ -1,5 +1,5 @@
-// The tree with the selected znode beside it, and the largest subtrees.
-import { useApi } from './api.js';
+// The tree with the selected znode beside it.
+import { shared, useApi } from './api.js';
 import { RecentChanges } from './changes.js';
 import {
   Ago,
@@ -14,7 +14,6 @@ import {
   Note,
   RECIPES,
   Section,
-  Table,
   bytes,
   count,
   html,
@@ -41,9 +40,9 @@ function lineOf(path) {
 }
 
 export function Tree({ parameters }) {
-  const path = parameters.path || '/';
+  const path = parameters.path || shared.environment || '/';
   const result = useApi('znode', { path });
-  return html`<${Heading} title="Tree"><a class="quiet" href=${to('largest', { path })}>Largest subtrees</a><//>
+  return html`<${Heading} title="Tree" />
     <div class="explorer">
       <section>
         <${Filters} view="tree" parameters=${parameters} kept=${{ path }}
@@ -54,7 +53,7 @@ export function Tree({ parameters }) {
         <${Loaded} result=${result}>${(znode) => html`
           <${Details} znode=${znode} />
           ${znode.value.bytes > 0 && html`<${Data} path=${path} value=${znode.value} />`}`}<//>
-        <${RecentChanges} filter=${{ path }} />
+        <${RecentChanges} filter=${{ path, environment: '' }} />
       </div>
     </div>`;
 }
@@ -95,7 +94,7 @@ function Outline({ selected, prefix }) {
   </div>`;
 }
 
-function Item({ row: { path, children, ephemeral, alias, preview }, level, tree }) {
+function Item({ row: { path, children, bytes: size, ephemeral, alias, preview }, level, tree }) {
   const element = useRef();
   const isSelected = path === tree.selected;
   const isOpen = children > 0 && tree.open.has(path);
@@ -127,7 +126,7 @@ function Item({ row: { path, children, ephemeral, alias, preview }, level, tree 
             ? 'alias'
             : ephemeral
               ? 'ephemeral'
-              : path !== '/' && children > 0 && number(children)
+              : path !== '/' && children > 0 && `${number(children)}, ${bytes(size)}`
       }</span>
     </div>
     ${
@@ -168,7 +167,6 @@ function Branch({ path, level, tree }) {
 
 const Data = ({ path, value }) => html`<${Section} title=${`Data: ${value.format}, ${bytes(value.bytes)}`}
   tools=${html`<${EditData} path=${path} value=${value} />`}>
-  ${value.summary && html`<p class="clamped">${value.summary}</p>`}
   <pre tabindex="0">${value.text}</pre>
   ${value.data == null && html`<${Note}>These are the first 64 KiB. The command quorate get prints all data.<//>`}
 <//>`;
@@ -252,32 +250,4 @@ function describe({ limits, znodes, bytes: used }) {
   ]
     .filter(Boolean)
     .join(', ');
-}
-
-/** This view walks over the tree, so it loads only once. */
-export function Largest({ parameters }) {
-  const result = useApi('largest', parameters, 0);
-  const path = parameters.path ?? '/';
-  return html`<${Heading} title=${html`Largest subtrees below <span class="path">${path}</span>`}
-    parent=${[to('tree', { path }), 'Tree']}>
-      <${Filters} view="largest" parameters=${parameters} kept=${{ path }} fields=${[
-        [
-          'by',
-          'Size',
-          [
-            ['', 'By znodes'],
-            ['bytes', 'By bytes of data'],
-          ],
-        ],
-      ]} />
-    <//>
-    <${Loaded} result=${result}>${({ rows }) => html`<section>
-      <${Table} rows=${rows} id=${(row) => row.path} pageSizes=${[30, 10]} empty="This znode has no subtrees."
-        columns=${[
-          ['Subtree', (row) => html`<a class="path" href=${to('tree', { path: row.path })}>${row.path}</a>`],
-          ['Znodes', (row) => number(row.znodes), 'number'],
-          ['Data', (row) => bytes(row.bytes), 'number'],
-        ]} />
-      <${Note}>Measured <${Ago} millis=${result.nowMillis} />. This list does not update itself.<//>
-    </section>`}<//>`;
 }

@@ -31,7 +31,9 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +80,9 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
 
   /** All sockets. Once it is closed, it closes those that are added. */
   private final ChannelGroup channels;
+
+  /** Why the last handshake with a member has failed, unless a link was up since. */
+  private final Map<Integer, String> refusals = new ConcurrentHashMap<>();
 
   private @Nullable PeerInbox inbox;
   private @Nullable Channel listener;
@@ -198,6 +203,14 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     }
   }
 
+  /**
+   * Returns why the last handshake with a member has failed, unless a later one succeeded.
+   * Thread-safe.
+   */
+  public Optional<String> refusalOf(int peer) {
+    return Optional.ofNullable(refusals.get(peer));
+  }
+
   /** Whether the configuration or a membership names the server. */
   boolean knows(int peer) {
     PeerLink link = links.get(peer);
@@ -310,6 +323,9 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
 
   private void refused(LinkRefusal why, int peer, Channel channel, String reason) {
     meters.refused(why);
+    if (knows(peer)) {
+      refusals.put(peer, reason);
+    }
     // The log remembers each id, and anybody can claim any.
     log.refused(
         why,
@@ -355,6 +371,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     @Override
     public void authenticated(PeerConnection connection) {
       unauthenticated.remove(connection.channel());
+      refusals.remove(connection.peer());
       links.values().removeIf(link -> link.isStranger() && !link.isUp());
       if (!links.containsKey(connection.peer())
           && links.values().stream().filter(PeerLink::isStranger).count() >= STRANGERS_MAX) {

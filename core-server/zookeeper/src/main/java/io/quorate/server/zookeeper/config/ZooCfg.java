@@ -66,6 +66,7 @@ public final class ZooCfg {
   /** The maximum of {@code sweep.containers.unused}. */
   private static final Duration FOR_EVER = Duration.ofDays(10_000);
 
+  private static final int STANDBY_PORT_OFFSET = 10_000;
   private static final int TICK_MILLIS = 3_000;
   private static final int SESSION_TICKS_MIN = 2;
   private static final int SESSION_TICKS_MAX = 20;
@@ -117,7 +118,7 @@ public final class ZooCfg {
    * @param namesAdminPort whether the file sets the admin port
    * @param dynamicFile null unless the server has to rewrite one
    * @param allowsTimesToLive whether ZooKeeper would support znodes with a time to live
-   * @param lostOptions those that only a start script has; a server must not start without them
+   * @param standbyPortOffset the standbys talk to each other at their peer ports plus this number
    */
   public record Translated(
       ServerConfig config,
@@ -128,10 +129,10 @@ public final class ZooCfg {
       boolean namesAdminPort,
       @Nullable DynamicConfigFile dynamicFile,
       boolean allowsTimesToLive,
-      List<ConfigProblem> lostOptions) {
+      StartOptions options,
+      int standbyPortOffset) {
     public Translated {
       notes = List.copyOf(notes);
-      lostOptions = List.copyOf(lostOptions);
     }
   }
 
@@ -170,6 +171,11 @@ public final class ZooCfg {
     return translation.translate(image.file());
   }
 
+  /** Returns the {@code dataDir} of a file, whatever else it says. */
+  public static Path dataDirIn(Path file) {
+    return Path.of(fileAt(file).values().getOrDefault("dataDir", ""));
+  }
+
   private static Map<String, String> systemProperties() {
     Properties all = System.getProperties();
     return all.stringPropertyNames().stream()
@@ -187,7 +193,7 @@ public final class ZooCfg {
   }
 
   /**
-   * @param file need not exist; the start scripts are beside it
+   * @param file need not exist
    */
   private Translated translate(Path file) {
     Path dataDir = directory("dataDir");
@@ -205,6 +211,8 @@ public final class ZooCfg {
     new ZooCfgSecurity(this).translate();
     String port = given("client.port"); // before Quorate's own settings can replace it
     String host = given("client.bind");
+    boolean areCopied = "yes".equals(take(StartOptions.COPIED));
+    int portOffset = (int) number(OURS + "standby.port.offset", STANDBY_PORT_OFFSET);
     readOurs();
     ZooCfgSecurity.refuseMissingProtections(this, authenticatesPeers());
     servers.giveSecret();
@@ -227,16 +235,21 @@ public final class ZooCfg {
         servers.dynamicFile(config),
         Boolean.parseBoolean(
             cfg.values().getOrDefault(TIMES_TO_LIVE, properties.get(TIMES_TO_LIVE))),
-        StartScripts.check(file, this::isMissing));
+        new StartOptions(file, dataDir.resolve("quorate-options"), areCopied, this::isMissing),
+        portOffset);
   }
 
-  /** Whether a system property of ZooKeeper has no value here. Those for its logging need none. */
+  /**
+   * Whether a system property of ZooKeeper has no value here. Those for its logging and JMX need
+   * none.
+   */
   private boolean isMissing(String property) {
     if (property.equals("java.security.krb5.conf") || property.equals("java.security.properties")) {
       return !propertyNames.contains(property); // the JVM reads these, so zoo.cfg cannot set them
     }
     return keyOf(property)
-        .filter(key -> !ZooCfgUnused.isForLogging(key))
+        .filter(key -> !ZooCfgUnused.isForLogging(key) && !key.startsWith("jmx."))
+        .filter(key -> !key.equals("skipACL") || given("zookeeper.skip.acl") == null)
         .filter(key -> !names().contains(key))
         .isPresent();
   }
@@ -482,8 +495,7 @@ public final class ZooCfg {
     cfg.values()
         .forEach(
             (name, value) -> {
-              if (name.startsWith(OURS)) {
-                used.add(name);
+              if (name.startsWith(OURS) && used.add(name)) {
                 give(name.substring(OURS.length()), value, name);
               }
             });

@@ -47,8 +47,7 @@ final class ZooCfgSecurity {
       if (cfg.isTrue(name)) {
         cfg.wrong(
             name,
-            "false, because Quorate would accept revoked certificates. Switch to a new CA if one"
-                + " of them has not expired yet",
+            "a new CA without revoked certificates first, because Quorate has no such check",
             "true");
       }
     }

@@ -1,21 +1,30 @@
 package io.quorate.server.zookeeper.migration;
 
 import static io.quorate.server.zookeeper.migration.DataSearch.OURS;
+import static io.quorate.server.zookeeper.migration.DirectoryFact.CONTAINER;
+import static io.quorate.server.zookeeper.migration.DirectoryFact.HIDDEN;
+import static io.quorate.server.zookeeper.migration.DirectoryFact.HIDDEN_VOLUME;
+import static io.quorate.server.zookeeper.migration.DirectoryFact.LONE_MEMBER;
+import static io.quorate.server.zookeeper.migration.DirectoryFact.MISSED;
+import static io.quorate.server.zookeeper.migration.DirectoryFact.OTHER_HOME;
+import static io.quorate.server.zookeeper.migration.DirectoryFact.SEVERAL;
+import static io.quorate.server.zookeeper.migration.DirectoryFact.UNREADABLE;
 import static io.quorate.server.zookeeper.migration.ZooKeeperFiles.VERSION_DIRECTORY;
 
-import io.quorate.server.storage.file.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the data in the volumes of a container. Each image of ZooKeeper has its own paths, so this
- * class searches all mounts. It refuses a result that is ambiguous or may be incomplete.
+ * class searches all mounts. Its facts tell whether the result is ambiguous or may be incomplete.
  */
 public final class ContainerVolumes {
   /**
@@ -39,8 +48,11 @@ public final class ContainerVolumes {
 
   private final DataSearch seen = new DataSearch();
 
+  private final Map<DirectoryFact, Object> facts = new EnumMap<>(DirectoryFact.class);
+
   private ContainerVolumes(Path root) {
     this.root = root;
+    facts.put(CONTAINER, root);
   }
 
   /**
@@ -49,32 +61,25 @@ public final class ContainerVolumes {
    * @param dataDir the default of {@code data.dir}, on the same volume as ZooKeeper's data
    * @param data ZooKeeper's {@code dataDir}, which can be empty or missing
    * @param log ZooKeeper's {@code dataLogDir}
-   * @param otherHistory a data directory of Quorate elsewhere, if {@code dataDir} has no history
    */
-  public record Found(Path dataDir, Path data, Path log, @Nullable Path otherHistory) {
-    /** Refuses to begin a second history in the default directory. */
-    public void requireOneHistory(Path configured) throws ImportRequiredException {
-      if (otherHistory != null && configured.equals(dataDir)) {
-        throw new ImportRequiredException(
-            """
-            %s contains data of Quorate, and %s contains data of ZooKeeper that was not imported.
-            To continue with Quorate's data, set ZOO_DATA_DIR=%s. To import, move %1$s away\
-            """
-                .formatted(otherHistory, data, otherHistory.getParent()));
+  public record Found(Path dataDir, Path data, Path log, Map<DirectoryFact, Object> facts) {
+    /**
+     * Returns the facts that matter with a configuration.
+     *
+     * @param isAlone whether it lists no other servers, and the operator has not chosen the data
+     */
+    public Map<DirectoryFact, Object> factsWith(Path configured, boolean isAlone)
+        throws IOException {
+      Map<DirectoryFact, Object> all = new EnumMap<>(facts);
+      if (!configured.equals(dataDir)) {
+        all.remove(OTHER_HOME);
       }
-    }
-
-    /** Refuses to turn each member of an ensemble into a single server with its own copy. */
-    public void requireStandalone(Path configured) throws IOException {
-      if (ZooKeeperFiles.epoch(data, ZooKeeperFiles.ACCEPTED_EPOCH) > 0
-          && !RealDisk.hasHistory(configured)) {
-        throw new ImportRequiredException(
-            """
-            %s contains the data of a member of an ensemble, but no other servers are configured.
-            List them in ZOO_SERVERS. To run a single server with this data, set ZOO_DATA_DIR=%1$s\
-            """
-                .formatted(data));
+      if (isAlone
+          && !all.containsKey(UNREADABLE)
+          && ZooKeeperFiles.epoch(data, ZooKeeperFiles.ACCEPTED_EPOCH) > 0) {
+        all.put(LONE_MEMBER, data);
       }
+      return all;
     }
   }
 
@@ -84,7 +89,6 @@ public final class ContainerVolumes {
    * @param root the root of the file system
    * @param data the value of {@code ZOO_DATA_DIR}, which limits the search; null if it is not set
    * @param log the value of {@code ZOO_DATA_LOG_DIR}; null if it is not set
-   * @throws ImportRequiredException with the steps that the operator must take
    */
   public static Found search(Path root, @Nullable Path data, @Nullable Path log)
       throws IOException {
@@ -102,59 +106,26 @@ public final class ContainerVolumes {
   }
 
   /**
-   * Refuses to start a new server from a {@code zoo.cfg} that misses the data. A relative path in
-   * that file can have another meaning than in the previous image.
+   * Returns the facts for a {@code zoo.cfg}. It can miss the data, because a relative path had
+   * another meaning in the previous image.
    *
-   * @param named the empty {@code dataDir} of the file
-   * @param dataDir the data directory of this server
+   * @param named the directories in the file
+   * @param isSettled whether the server has a history, or the operator has chosen the data
    */
-  public static void requireNoData(Path root, Path named, Path dataDir) throws IOException {
-    if (RealDisk.hasHistory(dataDir)) {
-      return;
-    }
+  public static Map<DirectoryFact, Object> factsFor(
+      Path root, ZooKeeperVolume named, boolean isSettled) throws IOException {
     ContainerVolumes volumes = new ContainerVolumes(root);
-    volumes.visitAll();
-    volumes.requireCompleteSearch();
-    List<Path> found = new ArrayList<>(volumes.seen.withSnapshots);
-    found.addAll(volumes.seen.withLogs);
-    found.addAll(volumes.seen.homes);
-    if (!Files.exists(named.resolve(DataSearch.NOTE))) {
-      found.addAll(volumes.seen.withNotes);
+    if (!isSettled && !named.hasReadableData()) {
+      volumes.visitAll();
+      volumes.noteUnreadable();
+      DataSearch seen = volumes.seen;
+      List<Path> withNotes =
+          Files.exists(named.data().resolve(DataSearch.NOTE)) ? List.of() : seen.withNotes;
+      Stream.of(seen.withSnapshots, seen.withLogs, seen.homes, withNotes)
+          .flatMap(List::stream)
+          .forEach(path -> volumes.facts.putIfAbsent(MISSED, path));
     }
-    if (!found.isEmpty()) {
-      throw new ImportRequiredException(
-          """
-          %s contains data of a server, but the zoo.cfg names %s, which has none.
-          Correct dataDir and dataLogDir. To begin without that data, set ZOO_DATA_DIR=%2$s\
-          """
-              .formatted(found.get(0), named));
-    }
-  }
-
-  /** Refuses directories of ZooKeeper that the user of this process could not take over. */
-  public static void requireAccess(Path data, Path log) throws IOException {
-    List<Path> unreadable = DataSearch.of(data, log).unreadable;
-    if (!unreadable.isEmpty()) {
-      throw noAccess("read", unreadable.get(0), "");
-    }
-    if (!new ZooKeeperDirectories(data, log).isWritable()) {
-      throw noAccess("write to", log.resolve(VERSION_DIRECTORY), "");
-    }
-  }
-
-  private static ImportRequiredException noAccess(String action, Path path, String alternative)
-      throws IOException {
-    Path visible = path.toAbsolutePath();
-    while (!Files.exists(visible) && visible.getParent() != null) {
-      visible = visible.getParent();
-    }
-    return new ImportRequiredException(
-        """
-        This server cannot %s %s, so it cannot take over the data of ZooKeeper that may be there.
-        Make its user the owner of the volume, or run the container as the owner: user: "%s".
-        In the chart, set volumePermissions.enabled. The volume must not be read-only%s\
-        """
-            .formatted(action, path, Files.getAttribute(visible, "unix:uid"), alternative));
+    return volumes.facts;
   }
 
   private void visitAll() throws IOException {
@@ -169,18 +140,18 @@ public final class ContainerVolumes {
     }
   }
 
-  /** Refuses an unreadable directory, unless the data is clearly elsewhere. */
-  private void requireCompleteSearch() throws IOException {
+  /** An unreadable directory counts, unless the data is clearly elsewhere. */
+  private void noteUnreadable() {
     for (Path each : seen.unreadable) {
       if (each.endsWith(VERSION_DIRECTORY)
           || (seen.homes.isEmpty() && (seen.withSnapshots.isEmpty() || seen.withLogs.isEmpty()))) {
-        throw noAccess("read", each, ".\nIf the data is elsewhere, name its place in ZOO_DATA_DIR");
+        facts.putIfAbsent(UNREADABLE, each);
       }
     }
   }
 
-  private Found choose(Path usual, Path usualLog, boolean logIsGiven) throws IOException {
-    requireCompleteSearch();
+  private Found choose(Path usual, Path usualLog, boolean logIsGiven) {
+    noteUnreadable();
     if (!seen.hasData()) {
       Path home =
           seen.homes.contains(usual)
@@ -191,7 +162,7 @@ public final class ContainerVolumes {
       if (!seen.withNotes.isEmpty() && !seen.withNotes.contains(data)) {
         data = only(seen.withNotes);
       }
-      return new Found(home.resolve(OURS), data, usualLog, null);
+      return new Found(home.resolve(OURS), data, usualLog, facts);
     }
     ignoreCopies();
     Path log = logIsGiven ? usualLog : seen.withLogs.isEmpty() ? null : only(seen.withLogs);
@@ -210,9 +181,10 @@ public final class ContainerVolumes {
               : data.equals(usual) ? usualLog : data;
     }
     Path home = data.startsWith(usual) ? usual : data;
-    Path other =
-        seen.homes.isEmpty() || seen.homes.contains(home) ? null : seen.homes.get(0).resolve(OURS);
-    return new Found(home.resolve(OURS), data, log, other);
+    if (!seen.homes.isEmpty() && !seen.homes.contains(home)) {
+      facts.put(OTHER_HOME, seen.homes.get(0));
+    }
+    return new Found(home.resolve(OURS), data, log, facts);
   }
 
   /** After the import, a backup or an export on a volume must not prevent a restart. */
@@ -227,20 +199,15 @@ public final class ContainerVolumes {
     }
   }
 
-  private static Path only(List<Path> directories) throws ImportRequiredException {
+  private Path only(List<Path> directories) {
     if (directories.size() > 1) {
-      throw new ImportRequiredException(
-          """
-          Expected the data of one server, but found data in each of %s.
-          Name the right directories in ZOO_DATA_DIR and ZOO_DATA_LOG_DIR\
-          """
-              .formatted(directories));
+      facts.putIfAbsent(SEVERAL, List.copyOf(directories));
     }
     return directories.get(0);
   }
 
   /** A new server must write to the volume that the user keeps, wherever it is mounted. */
-  private Path newHome(Path usual) throws ImportRequiredException {
+  private Path newHome(Path usual) {
     if (Boolean.FALSE.equals(mounts.get(usual))) {
       return usual;
     }
@@ -251,12 +218,8 @@ public final class ContainerVolumes {
           continue;
         }
         if (mounts.getOrDefault(place, false)) {
-          throw new ImportRequiredException(
-              """
-              An anonymous volume hides %s, so this server cannot see whether it contains data.
-              Mount the volume of %s at /data instead\
-              """
-                  .formatted(place, mount.getKey()));
+          facts.put(HIDDEN, place);
+          facts.put(HIDDEN_VOLUME, mount.getKey());
         }
         return place;
       }

@@ -18,6 +18,11 @@ public record ZooKeeperVolume(Path data, @Nullable Path log) {
     return log == null ? data : log;
   }
 
+  /** Returns whether there is a log or a snapshot. It ignores directories that it cannot read. */
+  public boolean hasReadableData() throws IOException {
+    return DataSearch.of(data, logDirectory()).hasData();
+  }
+
   /** Returns whether there is a log. It may be on a volume that is not mounted. */
   public boolean hasLog() throws IOException {
     return Files.isDirectory(logDirectory())

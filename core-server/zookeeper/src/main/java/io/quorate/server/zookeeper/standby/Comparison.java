@@ -10,6 +10,7 @@ import io.quorate.server.codec.SnapshotCodec;
 import io.quorate.server.codec.SnapshotLoader;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.security.Security;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.zookeeper.config.ZooKeeperMembers;
@@ -21,6 +22,7 @@ import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import io.quorate.server.zookeeper.standby.StandbyLinks.State;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -42,6 +44,7 @@ final class Comparison implements AutoCloseable {
   private static final byte FIRST_BLOCK = 2;
   private static final byte NEXT_BLOCK = 3;
   private static final byte VOTERS = 4;
+  private static final Duration CALL_TIME = Duration.ofSeconds(2);
 
   /** The order of ZooKeeper's elections. The founder wins a tie, so that nothing is copied. */
   private static final Comparator<Position> NEWER =
@@ -57,7 +60,7 @@ final class Comparison implements AutoCloseable {
   private final ZooKeeperDirectories files;
   private final StandbyLinks peers;
   private final Standby.Host host;
-  private final boolean needsMajority;
+  private final ZooKeeperMembers members;
   private final List<Integer> voters;
   private final Position own;
 
@@ -84,7 +87,7 @@ final class Comparison implements AutoCloseable {
     this.data = data;
     this.peers = peers;
     this.host = host;
-    needsMajority = members.needsMajority();
+    this.members = members;
     voters = votersOf(config);
     int id = config.serverId();
     own =
@@ -113,9 +116,15 @@ final class Comparison implements AutoCloseable {
       states.put(id, id == own.server() ? ownState : peers.stateOf(id));
     }
     int founder = voters.get(0);
-    if (states.containsValue(State.FOUNDED) || states.get(founder) == State.UNFOUNDED) {
+    boolean wasAsked = files.isFenced() || !voters.contains(own.server());
+    if (states.containsValue(State.FOUNDED)
+        || (states.get(founder) == State.IMPORTED && wasAsked)) {
       join();
       return null;
+    }
+    if (states.get(founder) == State.UNFOUNDED || states.get(founder) == State.IMPORTED) {
+      return "waits, because server %d has started without comparing their data. Only on that host: stop it, move its data.dir and its version-2 away, and start it again. It then fetches the data"
+          .formatted(founder);
     }
     if (files.isImported()) {
       return "has imported this data before, so it only joins a running ensemble. Restore %s, or delete %s and restart to import the outdated data again"
@@ -126,10 +135,9 @@ final class Comparison implements AutoCloseable {
       return "waits for the servers %s. Stop ZooKeeper and start Quorate there".formatted(absent);
     }
     List<Integer> ready = those(states, State.READY);
-    // The readable servers must overlap each of ZooKeeper's quorums.
-    int needed = needsMajority ? voters.size() / 2 + 1 : voters.size();
+    int needed = neededCopies(config, members);
     if (ready.size() < needed && !growsFromStandalone(states)) {
-      return "waits for readable data of ZooKeeper on %d servers, but only the servers %s have it. See the logs of the others"
+      return "waits for readable data of ZooKeeper on %d servers, but only the servers %s have it. See the logs of the others. A single ZooKeeper server that grows needs the lowest id"
           .formatted(needed, ready);
     }
     if (founder != own.server()) {
@@ -140,9 +148,9 @@ final class Comparison implements AutoCloseable {
     try {
       for (int id : standbys) {
         String theirs = new String(peers.ask(id, new byte[] {VOTERS}), UTF_8);
-        if (!theirs.equals(describeVoters())) {
+        if (!theirs.equals(describeVoters(config, members))) {
           return "has the voters %s, but server %d has the voters %s. Give all servers ZooKeeper's newest list"
-              .formatted(describeVoters(), id, theirs);
+              .formatted(describeVoters(config, members), id, theirs);
         }
       }
       found(standbys);
@@ -152,9 +160,33 @@ final class Comparison implements AutoCloseable {
     }
   }
 
+  /** The readable servers must overlap each of ZooKeeper's quorums. */
+  static int neededCopies(ServerConfig config, ZooKeeperMembers members) {
+    int voters = votersOf(config).size();
+    return members.needsMajority() ? voters / 2 + 1 : voters;
+  }
+
   /** Has everything that decides how many readable servers are enough. */
-  private String describeVoters() {
-    return voters + (needsMajority ? "" : " with groups or an oracle");
+  static String describeVoters(ServerConfig config, ZooKeeperMembers members) {
+    return votersOf(config) + (members.needsMajority() ? "" : " with groups or an oracle");
+  }
+
+  /** Calls the other voters for a moment, and returns whether one of them is a standby. */
+  static boolean isUnderWay(ServerConfig config, Standby.Host host)
+      throws IOException, InterruptedException {
+    try (Security security = new Security(config);
+        StandbyLinks peers = new StandbyLinks(security, State.DAMAGED, host::stops)) {
+      for (long end = System.nanoTime() + CALL_TIME.toNanos(); System.nanoTime() - end < 0; ) {
+        for (int id : votersOf(config)) {
+          State state = peers.stateOf(id);
+          if (state == State.READY || state == State.FOUNDED) {
+            return state == State.READY;
+          }
+        }
+        var unused = peers.nextQuestion(); // only the founder asks
+      }
+      return false;
+    }
   }
 
   /** A standalone ZooKeeper has all its writes, so empty servers can join it. */
@@ -167,15 +199,14 @@ final class Comparison implements AutoCloseable {
   }
 
   private void join() throws IOException {
-    if (!files.isFenced() && voters.contains(own.server())) {
+    if (!files.isFenced() && voters.contains(own.server()) && files.hasData()) {
       throw new ImportRequiredException(
           """
           Other servers have started without comparing their data with %s, which may have newer writes.
-          If no client has used them yet, stop them and move their data.dir (here %3$s) away.
-          Server %d needs files of ZooKeeper too, so replace its version-2 by a copy from another server.
+          If no client has used them yet, stop them, move their data.dir away, and start them again. \
           To join them and lose these writes, move %1$s away.\
           """
-              .formatted(volume.snapshots(), voters.get(0), config.dataDir()));
+              .formatted(volume.snapshots()));
     }
     fence(files, host);
     files.markImported();
@@ -242,7 +273,7 @@ final class Comparison implements AutoCloseable {
 
   private byte[] answer(byte question) throws IOException {
     if (question == VOTERS) {
-      return describeVoters().getBytes(UTF_8);
+      return describeVoters(config, members).getBytes(UTF_8);
     }
     if (question == POSITION) {
       fence(files, host);

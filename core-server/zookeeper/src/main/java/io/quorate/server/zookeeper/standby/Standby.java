@@ -7,6 +7,9 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.security.Security;
 import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.transport.peer.HostNames;
+import io.quorate.server.zookeeper.config.RunningZooKeeper;
+import io.quorate.server.zookeeper.config.StartOptions;
+import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.config.ZooKeeperMembers;
 import io.quorate.server.zookeeper.migration.ImportException;
 import io.quorate.server.zookeeper.migration.ImportRequiredException;
@@ -15,6 +18,7 @@ import io.quorate.server.zookeeper.migration.ZooKeeperData;
 import io.quorate.server.zookeeper.migration.ZooKeeperDirectories;
 import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -31,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * What a server does before it starts beside the data of ZooKeeper.
  *
  * <ol>
- *   <li>While ZooKeeper runs anywhere, it follows the log of the local server, and leaves its ports
- *       alone.
+ *   <li>While ZooKeeper runs anywhere, it follows the log of the local server, leaves its ports
+ *       alone, and checks the {@link Readiness} of all standbys.
  *   <li>Then it holds the client ports, reads the rest, and calls the other servers.
  *   <li>When all voters are there, they make their {@link Comparison}.
  * </ol>
@@ -42,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 public final class Standby {
   private static final Duration PAUSE_MIN = Duration.ofMillis(50);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
+
+  /** Between two questions to the other standbys. */
+  private static final Duration UPDATE_INTERVAL = Duration.ofSeconds(1);
 
   /** Between two checks that read all znodes, or all files after a failure. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
@@ -65,6 +72,7 @@ public final class Standby {
   private final ServerConfig config;
   private final ZooKeeperVolume volume;
   private final ZooKeeperDirectories files;
+  private final ZooCfg.@Nullable Translated cfg;
   private final ZooKeeperMembers members;
   private final ZooKeeperPorts ports;
   private final Security security;
@@ -73,37 +81,37 @@ public final class Standby {
   /** Null until it is read, and if that fails. */
   private @Nullable ZooKeeperData data;
 
+  private List<String> problems = List.of();
   private String readiness = "";
   private String waitsFor = "";
   private long nextCheckNanos = System.nanoTime();
   private long checkedZxid = -1;
   private boolean hasRehearsed;
+  private boolean isWarm;
   private boolean isOutdated;
 
   private Standby(
-      Security security,
-      ZooKeeperVolume volume,
-      ZooKeeperMembers members,
-      ZooKeeperPorts ports,
-      Host host) {
-    this.members = members;
+      Security security, ZooKeeperVolume volume, ZooCfg.@Nullable Translated cfg, Host host) {
+    this.cfg = cfg;
+    members = cfg == null ? ZooKeeperMembers.UNKNOWN : cfg.members();
     this.security = security;
     config = security.config();
     this.volume = volume;
     files = volume.directories();
-    this.ports = ports;
+    ports = new ZooKeeperPorts(config, members.addresses(), cfg == null || cfg.namesAdminPort());
     this.host = host;
   }
 
   /**
    * Waits until a server may start.
    *
+   * @param cfg null without a configuration of ZooKeeper
    * @return the configuration of the server; null if the process is to end, or if the members have
    *     changed
    * @throws ImportRequiredException if an operator must act; the message says how
    */
   public static @Nullable ServerConfig await(
-      ServerConfig config, ZooKeeperVolume volume, ZooKeeperMembers members, Host host)
+      ServerConfig config, ZooKeeperVolume volume, ZooCfg.@Nullable Translated cfg, Host host)
       throws IOException, InterruptedException {
     Path target = config.dataDir();
     if (Files.exists(RealDisk.retiredFile(target))) {
@@ -115,8 +123,14 @@ public final class Standby {
               .formatted(target, RealDisk.retiredFile(target)));
     }
     ZooKeeperDirectories files = volume.directories();
-    if (!files.hasData()) {
+    if (!files.hasData()
+        && (cfg == null || !replacesADeadHost(config, cfg.members(), files, host))) {
       return config;
+    }
+    if (cfg != null && !files.hasData() && !cfg.options().areCopied()) {
+      throw new ImportRequiredException(
+          "This new host has no ZooKeeper that shows the options of the others. "
+              + StartOptions.CONFIRM);
     }
     ServerConfig importing = config.with("ensemble.founding.needs.import", true);
     if (RealDisk.hasHistory(target) && !RealDisk.isBeingImported(target)) {
@@ -131,14 +145,32 @@ public final class Standby {
     if (config.founds() && !isRepeated) {
       NewEnsemble.requireEmpty(target);
     }
-    try (Security security = new Security(config);
-        ZooKeeperPorts ports = new ZooKeeperPorts(config, members.addresses())) {
-      if (!new Standby(security, volume, members, ports, host).run()) {
-        return null;
+    try (Security security = new Security(config)) {
+      Standby standby = new Standby(security, volume, cfg, host);
+      try (standby.ports) {
+        if (!standby.run()) {
+          return null;
+        }
       }
     }
     // ZooKeeper was the only ensemble until now, so there is no other one to listen for.
     return isRepeated ? importing : importing.with("ensemble.founding.delay", "0s");
+  }
+
+  /** Returns whether a server without any data finds its ensemble in the middle of a takeover. */
+  private static boolean replacesADeadHost(
+      ServerConfig config, ZooKeeperMembers members, ZooKeeperDirectories files, Host host)
+      throws IOException, InterruptedException {
+    if (!members.isEnsemble() || files.isFenced() || RealDisk.hasHistory(config.dataDir())) {
+      return false;
+    }
+    try (ZooKeeperPorts ports = new ZooKeeperPorts(config, members.addresses(), false)) {
+      if (ports.runningElsewhere() != null) {
+        return true;
+      }
+    }
+    // The other voters can take part as empty servers, but the founder must fetch the data.
+    return config.founds() && Comparison.isUnderWay(config, host);
   }
 
   /**
@@ -237,25 +269,52 @@ public final class Standby {
   /** Returns true with the client ports held, or false if this standby ends. */
   private boolean awaitEndOfZooKeeper() throws IOException, InterruptedException {
     long hereNanos = System.nanoTime();
-    while (!ends()) {
-      String running = ports.holdUnlessRunning();
-      if (running == null) {
-        checkMembers();
-        return !isOutdated;
+    long nextUpdateNanos = hereNanos;
+    try (Readiness all = new Readiness(config, cfg, volume.data())) {
+      while (!ends()) {
+        String running = ports.holdUnlessRunning();
+        List<String> blocked = running == null ? ports.problems(null) : List.of();
+        if (running == null && blocked.isEmpty()) {
+          checkMembers();
+          checkOptions(null);
+          return !isOutdated;
+        }
+        if (running == null) {
+          ports.close(); // ZooKeeper can still return
+        } else {
+          follow(ZooKeeperPorts.HERE.equals(running));
+        }
+        if (System.nanoTime() - nextUpdateNanos >= 0) {
+          readiness =
+              report(readiness, all.update(running == null ? blocked : problems, files.hasData()));
+          nextUpdateNanos = System.nanoTime() + UPDATE_INTERVAL.toNanos();
+        }
+        if (ZooKeeperPorts.HERE.equals(running)) {
+          hereNanos = System.nanoTime();
+        }
+        waitsFor =
+            report(
+                waitsFor,
+                "waits, because "
+                    + (running == null ? blocked.get(0) : "ZooKeeper runs " + running));
+        // Another server logs each call, so calls become rarer if this machine stays down.
+        long pauseNanos = Math.min(PAUSE_MAX.toNanos(), (System.nanoTime() - hereNanos) / 100);
+        TimeUnit.NANOSECONDS.sleep(Math.max(PAUSE_MIN.toNanos(), pauseNanos));
       }
-      follow();
-      if (running.equals(ZooKeeperPorts.HERE)) {
-        hereNanos = System.nanoTime();
-      }
-      waitsFor = report(waitsFor, "waits, because ZooKeeper runs " + running);
-      // Another server logs each call, so calls become rarer if this machine stays down.
-      long pauseNanos = Math.min(PAUSE_MAX.toNanos(), (System.nanoTime() - hereNanos) / 100);
-      TimeUnit.NANOSECONDS.sleep(Math.max(PAUSE_MIN.toNanos(), pauseNanos));
+      return false;
     }
-    return false;
   }
 
-  private void follow() throws IOException, InterruptedException {
+  private void checkOptions(@Nullable RunningZooKeeper running) throws IOException {
+    if (cfg != null) {
+      if (running != null) {
+        cfg.options().remember(running);
+      }
+      cfg.options().check(running, false);
+    }
+  }
+
+  private void follow(boolean isHere) throws IOException, InterruptedException {
     try {
       if (data != null && !catchUp(data, false)) {
         data = null;
@@ -264,22 +323,39 @@ public final class Standby {
       if (System.nanoTime() - nextCheckNanos >= 0) {
         nextCheckNanos = System.nanoTime() + CHECK_INTERVAL.toNanos();
         checkMembers();
-        if (!hasRehearsed) {
-          rehearse();
+        RunningZooKeeper running = RunningZooKeeper.at(config.client());
+        checkOptions(running);
+        if (files.hasData()) {
+          checkData();
+        }
+        if (!isWarm) {
           requireDataDirectory();
           host.warmUp();
-          hasRehearsed = true;
+          isWarm = true;
         }
-        data = data == null ? volume.read() : data;
-        if (data.lastZxid() != checkedZxid) {
-          StateImport.requireSupported(data);
-          checkedZxid = data.lastZxid();
+        problems = ports.problems(running);
+        certificateProblem().ifPresent(problems::add);
+        if (isHere && running == null && cfg != null && !cfg.options().areCopied()) {
+          problems.add(
+              "it cannot see ZooKeeper's process. Run it with ZooKeeper's user and group. Or: "
+                  + StartOptions.CONFIRM);
         }
-        readiness = report(readiness, certificateProblem().orElse("is ready to take over"));
       }
-    } catch (ImportException | NoSuchFileException | ConfigException e) {
+    } catch (ImportException | FileSystemException | ConfigException e) {
       // ZooKeeper also deletes old files, and an operator may be editing zoo.cfg.
-      readiness = report(readiness, "is NOT READY: " + e.getMessage());
+      problems = List.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void checkData() throws IOException {
+    if (!hasRehearsed) {
+      rehearse();
+      hasRehearsed = true;
+    }
+    data = data == null ? volume.read() : data;
+    if (data.lastZxid() != checkedZxid) {
+      StateImport.requireSupported(data);
+      checkedZxid = data.lastZxid();
     }
   }
 
@@ -295,10 +371,7 @@ public final class Standby {
     return Optional.of(HostNames.of(security.peerCertificate()))
         // With 0.0.0.0 in its line, a server does not know the name that the others use.
         .filter(names -> members.lists(own) && !names.include(own))
-        .map(
-            names ->
-                "is NOT READY: it needs a certificate for %s, found one for %s"
-                    .formatted(own, names));
+        .map(names -> "it needs a certificate for %s, found one for %s".formatted(own, names));
   }
 
   private static boolean catchUp(ZooKeeperData data, boolean hasStopped) throws IOException {
@@ -335,8 +408,8 @@ public final class Standby {
   // --- after its end -----------------------------------------------------------------------------
 
   private void readTheRest() throws IOException {
-    if (files.isImported()) {
-      data = null; // it lacks the writes to Quorate, so it must not count as a copy
+    if (files.isImported() || !files.hasData()) {
+      data = null; // imported data lacks the writes to Quorate, so it must not count as a copy
       return;
     }
     try {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -24,6 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +44,10 @@ final class StandbyLinks implements AutoCloseable {
     READY,
     /** A standby whose data is damaged, incomplete or outdated. */
     DAMAGED,
-    /** A server that waits for the first start of its ensemble. */
+    /** An empty server that waits for the first start of its ensemble. */
     UNFOUNDED,
+    /** The same, with the data of ZooKeeper. */
+    IMPORTED,
     /** A member of an existing ensemble. */
     FOUNDED,
     ABSENT
@@ -66,6 +70,13 @@ final class StandbyLinks implements AutoCloseable {
 
   /** Opens the peer port, and begins to call the other servers. */
   StandbyLinks(Security security, State own, BooleanSupplier stops) {
+    this(security, () -> new byte[] {(byte) own.ordinal()}, stops);
+  }
+
+  /**
+   * @param own answers the question for the status, on the event loop
+   */
+  StandbyLinks(Security security, Supplier<byte[]> own, BooleanSupplier stops) {
     this.stops = stops;
     int id = security.config().serverId();
     loops = EventLoops.start("quorate-" + id + "-standby", 1);
@@ -96,9 +107,9 @@ final class StandbyLinks implements AutoCloseable {
     }
   }
 
-  private CompletableFuture<byte[]> take(byte[] question, State own) {
+  private CompletableFuture<byte[]> take(byte[] question, Supplier<byte[]> own) {
     if (question.length == 0) {
-      return CompletableFuture.completedFuture(new byte[] {(byte) own.ordinal()});
+      return CompletableFuture.completedFuture(own.get());
     }
     Question taken = new Question(question, new CompletableFuture<>());
     questions.add(taken);
@@ -122,10 +133,24 @@ final class StandbyLinks implements AutoCloseable {
         return answer[0] == State.READY.ordinal() ? State.READY : State.DAMAGED;
       }
       var status = (ServerMessage.Status) NativeCodec.decodeServer(ByteBuffer.wrap(answer));
-      return status.status().role().equals("unfounded") ? State.UNFOUNDED : State.FOUNDED;
+      State unfounded = status.status().snapshotZxid() > 0 ? State.IMPORTED : State.UNFOUNDED;
+      return status.status().role().equals("unfounded") ? unfounded : State.FOUNDED;
     } catch (LostException | ProtocolException e) {
       return State.ABSENT;
     }
+  }
+
+  /**
+   * Asks for the status without waiting. The future has null if no answer comes within the time.
+   */
+  CompletableFuture<byte @Nullable []> statusOf(int peer, Duration timeout) {
+    return inquiries.peers().contains(peer)
+        ? inquiries.ask(peer, new byte[0], timeout).exceptionally(late -> null)
+        : CompletableFuture.completedFuture(null);
+  }
+
+  Optional<String> refusalOf(int peer) {
+    return transport.refusalOf(peer);
   }
 
   /** Asks a server that {@link #stateOf} has just found in standby. */

@@ -2,6 +2,7 @@ package io.quorate.server.zookeeper.standby;
 
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.zookeeper.config.RunningZooKeeper;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -11,7 +12,10 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,13 +34,18 @@ final class ZooKeeperPorts implements AutoCloseable {
 
   private final List<HostPort> clientPorts = new ArrayList<>();
   private final List<HostPort> addresses;
+  private final HostPort peerPort;
+
+  /** The other ports that the server needs, by their names. */
+  private final Map<String, HostPort> others = new TreeMap<>();
+
   private final List<ServerSocket> held = new ArrayList<>();
   private boolean hasStoppedHere;
 
   /**
    * @param addresses where ZooKeeper's servers listen as long as they run
    */
-  ZooKeeperPorts(ServerConfig config, List<HostPort> addresses) {
+  ZooKeeperPorts(ServerConfig config, List<HostPort> addresses, boolean needsAdminPort) {
     String bind = config.client().bind();
     clientPorts.add(new HostPort(bind, config.client().port()));
     if (config.tls().clientPort() >= 0) {
@@ -44,6 +53,49 @@ final class ZooKeeperPorts implements AutoCloseable {
       clientPorts.add(new HostPort(tlsBind, config.tls().clientPort()));
     }
     this.addresses = addresses;
+    peerPort = new HostPort(config.ensemble().bind(), config.ensemble().port());
+    addOther("admin port", config.admin().bind(), needsAdminPort ? config.admin().port() : 0);
+    addOther("metrics port", config.zooKeeper().metricsBind(), config.zooKeeper().metricsPort());
+    addOther("DNS port", config.dns().bind(), config.dns().port());
+  }
+
+  private void addOther(String name, String bind, int port) {
+    if (port > 0) {
+      others.put(name, new HostPort(bind, port));
+    }
+  }
+
+  /**
+   * Tries the ports that ZooKeeper does not hold, and describes those that the server could not
+   * open.
+   *
+   * @param running null if ZooKeeper has stopped, or is invisible
+   */
+  List<String> problems(@Nullable RunningZooKeeper running) {
+    List<String> problems = new ArrayList<>();
+    Set<Integer> ofZooKeeper = running == null ? Set.of() : running.ports();
+    String hint =
+        running == null && !hasStoppedHere
+            ? ". If ZooKeeper holds it, run this standby as ZooKeeper's user"
+            : "";
+    others.forEach(
+        (name, port) -> {
+          try (ServerSocket socket = new ServerSocket()) {
+            if (!ofZooKeeper.contains(port.port())) {
+              socket.bind(new InetSocketAddress(port.host(), port.port()));
+            }
+          } catch (IOException e) {
+            problems.add(
+                "its %s %s cannot be opened: %s%s".formatted(name, port, e.getMessage(), hint));
+          }
+        });
+    // ZooKeeper opens this port whenever it wins an election, so a bind could disturb it.
+    if ((running != null || hasStoppedHere)
+        && !ofZooKeeper.contains(peerPort.port())
+        && answers(peerPort)) {
+      problems.add("another program listens at its peer port " + peerPort);
+    }
+    return problems;
   }
 
   /** Returns where ZooKeeper runs. Otherwise it holds the client ports, and returns null. */

@@ -1,6 +1,7 @@
 package io.quorate.server.zookeeper.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.config.AdminConfig;
@@ -18,8 +19,10 @@ import io.quorate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,55 +92,86 @@ class ZooCfgTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "java.env, zookeeper.sessionRequireClientSASLAuth",
-    "java.env, zookeeper.DigestAuthenticationProvider.superDigest",
-    "zookeeper-env.sh, java.security.auth.login.config",
-    "zookeeper-env.sh, zookeeper.ssl.crl",
-    "environment, zookeeper.superUser.kafka-admin",
-    "environment, java.security.krb5.conf",
-    "environment, zookeeper.enforce.auth.enabled",
-  })
-  void optionThatOnlyAStartScriptHas_isReportedWithoutItsValue(String script, String option)
+  @ValueSource(
+      strings = {
+        "zookeeper.sessionRequireClientSASLAuth",
+        "zookeeper.DigestAuthenticationProvider.superDigest",
+        "java.security.auth.login.config",
+        "zookeeper.ssl.crl",
+        "zookeeper.superUser.kafka-admin",
+        "java.security.krb5.conf",
+        "zookeeper.enforce.auth.enabled",
+        "zookeeper.skipACL"
+      })
+  void optionThatOnlyZooKeeperHas_isRefused_alsoAfterItHasStopped(String option)
       throws IOException {
-    Files.writeString(
-        directory.resolve(script),
-        "\nexport JVMFLAGS=\"-Dzookeeper.log.dir=/log -D" + option + "=hunter2\"");
+    StartOptions options = read("clientPort=2181\ndataDir=" + directory).options();
+    RunningZooKeeper running = new RunningZooKeeper(7, Set.of(option), Set.of());
 
-    assertThat(read("clientPort=2181\ndataDir=" + directory).lostOptions())
-        .singleElement()
-        .asString()
-        .contains(script + ":2: -D" + option)
-        .doesNotContain("hunter2");
+    assertThatThrownBy(() -> options.check(running, true))
+        .hasMessageContainingAll("process 7", "-D" + option)
+        .hasMessageNotContaining("=yes");
+    options.remember(running);
+    assertThatThrownBy(() -> options.check(null, false))
+        .hasMessageContainingAll("quorate-options", "-D" + option);
   }
 
   @Test
-  void optionInDebiansDefaults_isReported() throws IOException {
-    Path defaults = Files.createDirectory(directory.resolve("default")).resolve("zookeeper");
-    Files.writeString(defaults, "JAVA_OPTS=-Dzookeeper.enforce.auth.enabled=true");
+  void scriptThatIsNewerThanTheNote_needsAConfirmation() throws IOException {
+    Path script = Files.writeString(directory.resolve("java.env"), "A=1");
+    Files.setLastModifiedTime(script, FileTime.fromMillis(1_000));
+    StartOptions options = read("clientPort=2181\ndataDir=" + directory).options();
+    options.remember(new RunningZooKeeper(7, Set.of(), Set.of()));
+    options.check(null, true);
 
-    assertThat(StartScripts.check(directory.resolve("zookeeper/conf/zoo.cfg"), name -> true))
-        .singleElement()
-        .asString()
-        .startsWith(defaults + ":1");
+    Files.setLastModifiedTime(options.note(), FileTime.fromMillis(0));
+
+    assertThatThrownBy(() -> options.check(null, true)).hasMessageContaining("options.copied");
   }
 
   @Test
-  void optionsOfAStartScript_areAcceptedIfRepeatedOrOnlyForLogging() throws IOException {
-    Files.writeString(
-        directory.resolve("java.env"),
-        """
-        # JVMFLAGS=-Dzookeeper.skipACL=yes
-        WITHOUT_VALUE=-Dreadonlymode.enabled
-        JVMFLAGS="-Xmx1g -Dzookeeper.log.dir=/log -DtickTime=1 -Dzookeeper.enforceQuota=true"
-        """);
-    String cfg = "clientPort=2181\ndataDir=" + directory + "\n";
+  void optionsOfZooKeeper_areAcceptedIfRepeatedOrOnlyForLogging() throws IOException {
+    Files.writeString(directory.resolve("java.env"), "A=1 # never -Dzookeeper.skipACL=yes");
+    RunningZooKeeper running =
+        new RunningZooKeeper(
+            7,
+            Set.of(
+                "zookeeper.log.dir",
+                "zookeeper.jmx.log4j.disable",
+                "tickTime",
+                "zookeeper.enforceQuota",
+                "zookeeper.skipACL"),
+            Set.of());
+    String cfg = "clientPort=2181\nquorate.zookeeper.skip.acl=off\ndataDir=" + directory + "\n";
 
-    assertThat(
-            List.of(
-                read(cfg + "enforceQuota=true"),
-                read(cfg, Map.of("zookeeper.enforceQuota", "true"))))
-        .allMatch(each -> each.lostOptions().isEmpty());
+    for (ZooCfg.Translated each :
+        List.of(
+            read(cfg + "enforceQuota=true"), read(cfg, Map.of("zookeeper.enforceQuota", "true")))) {
+      assertThatCode(() -> each.options().check(running, true)).doesNotThrowAnyException();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "zk/conf/java.env",
+        "zk/conf/zookeeper-env.sh",
+        "zk/conf/environment",
+        "default/zookeeper"
+      })
+  void startScriptWithoutARunningZooKeeper_needsAConfirmationAtTheFirstStart(String name)
+      throws IOException {
+    Path script = directory.resolve(name);
+    Files.createDirectories(script.getParent());
+    Files.writeString(script, "A=1 # never -Dzookeeper.skipACL=yes");
+    Path file = directory.resolve("zk/conf/zoo.cfg");
+    StartOptions options = new StartOptions(file, directory.resolve("note"), false, any -> true);
+
+    assertThatThrownBy(() -> options.check(null, true))
+        .hasMessageContainingAll(script.toString(), "quorate.options.copied=yes")
+        .hasMessageNotContaining("skipACL");
+    options.check(null, false);
+    new StartOptions(file, options.note(), true, any -> true).check(null, true);
   }
 
   @Test

@@ -72,7 +72,7 @@ class ZooImageTest {
     Files.writeString(
         directory.resolve("java.env"), "JVMFLAGS=-Dzookeeper.enforce.auth.enabled=true");
 
-    assertThat(read().lostOptions()).hasSize(1);
+    assertThatThrownBy(() -> read().options().check(null, true)).hasMessageContaining("java.env");
   }
 
   @Test

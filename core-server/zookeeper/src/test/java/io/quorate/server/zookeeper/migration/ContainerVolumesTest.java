@@ -3,13 +3,13 @@ package io.quorate.server.zookeeper.migration;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.base.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -87,7 +87,9 @@ class ContainerVolumesTest {
     write(data, "snapshot.0");
     write(log, "log.1");
     Path ours = root.resolve(home).resolve("quorate");
-    var expected = new ContainerVolumes.Found(ours, root.resolve(data), root.resolve(log), null);
+    var expected =
+        new ContainerVolumes.Found(
+            ours, root.resolve(data), root.resolve(log), Map.of(DirectoryFact.CONTAINER, root));
     assertThat(search()).isEqualTo(expected);
 
     writeHistory(ours);
@@ -129,7 +131,7 @@ class ContainerVolumesTest {
     write("data", "snapshot.0", "log.1");
     write("bitnami/zookeeper/data", "snapshot.0", "log.1");
 
-    assertThatThrownBy(this::search).hasMessageContainingAll("bitnami", "ZOO_DATA_DIR");
+    assertThat(refusal(false)).contains("bitnami", "ZOO_DATA_DIR");
     assertThat(ContainerVolumes.search(root, root.resolve("bitnami/zookeeper"), null).log())
         .isEqualTo(root.resolve("bitnami/zookeeper/data"));
   }
@@ -138,26 +140,20 @@ class ContainerVolumesTest {
   void volumeThatIsMountedLater_beginsNoSecondHistory() throws IOException {
     writeHistory(root.resolve("data/quorate"));
     write("bitnami/zookeeper/data", "snapshot.0", "log.1");
-    ContainerVolumes.Found found = search();
-
-    assertThatThrownBy(() -> found.requireOneHistory(found.dataDir()))
-        .hasMessageContaining("was not imported");
+    assertThat(refusal(false)).contains("was not imported");
   }
 
   @Test
   void volumeBelowAnAnonymousOne_isRefused() throws IOException {
     mount("var/lib/zookeeper");
 
-    assertThatThrownBy(this::search).hasMessageContaining("An anonymous volume hides");
+    assertThat(refusal(false)).contains("An anonymous volume hides");
   }
 
   @Test
   void memberOfAnEnsemble_becomesNoSingleServer() throws IOException {
     write("zookeeper/data", "snapshot.0", "log.1", "acceptedEpoch");
-    ContainerVolumes.Found found = search();
-
-    assertThatThrownBy(() -> found.requireStandalone(found.dataDir()))
-        .hasMessageContaining("ZOO_SERVERS");
+    assertThat(refusal(true)).contains("ZOO_SERVERS");
   }
 
   @Test
@@ -166,8 +162,7 @@ class ContainerVolumesTest {
     write("apache-zookeeper/data", "snapshot.0", "log.1");
     Path named = root.resolve("data/data");
 
-    assertThatThrownBy(() -> ContainerVolumes.requireNoData(root, named, named.resolve("quorate")))
-        .hasMessageContaining("apache-zookeeper");
+    assertThat(refusalWithZooCfg(named)).contains("apache-zookeeper");
   }
 
   @Test
@@ -175,8 +170,7 @@ class ContainerVolumesTest {
     writeHistory(root.resolve("data/quorate"));
     Path named = root.resolve("other");
 
-    assertThatThrownBy(() -> ContainerVolumes.requireNoData(root, named, named.resolve("quorate")))
-        .hasMessageContaining(root.resolve("data") + " contains data");
+    assertThat(refusalWithZooCfg(named)).contains(root.resolve("data") + " contains data");
   }
 
   @ParameterizedTest
@@ -197,10 +191,9 @@ class ContainerVolumesTest {
     Files.writeString(named.resolve("quorate-data-dir"), "/elsewhere");
 
     assertThat(search().data()).isEqualTo(named);
-    ContainerVolumes.requireNoData(root, named, root.resolve("new"));
-    assertThatThrownBy(
-            () -> ContainerVolumes.requireNoData(root, root.resolve("other"), root.resolve("new")))
-        .hasMessageContaining(named + " contains data");
+    assertThat(ContainerVolumes.factsFor(root, new ZooKeeperVolume(named, null), false))
+        .doesNotContainKey(DirectoryFact.MISSED);
+    assertThat(refusalWithZooCfg(root.resolve("other"))).contains(named + " contains data");
   }
 
   /** Permissions do not stop root, so a loop stands for them. ImageTest uses real ones. */
@@ -211,9 +204,27 @@ class ContainerVolumesTest {
     Files.createDirectories(path.getParent());
     Files.createSymbolicLink(path, path);
 
-    assertThatThrownBy(this::search).hasMessageContainingAll("cannot read " + path, "user: ");
-    assertThatThrownBy(
-            () -> ContainerVolumes.requireNoData(root, root.resolve("other"), root.resolve("new")))
-        .hasMessageContaining("cannot read " + path);
+    assertThat(refusal(false)).contains("cannot read " + path, "user: ");
+    assertThat(refusalWithZooCfg(root.resolve("other"))).contains("cannot read " + path);
+  }
+
+  private String refusal(boolean isAlone) throws IOException {
+    ContainerVolumes.Found found = search();
+    return refusal(
+        found.dataDir(),
+        new ZooKeeperVolume(found.data(), found.log()),
+        found.factsWith(found.dataDir(), isAlone));
+  }
+
+  private String refusalWithZooCfg(Path named) throws IOException {
+    ZooKeeperVolume volume = new ZooKeeperVolume(named, null);
+    return refusal(
+        named.resolve("quorate"), volume, ContainerVolumes.factsFor(root, volume, false));
+  }
+
+  private String refusal(Path dataDir, ZooKeeperVolume volume, Map<DirectoryFact, Object> facts)
+      throws IOException {
+    return DirectoryRules.refusal(new HostDirectories(root, dataDir).facts(volume, true, facts))
+        .orElse("");
   }
 }

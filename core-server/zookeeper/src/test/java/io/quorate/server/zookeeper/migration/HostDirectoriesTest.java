@@ -2,15 +2,15 @@ package io.quorate.server.zookeeper.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.server.base.Progress;
-import io.quorate.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,15 +36,10 @@ class HostDirectoriesTest {
     Files.createSymbolicLink(
         data.resolveSibling("other-disk"), Files.createDirectory(root.resolve("disk")));
     HostDirectories host = new HostDirectories(root, root.resolve(directory));
-    host.requireSafetyFromPurge(warnings::add);
-
+    assertThat(refusal(host, null)).isEmpty();
     installZooKeeper();
 
-    ConfigException refusal =
-        catchThrowableOfType(
-            ConfigException.class, () -> host.requireSafetyFromPurge(warnings::add));
-    assertThat(refusal != null).isEqualTo(isDeleted);
-    assertThat(warnings).isEmpty();
+    assertThat(refusal(host, null).contains("apt purge")).isEqualTo(isDeleted);
   }
 
   @Test
@@ -54,23 +49,26 @@ class HostDirectoriesTest {
     new ZooKeeperVolume(Path.of("src/test/resources/zookeeper"), null)
         .importInto(dataDir, false, remark -> {}, Progress.NONE);
 
-    new HostDirectories(root, dataDir).requireSafetyFromPurge(warnings::add);
+    HostDirectories host = new HostDirectories(root, dataDir);
 
-    assertThat(warnings).singleElement().asString().contains("would delete the data in " + dataDir);
+    assertThat(refusal(host, null)).isEmpty();
+    assertThat(DirectoryRules.warnings(host.facts(null, true, Map.of())))
+        .singleElement()
+        .asString()
+        .contains("would delete the data in " + dataDir);
   }
 
   @Test
   void directoryBehindAPrivateTmp_isNotTakenForNew() throws IOException {
     ZooKeeperVolume volume = new ZooKeeperVolume(root.resolve("tmp/zookeeper"), null);
     HostDirectories host = new HostDirectories(root, volume.data().resolve("quorate"));
-    host.checkEmptyStart(volume, warnings::add);
+    assertThat(refusal(host, volume)).isEmpty();
 
     Files.writeString(
         Files.createDirectories(root.resolve("proc/self")).resolve("mountinfo"),
         "9 8 254:1 /tmp/systemd-private-0a-quorate.service-x/tmp /tmp rw - ext4 /dev/vda rw\n");
 
-    assertThatThrownBy(() -> host.checkEmptyStart(volume, warnings::add))
-        .hasMessageContaining("PrivateTmp");
+    assertThat(refusal(host, volume)).contains("PrivateTmp");
   }
 
   /** Permissions do not stop root, so a directory in place of the file stands for them. */
@@ -97,14 +95,18 @@ class HostDirectoriesTest {
     Files.move(root.resolve("a"), root.resolve("b"));
     ZooKeeperVolume moved = new ZooKeeperVolume(root.resolve("b/data"), null);
 
-    new HostDirectories(root, root.resolve("b/quorate")).requireNotedDataDir(moved);
-    assertThatThrownBy(
-            () -> new HostDirectories(root, root.resolve("c")).requireNotedDataDir(moved))
-        .hasMessageContaining("it was " + root.resolve("b/quorate"));
+    assertThat(refusal(new HostDirectories(root, root.resolve("b/quorate")), moved)).isEmpty();
+    assertThat(refusal(new HostDirectories(root, root.resolve("c")), moved))
+        .contains("it was " + root.resolve("b/quorate"));
   }
 
   private void installZooKeeper() throws IOException {
     Path scripts = Files.createDirectories(root.resolve("var/lib/dpkg/info"));
     Files.createFile(scripts.resolve("zookeeper.postrm"));
+  }
+
+  private static String refusal(HostDirectories host, @Nullable ZooKeeperVolume volume)
+      throws IOException {
+    return DirectoryRules.refusal(host.facts(volume, true, Map.of())).orElse("");
   }
 }

@@ -57,6 +57,7 @@ final class InstanceFields {
   @Nullable Boolean draining;
   @Nullable String registration;
   @Nullable String process;
+  @Nullable String client;
   final List<UriPart> uriParts = new ArrayList<>(1);
 
   /** Describes a field of the wrong type. The other fields are still read. */
@@ -141,6 +142,7 @@ final class InstanceFields {
         case "attributes" -> ownAttributes = isObject("attributes") ? readAttributes() : null;
         case "registration" -> registration = anyText();
         case "process" -> process = anyText();
+        case "client" -> client = anyText();
         default -> parser.skipChildren();
       }
     }

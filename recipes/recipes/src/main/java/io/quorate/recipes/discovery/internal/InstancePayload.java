@@ -44,15 +44,16 @@ public final class InstancePayload {
    * @param registration identifies the {@link Registration} that writes this
    */
   public static byte[] encode(String service, Instance instance, String registration) {
-    return encode(service, instance, registration, registration);
+    return encode(service, instance, registration, registration, "");
   }
 
   /**
    * @param registration identifies the run of the instance, which all its workers share
    * @param process identifies the {@link Registration} that writes this
+   * @param client the name of its client; can be empty
    */
   public static byte[] encode(
-      String service, Instance instance, String registration, String process) {
+      String service, Instance instance, String registration, String process, String client) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("name", service);
     fields.put("id", instance.id());
@@ -79,6 +80,9 @@ public final class InstancePayload {
     if (!process.equals(registration)) {
       fields.put("process", process);
     }
+    if (!client.isEmpty()) {
+      fields.put("client", client);
+    }
     byte[] bytes =
         Codec.<Object>of("an instance", JSON::writeValueAsBytes, JSON::readTree).encode(fields);
     if (bytes.length > BYTES_MAX) {
@@ -96,11 +100,14 @@ public final class InstancePayload {
     return read(id, bytes).instance();
   }
 
-  /** An instance, and the text that tells its run from others with the same id. */
-  record Registered(Instance instance, String registration) {}
+  /**
+   * An instance, the text that tells its run from others with the same id, and the name of its
+   * client.
+   */
+  public record Registered(Instance instance, String registration, String client) {}
 
   /** As {@link #decode}. The time of the registration identifies a run of Curator. */
-  static Registered read(String id, byte @Nullable [] bytes) {
+  public static Registered read(String id, byte @Nullable [] bytes) {
     return Codec.<Registered>of(
             "an instance",
             registered -> new byte[0],
@@ -108,7 +115,9 @@ public final class InstancePayload {
               InstanceFields fields = InstanceFields.parse(data);
               String time = requireNonNullElse(fields.registrationTime, "");
               return new Registered(
-                  instance(id, fields), requireNonNullElse(fields.registration, time));
+                  instance(id, fields),
+                  requireNonNullElse(fields.registration, time),
+                  requireNonNullElse(fields.client, ""));
             })
         .decode(bytes == null ? new byte[0] : bytes);
   }

@@ -112,7 +112,13 @@ public final class Roster {
               new Worker(
                   name,
                   new Instances.Entry(
-                      own.instance(), found.stat(), own.registration(), registered == null, null)));
+                      own.instance(),
+                      found.stat(),
+                      own.registration(),
+                      own.client(),
+                      registered == null,
+                      null,
+                      found.stat().mtimeMillis())));
     }
 
     Instances.@Nullable Entry combine() {
@@ -128,8 +134,10 @@ public final class Roster {
               overridden(best.instance(), override),
               best.stat(),
               override.registration(),
+              best.process(),
               best.missing(),
-              override);
+              override,
+              Math.max(best.sinceMillis(), Objects.requireNonNull(stored).stat().mtimeMillis()));
     }
 
     private boolean applies(TrafficOverride override) {
@@ -170,7 +178,7 @@ public final class Roster {
           own == null
               ? null
               : new InstancePayload.Registered(
-                  withoutTexts(own.instance()), RecipePaths.sha256(own.registration())),
+                  withoutTexts(own.instance()), RecipePaths.sha256(own.registration()), ""),
           override == null
               ? null
               : new TrafficOverride(

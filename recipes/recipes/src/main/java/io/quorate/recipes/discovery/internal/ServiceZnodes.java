@@ -78,8 +78,18 @@ public final class ServiceZnodes {
    * @param data the data of an instance's znode
    */
   public static Optional<String> registrationIn(byte @Nullable [] data) {
+    return read(data).map(InstancePayload.Registered::registration);
+  }
+
+  /** Returns the name of the client that has registered an instance; empty if it is unknown. */
+  public static String clientIn(byte @Nullable [] data) {
+    return read(data).map(InstancePayload.Registered::client).orElse("");
+  }
+
+  /** Returns empty if the data is no instance. */
+  public static Optional<InstancePayload.Registered> read(byte @Nullable [] data) {
     try {
-      return Optional.of(InstancePayload.read("any", data).registration());
+      return Optional.of(InstancePayload.read("any", data));
     } catch (CodecException e) {
       return Optional.empty();
     }

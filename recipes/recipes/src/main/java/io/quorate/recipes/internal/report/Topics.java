@@ -10,6 +10,9 @@ public final class Topics {
   /** The reports of the readers of configuration. */
   public static final Attachments READERS = new Attachments(Attachments.Permission.READ, "readers");
 
+  /** The reports of the unhealthy participants of an election. */
+  public static final Attachments SICK = new Attachments(Attachments.Permission.READ, "sick");
+
   /** The proposals for a value, and the marks that approve or abort them. */
   public static final Attachments CANDIDATES =
       new Attachments(Attachments.Permission.WRITE, "candidates");

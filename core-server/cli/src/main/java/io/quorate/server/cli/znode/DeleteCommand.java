@@ -9,29 +9,28 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate rm}. */
+/** {@code quorate delete}. */
 @Command(
-    name = "rm",
+    name = "delete",
     header = "Delete a znode or a subtree",
-    footer = {"quorate rm /greeting", "quorate rm -r /staging"},
+    footer = {"quorate delete /greeting", "quorate delete -r /staging"},
     description = {
       "Deletes a znode without children, or a whole subtree with -r.",
       "-r deletes the subtree in batches. After an error, repeat the command."
     })
 @Traits(group = Traits.Group.ZNODES)
-public final class RmCommand implements Callable<Integer> {
-  private final QuorateCommand quorate;
+public final class DeleteCommand extends Subcommand {
 
   @Parameters(paramLabel = "PATH")
   private String path = "";
@@ -43,13 +42,9 @@ public final class RmCommand implements Callable<Integer> {
   private @Nullable Integer expected;
 
   @Option(
-      names = {"-r", "--recursive"},
+      names = {"-r", "-R", "--recursive"},
       description = "Delete the whole subtree and print the number of znodes on standard error.")
   private boolean recursive;
-
-  public RmCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
 
   @Override
   public Integer call() throws InterruptedException {
@@ -62,11 +57,11 @@ public final class RmCommand implements Callable<Integer> {
     }
     if (path.equals(ZnodePath.ROOT)) {
       throw new IllegalArgumentException(
-          "rm -r / would delete everything: name the znodes below it instead");
+          "delete -r / would delete everything: name the znodes below it instead");
     }
     Subtree subtree = new Subtree(quorate.client.connect(), path);
     requireNoPolicy(subtree);
-    quorate.context().err().println("deleted " + subtree.delete());
+    quorate.remark("deleted " + subtree.delete());
     return ExitCodes.OK;
   }
 
@@ -88,7 +83,6 @@ public final class RmCommand implements Callable<Integer> {
     }
     if (!subjects.isEmpty()) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
           subjects.get(0)
               + " has a policy, and nothing was deleted. Use quorate config delete for each value,"
               + " or remove the policy with quorate config policy --remove");

@@ -1,0 +1,79 @@
+package io.quorate.server.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.data.internal.WatchEvent;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.discovery.internal.InstancePayload;
+import io.quorate.recipes.discovery.internal.InstanceStatus;
+import io.quorate.recipes.discovery.internal.Roster;
+import io.quorate.recipes.discovery.internal.ServiceZnodes;
+import io.quorate.recipes.discovery.internal.Workers;
+import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.job.internal.JobZnodes;
+import io.quorate.server.audit.JournalEntry;
+import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Says what the writes of discovery and of jobs mean. */
+final class Events {
+  /**
+   * The second group is the folder of the missing instances or of the overrides, and the third the
+   * znode.
+   */
+  private static final Pattern OF_A_SERVICE =
+      Pattern.compile(
+          "%s/([^/]++)/(?:(%s|%s)/)?([^/]++)$"
+              .formatted(
+                  ServiceZnodes.ROOT,
+                  Pattern.quote(ZnodePath.MISSING),
+                  Pattern.quote(Roster.OVERRIDES)));
+
+  private Events() {}
+
+  /** Returns a sentence such as "pay-1 was drained by user:ann"; empty for other writes. */
+  static String of(JournalEntry entry) {
+    JournalEntry.Change change = entry.change();
+    if (change == null || change.type() == null) {
+      return "";
+    }
+    boolean isGone = change.type() == WatchEvent.Type.NODE_DELETED;
+    String name = ZnodePath.name(entry.path());
+    if (name.equals(JobZnodes.SWITCH) && change.type() == WatchEvent.Type.NODE_DATA_CHANGED) {
+      return Arrays.equals(change.after(), JobZnodes.PAUSED.getBytes(UTF_8))
+          ? "The job was paused"
+          : "The job was resumed";
+    }
+    Matcher path = OF_A_SERVICE.matcher(entry.path());
+    if (!path.find() || !Roster.isListed(name) || LockQueue.isEntry(name)) {
+      return name.equals(JobZnodes.REQUEST) && !isGone ? "A run was requested" : "";
+    }
+    String id = Workers.idOf(name);
+    if (Roster.OVERRIDES.equals(path.group(2))) {
+      return isGone
+          ? id + " has its own traffic settings again"
+          : Reports.decode(Roster.OVERRIDE_CODEC, change.after())
+              .map(it -> id + ": " + InstanceStatus.describe(it))
+              .orElse("");
+    }
+    // The end of a session leaves no data.
+    byte[] data = isGone ? change.before() : change.after();
+    if ((isGone || path.group(2) != null)
+        && (data == null || ServiceZnodes.read(data).isPresent())) {
+      return isGone ? (path.group(2) == null ? id + " has left" : "") : id + " went missing";
+    }
+    return ServiceZnodes.read(change.after())
+        .map(InstancePayload.Registered::instance)
+        .map(
+            it ->
+                id
+                    + (change.type() == WatchEvent.Type.NODE_CREATED
+                        ? " has registered"
+                        : " is "
+                            + (it.draining() ? "draining, and " : "")
+                            + Value.shortened(InstanceStatus.healthOf(it))))
+        .orElse("");
+  }
+}
