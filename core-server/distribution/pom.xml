@@ -95,7 +95,7 @@
   </build>
 
   <profiles>
-    <!-- The class archive of target/quorate. It fits only this directory and this JDK, so no package contains it. -->
+    <!-- The class archive of target/quorate. It fits only this directory and this JDK, so each installation creates its own. -->
     <profile>
       <id>class-archive</id>
       <activation>

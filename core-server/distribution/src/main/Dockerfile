@@ -8,7 +8,7 @@ FROM ${JDK} AS build
 RUN jlink --output /root/opt/java --strip-java-debug-attributes --no-man-pages --no-header-files --add-modules \
       java.sql,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.security.auth,jdk.security.jgss,jdk.unsupported
 COPY LICENSE NOTICE /root/opt/quorate/
-COPY bin/quorate /root/opt/quorate/bin/
+COPY bin/quorate bin/archive-classes /root/opt/quorate/bin/
 COPY conf /root/opt/quorate/conf
 COPY lib /root/opt/quorate/lib
 # The libraries would unpack their native code to /tmp, which can be read-only or forbid execution.
@@ -35,6 +35,7 @@ ENV JAVA_HOME=/opt/java \
     LD_LIBRARY_PATH=/opt/native \
     LANG=C.UTF-8 \
     QUORATE_ADMIN_READY_FILE=/dev/shm/quorate.ready
+RUN archive-classes
 USER 1000:0
 WORKDIR /data
 # Compose passes an anonymous volume on to a new container only if its image declares the path.

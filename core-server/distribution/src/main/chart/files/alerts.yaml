@@ -146,14 +146,14 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A scheduled job has not begun its run. The console and 'quorate job ls' name it."
+          summary: "A scheduled job has not begun its run. The console and 'quorate job list' name it."
           runbook: docs/operations/runbook.md#an-overdue-job
       - alert: QuorateJobFailed
         expr: max by (namespace, job) (quorate_server_jobs_failed{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The last run of a scheduled job has failed. The console and 'quorate job ls' name it."
+          summary: "The last run of a scheduled job has failed. The console and 'quorate job list' name it."
           runbook: docs/operations/runbook.md#a-failed-job
       - alert: QuorateConfigRejected
         expr: max by (namespace, job) (quorate_server_config_rejecting{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 0

@@ -42,6 +42,13 @@ class ArchiveClassesTest {
     assertThat(run(home, "cd copy && " + logged + "--version | grep 'java.lang.Object '"))
         .as("a copy still uses the archive of the JDK")
         .contains("shared objects file");
+    // Its first use has begun its own archive, as in a fresh tarball.
+    run(
+        home,
+        "cd copy && timeout 300 sh -c 'until grep -q /copy$ cds/made-for && ! ls -d cds/work.*; do"
+            + " sleep 1; done'");
+    assertThat(run(home, "cd copy && " + logged + "--version | grep QuorateMain"))
+        .contains(archived);
 
     Files.setLastModifiedTime(home.resolve("lib/0.jar"), FileTime.fromMillis(0));
     assertThat(run(home, "bin/quorate get --help")).startsWith("Usage:");

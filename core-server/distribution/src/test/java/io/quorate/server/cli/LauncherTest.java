@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +41,10 @@ class LauncherTest {
   /** Returns the output lines. The last ones are the arguments of {@code java}. */
   private List<String> run(Map<String, String> environment, String... args)
       throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder("sh", SCRIPT.toString());
+    // Beside archive-classes, the script would begin an archive.
+    Path copy =
+        Files.copy(SCRIPT, javaHome.resolve("bin/quorate"), StandardCopyOption.REPLACE_EXISTING);
+    ProcessBuilder builder = new ProcessBuilder("sh", copy.toString());
     builder.command().addAll(List.of(args));
     builder.environment().keySet().removeIf(name -> name.matches(".*(JVM|JAVA|QUORATE|ZK).*"));
     builder.environment().putAll(environment);

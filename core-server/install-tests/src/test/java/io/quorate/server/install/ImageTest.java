@@ -68,6 +68,9 @@ class ImageTest {
     assertThat(inside("zkServer.sh status")).isEqualTo("Mode: standalone");
     assertThat(inside("sh -c 'nc -z localhost 8080 && echo srvr | nc -w 2 localhost 2181'"))
         .contains("Mode: standalone");
+    assertThat(inside("env QUORATE_OPTS=-Xlog:class+load quorate version"))
+        .contains("QuorateMain source: shared objects file");
+    assertThat(inside("grep /cds/quorate.jsa /proc/1/maps")).isNotEmpty();
     inside("quorate create /a kept");
     shell.run("podman stop server");
     assertThat(shell.run("podman inspect server --format '{{.State.ExitCode}}'")).isEqualTo("0");
@@ -118,7 +121,7 @@ class ImageTest {
           .hasMessageContaining("memory");
       assertThat(quorate.client().get("/0").data()).hasSize(100_000);
     }
-    inside("quorate count /");
+    inside("quorate list --count /");
   }
 
   @Test

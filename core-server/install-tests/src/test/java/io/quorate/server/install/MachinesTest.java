@@ -16,6 +16,9 @@ class MachinesTest {
   private static final String ADMIN = ". quorate-ensemble/admin/env; ";
   private static final String PROCESS = "systemctl show --value -p MainPID quorate";
 
+  private static final String USES_THE_ARCHIVE =
+      "grep /cds/quorate.jsa /proc/$(%s)/maps".formatted(PROCESS);
+
   private final Shell shell = new Shell("user");
 
   @BeforeAll
@@ -60,6 +63,7 @@ class MachinesTest {
     System.out.println(on("n1", "systemd-analyze security --threshold 20 quorate | tail -n 1"));
     assertThat(on("n1", "systemctl list-timers")).contains("quorate-backup.timer");
     assertThat(on("n1", "journalctl -u quorate")).doesNotContain("slower sockets");
+    on("n1", USES_THE_ARCHIVE);
 
     try (Load load =
         new Load(
@@ -84,6 +88,7 @@ class MachinesTest {
 
       upgrade();
       load.check("upgrade", 0);
+      on("n3", USES_THE_ARCHIVE);
 
       String process = on("n2", PROCESS);
       shell.run(Shell.block("docs/operations/tls.md", "Renew a certificate"));
@@ -164,6 +169,11 @@ class MachinesTest {
     awaitRefusal("cannot read");
 
     on("n5", "chmod 755 /var/lib/zookeeper; systemctl start quorate");
+    awaitRefusal("quorate.options.copied");
+
+    on(
+        "n5",
+        "echo quorate.options.copied=yes >>/etc/zookeeper/conf/zoo.cfg; systemctl start quorate");
     assertThat(shell.await("quorate get /a --connect n5")).isEqualTo("kept");
 
     on(
@@ -210,6 +220,7 @@ class MachinesTest {
         "tar -xf quorate-*.tar.gz -C /opt; /opt/quorate-*/bin/quorate-setup n4; systemctl start"
             + " quorate-backup");
     shell.run(". single/admin/env; quorate create /a");
+    on("n4", USES_THE_ARCHIVE);
     assertThat(
             on("n4", ". /usr/local/share/bash-completion/completions/quorate; complete -p quorate"))
         .contains("_complete_quorate");
