@@ -62,6 +62,10 @@ public final class ServerProcesses implements AutoCloseable {
      */
     String ofPeer(int server);
 
+    default boolean isObserver(int server) {
+      return false;
+    }
+
     /** Returns the host at which clients connect to a server. */
     default String ofClients(int server) {
       return LOOPBACK;
@@ -119,7 +123,8 @@ public final class ServerProcesses implements AutoCloseable {
     for (int id = 1; id <= hosts.count(); id++) {
       directories.add(directory.resolve("server-" + id));
       clientAddresses.add(new PeerAddress(id, new HostPort(hosts.ofClients(id), ports.next())));
-      peerAddresses.add(new PeerAddress(id, new HostPort(hosts.ofPeer(id), ports.next())));
+      peerAddresses.add(
+          new PeerAddress(id, new HostPort(hosts.ofPeer(id), ports.next()), hosts.isObserver(id)));
       adminPorts.add(ports.next());
     }
     this.configuration = configuration;
