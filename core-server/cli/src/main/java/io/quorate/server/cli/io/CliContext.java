@@ -1,21 +1,10 @@
 package io.quorate.server.cli.io;
 
-import io.quorate.recipes.Codec;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.Platform;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import org.jline.reader.EndOfFileException;
-import org.jline.reader.LineReader;
-import org.jline.reader.LineReaderBuilder;
-import org.jline.reader.UserInterruptException;
-import org.jline.terminal.Terminal;
-import org.jline.terminal.TerminalBuilder;
-import org.jline.terminal.spi.SystemStream;
-import org.jline.terminal.spi.TerminalProvider;
 
 /**
  * The streams, environment variables and signals of the process.
@@ -39,32 +28,6 @@ public record CliContext(
   /** Returns the context for one command of a shell, with a stop signal of its own. */
   public CliContext forCommand(InputStream input) {
     return new CliContext(out, err, input, environment, terminal, errIsTerminal, new StopSignal());
-  }
-
-  /** Asks for a secret without an echo, or reads all of standard input. */
-  public String readSecret(String prompt) throws IOException {
-    if (terminal) {
-      char[] typed = Objects.requireNonNull(System.console()).readPassword("%s", prompt);
-      return typed == null ? "" : new String(typed);
-    }
-    // Java has no console in $(quorate config encrypt), where the output is a pipe.
-    if (errIsTerminal.getAsBoolean()
-        && TerminalProvider.load("exec").isSystemStream(SystemStream.Input)) {
-      try (Terminal tty =
-          TerminalBuilder.builder()
-              .systemOutput(TerminalBuilder.SystemOutput.SysErr)
-              .graphemeCluster(false)
-              .build()) {
-        return LineReaderBuilder.builder()
-            .terminal(tty)
-            .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
-            .build()
-            .readLine(prompt, '\0');
-      } catch (UserInterruptException | EndOfFileException e) {
-        return "";
-      }
-    }
-    return Codec.TEXT.decode(in.readAllBytes());
   }
 
   /** Returns the default of {@code --connect}. */

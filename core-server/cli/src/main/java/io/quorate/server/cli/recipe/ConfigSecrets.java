@@ -7,6 +7,7 @@ import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.PrivateFiles;
+import io.quorate.server.cli.io.SecretInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -46,7 +47,7 @@ final class ConfigSecrets {
 
   void encrypt(QuorateCommand quorate) throws IOException {
     Recipients readers = Recipients.read(recipients);
-    String input = quorate.context().readSecret("Secret: ");
+    String input = SecretInput.read(quorate.context(), "Secret: ");
     // echo adds a line end to a password, but a PEM file needs its last one.
     String secret = input.lines().count() == 1 ? input.lines().findFirst().orElseThrow() : input;
     if (secret.isEmpty()) {

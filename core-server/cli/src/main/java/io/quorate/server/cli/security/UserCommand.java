@@ -4,6 +4,7 @@ import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.PrivateFiles;
+import io.quorate.server.cli.io.SecretInput;
 import io.quorate.server.security.Users;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ public final class UserCommand extends Subcommand {
 
   private String readPassword() throws IOException {
     String password =
-        context().readSecret("Password for " + name + ": ").lines().findFirst().orElse("");
+        SecretInput.read(context(), "Password for " + name + ": ").lines().findFirst().orElse("");
     if (password.length() < PASSWORD_CHARS_MIN) {
       throw new IllegalArgumentException(
           "expected a password of at least "

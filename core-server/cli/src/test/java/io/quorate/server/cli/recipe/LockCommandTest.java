@@ -228,7 +228,7 @@ class LockCommandTest {
   void recall_endsACommandThatYields_andSaysWhoItAsked() throws IOException, InterruptedException {
     CommandRun nobody = CommandRun.of(ensemble.connectString(), "recall", path);
     assertThat(nobody.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(nobody.err()).contains("nobody holds lock " + path);
+    assertThat(nobody.err()).contains("nobody holds " + path);
     Process process = lock("--yield", "--", "sh", "-c", "echo $$; exec sleep 600");
     try (BufferedReader output = process.inputReader(UTF_8)) {
       ProcessHandle command = commandOf(output);

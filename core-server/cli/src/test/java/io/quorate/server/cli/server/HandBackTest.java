@@ -168,7 +168,8 @@ class HandBackTest {
     client("create", "/expiring", "--expire-after", "1h");
     client("create", "/private", "--acl", "world:anyone:ra,user:ann:w");
     client("create", "/service/.quorate-missing/a", "--parents");
-    client("quota", "set", "/private", "--count-hard", "5");
+    client("create", "-p", "/zookeeper/quota/private/zookeeper_stats", "count=0,bytes=0");
+    client("create", "/zookeeper/quota/private/zookeeper_limits", "count=5,bytes=-1");
     client("config", "set", "/config/limit", "1");
     client("config", "policy", "/config", "--stages", "1");
     Map<String, String> before = tree(young);
