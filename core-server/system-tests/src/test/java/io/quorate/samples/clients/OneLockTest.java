@@ -208,7 +208,7 @@ class OneLockTest {
   private Map<String, List<String>> holdersByInspector(String path) throws Exception {
     int adminPort = Objects.requireNonNull(server.adminAddress()).getPort();
     JsonNode console = send(request("127.0.0.1:" + adminPort + "/console/api/recipe?path=" + path));
-    JsonNode who = JSON.readTree(CommandRun.of(address, "who", "--json", path).out());
+    JsonNode who = JSON.readTree(CommandRun.of(address, "who", "--json", path).out()).path("lock");
     return Map.of(
         "requests",
             caller.requests(path).stream()
