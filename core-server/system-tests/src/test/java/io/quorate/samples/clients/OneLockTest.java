@@ -220,7 +220,7 @@ class OneLockTest {
             send(request(address + "/v1/locks?path=" + path))
                 .required("holders")
                 .findValuesAsText("owner"),
-        "who", holding(who.required("requests"), "/client"),
+        "who", holding(who.path("requests"), "/client"),
         "console", holding(console.required("data").at("/locks/0/requests"), "/owner/name"));
   }
 

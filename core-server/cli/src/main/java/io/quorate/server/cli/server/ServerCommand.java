@@ -28,6 +28,7 @@ import io.quorate.server.zookeeper.standby.Standby;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -175,6 +176,9 @@ public final class ServerCommand implements Callable<Integer> {
     try (QuorateServer server = start(settings, cfg == null || cfg.namesAdminPort());
         Worker members = new Worker("quorate-" + settings.serverId() + "-members")) {
       ProcessMeters.bindTo(server.options().meters());
+      if (cfg != null) {
+        Files.write(found.startMark(), new byte[0]);
+      }
       Supplier<ServerStatus> status =
           () -> server.status().toServerStatus(server.options().clock());
       if (cfg != null && cfg.dynamicFile() != null) {

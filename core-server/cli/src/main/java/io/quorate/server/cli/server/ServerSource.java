@@ -72,6 +72,14 @@ final class ServerSource {
       return new Found(cfg.config(), cfg, volumeOf(cfg), true, ofContainer);
     }
 
+    /**
+     * Exists once the server has run with a zoo.cfg. After an import, a history is no proof of
+     * that.
+     */
+    Path startMark() {
+      return config.dataDir().resolve("started-with-zoo-cfg");
+    }
+
     ZooKeeperMembers members() {
       return cfg == null ? ZooKeeperMembers.UNKNOWN : cfg.members();
     }
@@ -106,9 +114,7 @@ final class ServerSource {
     found.checkDirectories(settings.dataDir()).forEach(warnings);
     ZooCfg.Translated cfg = found.cfg();
     if (cfg != null) {
-      // After quorate import, the first start has a history already.
-      boolean isFirstStart =
-          !RealDisk.hasHistory(settings.dataDir()) || !Files.exists(cfg.options().note());
+      boolean isFirstStart = !Files.exists(found.startMark());
       cfg.options().check(RunningZooKeeper.at(settings.client()), isFirstStart);
       cfg.notes().forEach(warnings);
     }

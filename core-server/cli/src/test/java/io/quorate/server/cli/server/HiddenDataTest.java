@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.Environment;
+import io.quorate.server.transport.Await;
 import io.quorate.server.zookeeper.ZooCfgFiles;
 import io.quorate.server.zookeeper.migration.SourceServer;
 import java.io.IOException;
@@ -170,6 +171,25 @@ class HiddenDataTest {
         CommandRun.in(new Environment(variables, "n1"), "server", "--container", "--check-config");
     assertThat(run.exitCode()).isNotZero();
     assertThat(run.err()).contains(reason);
+  }
+
+  @Test
+  void scriptOfZooKeeper_stopsOnlyTheFirstStart_alsoAfterAnImport() throws Exception {
+    dataDir = "disk";
+    importInto(directory.resolve(dataDir));
+    Path script = Files.createFile(directory.resolve("java.env"));
+    assertRefused("quorate.options.copied");
+
+    Files.delete(script);
+    Map<String, String> ports =
+        Map.of("QUORATE_CLIENT_PORT", "0", "QUORATE_ADMIN_PORT", "0", "QUORATE_PEER_PORT", "0");
+    CommandRun server =
+        CommandRun.begin(new Environment(ports, ""), "server", "--zoo-cfg", directory + "/zoo.cfg");
+    Await.until(server::err, () -> server.out().contains("server 1 of 1"));
+    server.stop();
+    Files.createFile(script);
+
+    assertThat(check().exitCode()).isZero();
   }
 
   private CommandRun check() throws IOException {
