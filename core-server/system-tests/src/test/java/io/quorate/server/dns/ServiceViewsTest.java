@@ -140,18 +140,10 @@ class ServiceViewsTest {
     assertThat(weights(http("instances").path("preferred").valueStream()))
         .as("HTTP")
         .isEqualTo(expected);
-    assertThat(weights(preferred(json.readTree(service("ls pay --json")))))
+    assertThat(preferred(json.readTree(service("list pay --json"))))
         .as("command line")
         .isEqualTo(expected);
-    assertThat(
-            preferred(ofConsole())
-                .map(it -> it.path("instance"))
-                .collect(
-                    Collectors.toMap(
-                        it -> it.path("port").asInt(),
-                        it -> it.path("weight").asInt() * it.path("warmth").asInt())))
-        .as("console")
-        .isEqualTo(expected);
+    assertThat(preferred(ofConsole())).as("console").isEqualTo(expected);
     assertThat(
             http("prometheus").findValues("labels").stream()
                 .filter(it -> it.path("__meta_quorate_preferred").asBoolean())
@@ -160,8 +152,16 @@ class ServiceViewsTest {
         .containsExactlyInAnyOrderElementsOf(expected.keySet());
   }
 
-  private static Stream<JsonNode> preferred(JsonNode service) {
-    return service.path("instances").valueStream().filter(it -> it.path("preferred").asBoolean());
+  private static Map<Integer, Integer> preferred(JsonNode service) {
+    return service
+        .path("instances")
+        .valueStream()
+        .filter(it -> it.path("preferred").asBoolean())
+        .map(it -> it.path("instance"))
+        .collect(
+            Collectors.toMap(
+                it -> it.path("port").asInt(),
+                it -> it.path("weight").asInt() * it.path("warmth").asInt()));
   }
 
   private static Map<Integer, Integer> weights(Stream<JsonNode> instances) {
