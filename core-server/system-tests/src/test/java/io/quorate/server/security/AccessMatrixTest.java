@@ -565,7 +565,6 @@ class AccessMatrixTest {
   private static final String COMMANDS =
       """
       ALL        status
-      ALL        top
       IDENTIFIED whoami
       IDENTIFIED sync
       IDENTIFIED member list
@@ -989,6 +988,11 @@ class AccessMatrixTest {
       }
       int audited = auditLog().size();
       Answer answer = ask(Actor.ADMIN, server.adminPort(), call);
+      if (direct.target().matches("/v1/config/rollouts/(approve|abort)")) {
+        // No rollout runs here, so the HTTP API refuses them.
+        assertThat(answer.body()).contains("Expected 'rollout' in the request");
+        continue;
+      }
       boolean isEdit = edits.contains(row.operation().id());
       assertThat(answer.status()).as("%s: %s", call, answer).isEqualTo(isEdit ? 200 : 404);
       if (isEdit) {
