@@ -1,6 +1,5 @@
 package io.quorate.server.cli;
 
-
 import static io.quorate.server.cli.BrowserTest.check;
 import static org.assertj.core.api.Assertions.assertThat;
 

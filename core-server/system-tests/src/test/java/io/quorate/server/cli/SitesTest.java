@@ -1,6 +1,5 @@
 package io.quorate.server.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;

@@ -50,6 +50,7 @@ class TakeoverTest {
   private static final int ZNODES = Integer.getInteger("quorate.znodes", 20_000);
   private static final int SESSION_MILLIS = Integer.getInteger("quorate.sessionMillis", 6_000);
   private static final int BATCH = 1_000;
+  private static final String SUPER = "super:c2VjcmV0c2VjcmV0c2VjcmV0c2U=";
 
   /** Nine processes share the machine, so none of them runs the optimizing compiler. */
   private static final List<String> JVM =
@@ -113,14 +114,14 @@ class TakeoverTest {
   void options_comeFromTheRunningZooKeeper_andOutliveIt() throws Exception {
     String digest = "zookeeper.DigestAuthenticationProvider.superDigest";
     Files.writeString(directory.resolve("java.env"), "HEAP=1g # once -Dzookeeper.skipACL=yes\n");
-    startZooKeeper(1, "-D" + digest + "=super:c2VjcmV0");
+    startZooKeeper(1, "-D" + digest + "=" + SUPER);
     ServerProcesses.await("ZooKeeper to listen", () -> !refusalOf(1).contains("only this script"));
     assertThat(outputOf(1))
         .contains(digest, "ZooKeeper's process")
         .doesNotContain("skipACL", "c2VjcmV0");
 
     List<String> options = new ArrayList<>(JVM);
-    options.add("-D" + digest + "=super:c2VjcmV0");
+    options.add("-D" + digest + "=" + SUPER);
     start("quorate1", ServerProcess.program(options), "server", "--zoo-cfg", zooCfg(1).toString());
     awaitOutput(1, "no link with standby 2");
     processes.remove("quorate1").destroyForcibly().waitFor();
