@@ -56,7 +56,6 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. A release uses the time of its commit. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -73,7 +72,6 @@
     <spring-security.version>6.5.11</spring-security.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.7.0</jline.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <h2.version>2.6.260</h2.version>
     <mariadb.version>4.0.0</mariadb.version>
@@ -85,10 +83,6 @@
     <!-- Of its release train 2025.0, which belongs to this version of Spring Boot. -->
     <spring-cloud.version>4.3.3</spring-cloud.version>
     <feign.version>13.6.1</feign.version>
-    <spring.version>6.2.19</spring.version>
-    <spring-integration.version>6.5.10</spring-integration.version>
-    <!-- Only for the classes that Spring Boot 4 has elsewhere. -->
-    <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <!-- An application can have an older asm, with which asm-analysis 9.11 fails to load. -->
     <asm.version>9.10.1</asm.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -116,7 +110,7 @@
       The supported packages. The compiler requires their complete Javadoc, and the profile `api` checks their
       compatibility. SupportedApiTest compares the other places with this list. javac allows no spaces in it.
     -->
-    <quorate.api>io.quorate,io.quorate.client,io.quorate.data,io.quorate.grpc,io.quorate.recipes,io.quorate.recipes.atomic,io.quorate.recipes.barrier,io.quorate.recipes.cache,io.quorate.recipes.config,io.quorate.recipes.discovery,io.quorate.recipes.group,io.quorate.recipes.jdbc,io.quorate.recipes.job,io.quorate.recipes.leader,io.quorate.recipes.lock,io.quorate.recipes.queue,io.quorate.shedlock,io.quorate.server.embedded,io.quorate.spring,io.quorate.spring.config,io.quorate.spring.discovery,io.quorate.spring.test</quorate.api>
+    <quorate.api>io.quorate,io.quorate.client,io.quorate.data,io.quorate.grpc,io.quorate.recipes,io.quorate.recipes.cache,io.quorate.recipes.config,io.quorate.recipes.discovery,io.quorate.recipes.group,io.quorate.recipes.jdbc,io.quorate.recipes.job,io.quorate.recipes.leader,io.quorate.recipes.lock,io.quorate.shedlock,io.quorate.server.embedded,io.quorate.spring,io.quorate.spring.config,io.quorate.spring.discovery,io.quorate.spring.test</quorate.api>
 
     <!-- A module with a name of its own is published. -->
     <quorate.module>io.quorate.unpublished</quorate.module>
@@ -140,6 +134,7 @@
     <quorate.test.jvmArgs />
   </properties>
 
+  <!-- The versions that several modules share, and those that override a transitive version. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -197,17 +192,6 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.quorate</groupId>
-        <artifactId>quorate-http</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>org.hdrhistogram</groupId>
-        <artifactId>HdrHistogram</artifactId>
-        <version>2.2.2</version>
-      </dependency>
-      <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
         <!-- Version 3 needs Jackson 3. -->
@@ -215,59 +199,17 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
-        <artifactId>quorate-console</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.quorate</groupId>
-        <artifactId>quorate-kubernetes</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.quorate</groupId>
         <artifactId>quorate-dns</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
-        <artifactId>quorate-dns</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>io.quorate</groupId>
         <artifactId>quorate-cli</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.quorate</groupId>
-        <artifactId>quorate-cli</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>io.quorate</groupId>
-        <artifactId>quorate-simulator</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.quorate</groupId>
-        <artifactId>quorate-system-tests</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.quorate</groupId>
-        <artifactId>quorate-tour</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-all</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.quorate</groupId>
-        <artifactId>quorate-test-kit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -366,16 +308,6 @@
         <version>${picocli.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.jline</groupId>
-        <artifactId>jline-reader</artifactId>
-        <version>${jline.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jline</groupId>
-        <artifactId>jline-terminal-jni</artifactId>
-        <version>${jline.version}</version>
-      </dependency>
-      <dependency>
         <groupId>io.github.java-diff-utils</groupId>
         <artifactId>java-diff-utils</artifactId>
         <version>${java-diff-utils.version}</version>
@@ -390,27 +322,7 @@
         <artifactId>spring-boot-autoconfigure</artifactId>
         <version>${spring-boot.version}</version>
       </dependency>
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-starter-actuator</artifactId>
-        <version>${spring-boot.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-health</artifactId>
-        <version>${spring-boot-4.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>*</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.integration</groupId>
-        <artifactId>spring-integration-core</artifactId>
-        <version>${spring-integration.version}</version>
-      </dependency>
+      <!-- Spring Cloud's starters for ZooKeeper ask for older versions of these three. -->
       <dependency>
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-commons</artifactId>
@@ -426,21 +338,6 @@
         <artifactId>spring-cloud-loadbalancer</artifactId>
         <version>${spring-cloud.version}</version>
       </dependency>
-      <dependency>
-        <groupId>org.springframework</groupId>
-        <artifactId>spring-jdbc</artifactId>
-        <version>${spring.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework</groupId>
-        <artifactId>spring-test</artifactId>
-        <version>${spring.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.ow2.asm</groupId>
-        <artifactId>asm-analysis</artifactId>
-        <version>${asm.version}</version>
-      </dependency>
       <!-- Only for @GuardedBy, which Error Prone checks; nothing of it is needed at run time. -->
       <dependency>
         <groupId>com.google.errorprone</groupId>
@@ -453,17 +350,7 @@
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
       </dependency>
-      <dependency>
-        <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
-        <version>${archunit.version}</version>
-      </dependency>
-      <!-- The clients that our ZooKeeper front door is tested against. Never outside test scope. -->
-      <dependency>
-        <groupId>org.apache.zookeeper</groupId>
-        <artifactId>zookeeper-jute</artifactId>
-        <version>${zookeeper.version}</version>
-      </dependency>
+      <!-- Only tests and the benchmark use ZooKeeper and Curator. -->
       <dependency>
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>
@@ -502,7 +389,7 @@
         <artifactId>curator-x-discovery</artifactId>
         <version>${curator.version}</version>
       </dependency>
-      <!-- These three are in the distribution of ZooKeeper, and not among its dependencies. -->
+      <!-- ZooKeeper's server needs these two, but does not declare them. -->
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-core</artifactId>
@@ -536,6 +423,7 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
+      <version>${archunit.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -665,10 +553,6 @@
           </executions>
         </plugin>
         <plugin>
-          <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.8.0</version>
-        </plugin>
-        <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
           <configuration>
@@ -687,30 +571,10 @@
         </plugin>
 
         <plugin>
-          <groupId>io.github.ascopes</groupId>
-          <artifactId>protobuf-maven-plugin</artifactId>
-          <!-- 4.x and later ask for Maven 3.9.6. -->
-          <version>3.10.3</version>
-          <configuration>
-            <!-- The compiler itself comes as an artifact of this version; none need be installed. -->
-            <protocVersion>${protobuf.version}</protocVersion>
-          </configuration>
-          <executions>
-            <execution>
-              <goals>
-                <goal>generate</goal>
-              </goals>
-            </execution>
-          </executions>
-        </plugin>
-
-        <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <showDeprecation>true</showDeprecation>
             <compilerArgs>
               <!--
                 processing: javac complains of annotations (JUnit's, jspecify's) that no processor claims.
@@ -743,12 +607,11 @@
           <configuration>
             <enableAssertions>true</enableAssertions>
             <forkCount>2</forkCount>
-            <reuseForks>true</reuseForks>
-            <trimStackTrace>false</trimStackTrace>
             <groups>${quorate.tags}</groups>
             <excludedGroups>${quorate.excludedTags}</excludedGroups>
-            <!-- The quicker compiler: tests run for seconds, and the other one would take a third of their processor time. -->
-            <argLine>-Xms512m -Xmx${quorate.test.heap} ${quorate.test.collector} -XX:TieredStopAtLevel=1 -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath=${project.build.directory} ${quorate.test.jvmArgs}</argLine>
+            <!-- The quicker compiler: tests run for seconds, and the other one would take a third of their processor time.
+                 It lowers the code cache to 48 MiB, which the system tests fill. -->
+            <argLine>-Xms512m -Xmx${quorate.test.heap} ${quorate.test.collector} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath=${project.build.directory} ${quorate.test.jvmArgs}</argLine>
             <systemPropertyVariables>
               <io.netty.leakDetection.level>${quorate.test.leakDetection}</io.netty.leakDetection.level>
               <quorate.long>${quorate.long}</quorate.long>

@@ -26,6 +26,8 @@ for part in 1 2 3 4 5 6 7 8; do
   run "seeds-$part" '2,500 seeds' "dev sim --from \$((seed + 2500 * $part)) --seeds 2500 --threads $(nproc) --keep-going"
 done
 run explorer '10 minutes' 'tests core-server/simulator "ExplorerTest#mistake*"; dev explore --minutes 10'
+run models 'all states within the bounds' 'debian spin gcc libc6-dev; dev models'
+run races '1,000 schedules of each; needs JDK25_HOME' 'dev races --mutants --schedules 10000; dev races'
 
 run recipe-mutants 'all mutants for the tests of the recipes' 'dev recipe-mutants'
 # This includes the mutants for the simulator of the recipes.
@@ -33,7 +35,7 @@ run long 'the tests with the tag long' '
   debian etcd-server redis-server
   mvn -B -ntp -Plong verify -fae -Dquorate.tags=long -Dsurefire.excludes="**/RecipeMutantsTest.java"'
 run recipes '300 seeds' 'dev recipe-sim --from $seed --seeds 300 --keep-going'
-for job in partition cached-lock turns rollout; do
+for job in partition cached-lock turns schedule rollout; do
   run "recipes-$job" '300 seeds' "dev recipe-sim --job $job --from \$seed --seeds 300 --keep-going"
 done
 run full-size 'the other tests, with more rounds' '
@@ -42,13 +44,17 @@ run full-size 'the other tests, with more rounds' '
 run kill-rounds '20 rounds' 'tests core-server/system-tests "KillRoundsTest#lost*"; dev kill-rounds 20 $seed'
 run blackbox '5 minutes' 'tests core-server/system-tests HistoryJudgeTest; dev blackbox --minutes 5 --seed $seed'
 run torture '10 minutes' 'tests core-server/simulator CheckersTest; dev torture --seed $seed'
-run fuzz '5 minutes' 'tests core-server/server FuzzerTest; dev fuzz --minutes 5 --seed $seed'
+run fuzz '2 minutes for each target' 'dev fuzz --mutants --minutes 10; dev fuzz --minutes 2'
 run adversary '30 minutes' '
   rejects "waited too long.*attack=the freeze" dev adversary --freeze
   dev adversary --minutes 30 --seed $seed'
 # These two have cases without protection, which must fail.
 run traffic 'six faults' 'dev traffic --sides quorate,unprotected'
 run rollouts 'ten applications' 'dev rollouts'
+run evidence 'all parts' 'dev evidence'
+run periods '10 minutes' 'debian postgresql; dev periods'
+run member-rounds 'all servers replaced' 'dev member-rounds $seed'
+run rolling-restart '5 rounds' 'dev rolling-restart 5'
 run soak-leak 'a leak of each resource' 'rejects "These grow.*heap.*threads.*descriptors.*disk.*watches.*znodes" dev soak --leak'
 run soak '2 hours' 'dev soak'
 

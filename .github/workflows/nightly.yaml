@@ -29,7 +29,16 @@ jobs:
             run: samples/bin/dev recipe-sim --job turns --minutes 30 --from "$((GITHUB_RUN_NUMBER * 1000000))"
           - name: Simulated rollouts
             run: samples/bin/dev recipe-sim --job rollout --minutes 30 --from "$((GITHUB_RUN_NUMBER * 1000000))"
-          # The starter uses private details of these libraries; see docs/recipes/internals/spring.md.
+          # Each of these tools first has to find planted faults.
+          - name: Schedules of threads, with Fray
+            run: >-
+              export JDK25_HOME="$JAVA_HOME_25_X64" &&
+              samples/bin/dev races --mutants --schedules 10000 && samples/bin/dev races --schedules 5000
+          - name: Models of the protocols, with Spin
+            run: . .ci/install.sh && debian spin && samples/bin/dev models
+          - name: Fuzzing, with Jazzer
+            run: samples/bin/dev fuzz --mutants --minutes 10 && samples/bin/dev fuzz --minutes 10
+          # The starter uses private details of these libraries; see the package io.quorate.spring.internal.
           - name: The newest Spring Boot, Spring Cloud and Reactor
             run: .ci/newest spring-boot.version,spring-cloud.version
           - name: The newest Jasypt
@@ -38,5 +47,19 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: 17, cache: maven }
+        with:
+          distribution: temurin
+          # The last version is the default. Only Fray needs 25.
+          java-version: |
+            25
+            17
+          cache: maven
       - run: ${{ matrix.run }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: findings-${{ strategy.job-index }}
+          path: |
+            target/fuzz
+            target/fray/reports
+          if-no-files-found: ignore

@@ -18,6 +18,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <jline.version>4.7.0</jline.version>
   </properties>
 
   <dependencies>
@@ -36,10 +37,12 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-console</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-kubernetes</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
@@ -52,10 +55,12 @@
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-reader</artifactId>
+      <version>${jline.version}</version>
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-terminal-jni</artifactId>
+      <version>${jline.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

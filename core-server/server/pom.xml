@@ -83,6 +83,12 @@
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-x86_64</classifier>
       <scope>runtime</scope>
@@ -104,6 +110,12 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- For Resolver, the DNS client in the test jar. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-dns</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -142,7 +154,8 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">
-            <!-- Netty loads this native library. -->
+            <!-- Netty loads these native libraries. -->
+            <ignore>*:netty-tcnative-boringssl-static</ignore>
             <ignore>*:netty-transport-native-epoll</ignore>
           </ignoredUnusedDeclaredDependencies>
         </configuration>

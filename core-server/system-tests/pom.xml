@@ -19,6 +19,7 @@
     <!-- All code here is test code. -->
     <quorate.nullaway.flags>-Xep:NullAway:OFF</quorate.nullaway.flags>
     <maven.install.skip>true</maven.install.skip>
+    <jazzer.version>0.30.0</jazzer.version>
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.11.1</axe.version>
     <!-- As in the start script. With smaller regions, each value of 1 MiB would take 2 MiB of heap. -->
@@ -37,6 +38,7 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-simulator</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
@@ -45,12 +47,8 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-dns</artifactId>
-      <type>test-jar</type>
-    </dependency>
-    <dependency>
-      <groupId>io.quorate</groupId>
       <artifactId>quorate-http</artifactId>
+      <version>${project.version}</version>
       <type>test-jar</type>
     </dependency>
     <dependency>
@@ -63,8 +61,9 @@
       <scope>compile</scope>
     </dependency>
     <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer</artifactId>
+      <version>${jazzer.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
@@ -97,6 +96,7 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-cli</artifactId>
+      <version>${project.version}</version>
       <type>test-jar</type>
     </dependency>
     <dependency>

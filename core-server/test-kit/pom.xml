@@ -18,6 +18,8 @@
   <properties>
     <quorate.module>io.quorate.testkit</quorate.module>
     <japicmp.skip>false</japicmp.skip>
+    <!-- The version that belongs to the parent's spring-boot.version. -->
+    <spring.version>6.2.19</spring.version>
   </properties>
 
   <dependencies>
@@ -127,6 +129,7 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
+      <version>${spring.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

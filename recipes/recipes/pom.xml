@@ -13,7 +13,7 @@
 
   <artifactId>quorate-recipes</artifactId>
   <name>Quorate recipes</name>
-  <description>Locks, election, configuration, queues and discovery, on the public client only.</description>
+  <description>Locks, election, configuration and discovery, on the public client only.</description>
 
   <properties>
     <quorate.module>io.quorate.recipes</quorate.module>

@@ -18,6 +18,8 @@
   <properties>
     <quorate.module>io.quorate.spring</quorate.module>
     <japicmp.skip>false</japicmp.skip>
+    <!-- Only for the health classes, which Spring Boot 4 has moved. -->
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
   </properties>
 
   <dependencyManagement>
@@ -73,6 +75,7 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm-analysis</artifactId>
+      <version>${asm.version}</version>
     </dependency>
 
     <!-- The application has these, of its own version, or does without what needs them. -->
@@ -89,12 +92,14 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
+      <version>${spring-boot-4.version}</version>
       <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-annotations</artifactId>
-      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.integration</groupId>
@@ -349,7 +354,7 @@
           <!-- The tests run on Spring Boot 3, which would take what this configures for its own. -->
           <classpathDependencyExcludes>
             <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
-            <!-- The tests with Spring Cloud are in the module `cloud`. -->
+            <!-- The tests with Spring Cloud are in the module spring-cloud-tests. -->
             <classpathDependencyExclude>org.springframework.cloud:*</classpathDependencyExclude>
           </classpathDependencyExcludes>
         </configuration>

@@ -33,6 +33,7 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-test-kit</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -20,6 +20,7 @@
     <quorate.nullaway.flags>-Xep:NullAway:OFF</quorate.nullaway.flags>
     <maven.install.skip>true</maven.install.skip>
     <jmh.version>1.37</jmh.version>
+    <conscrypt.version>2.9.0</conscrypt.version>
   </properties>
 
   <!-- The versions that jetcd asks for. Its own dependencies and Curator ask for older ones. -->
@@ -60,6 +61,7 @@
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
+      <version>2.2.2</version>
     </dependency>
     <!--
       What the benchmark measures against, in processes of its own. Without its Netty, which is older
@@ -99,6 +101,11 @@
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <version>${jetcd.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.conscrypt</groupId>
+      <artifactId>conscrypt-openjdk-uber</artifactId>
+      <version>${conscrypt.version}</version>
     </dependency>
     <dependency>
       <groupId>org.redisson</groupId>

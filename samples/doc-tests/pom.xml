@@ -27,6 +27,7 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-system-tests</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -38,6 +39,7 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-tour</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -183,6 +185,7 @@
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">
             <!-- MigrationPageTest compiles the examples of the pages against these. -->
+            <ignore>*:curator-recipes</ignore>
             <ignore>*:curator-x-discovery</ignore>
             <ignore>*:curator-x-async</ignore>
             <ignore>*:curator-test</ignore>

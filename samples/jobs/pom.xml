@@ -13,7 +13,7 @@
 
   <artifactId>quorate-jobs</artifactId>
   <name>Quorate job samples</name>
-  <description>One small program for each job: lock, leader, configuration, queue and others.</description>
+  <description>One small program for each job: lock, leader, configuration, discovery and others.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

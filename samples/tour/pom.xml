@@ -13,7 +13,7 @@
 
   <artifactId>quorate-tour</artifactId>
   <name>Quorate tour</name>
-  <description>Three servers and an application in seven acts, each with a fault and a check.</description>
+  <description>Three servers and an application in six acts, each with a fault and a check.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

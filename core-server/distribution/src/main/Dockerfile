@@ -15,6 +15,7 @@ COPY lib /root/opt/quorate/lib
 WORKDIR /native
 RUN case $(uname -m) in aarch64) netty=aarch_64 jline=arm64 ;; *) netty=x86_64 jline=x86_64 ;; esac \
  && jar xf /root/opt/quorate/lib/netty-transport-native-epoll-*-linux-$netty.jar \
+ && jar xf /root/opt/quorate/lib/netty-tcnative-boringssl-static-*-linux-$netty.jar \
  && jar xf /root/opt/quorate/lib/jline-native-*.jar \
  && install -D -m 644 -t /root/opt/native META-INF/native/*.so org/jline/nativ/Linux/$jline/*.so
 

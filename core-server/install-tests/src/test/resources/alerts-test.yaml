@@ -130,13 +130,12 @@ tests:
         exp_samples:
           - { labels: '{alertname="QuorateDiskFilling"}', value: 1 }
           - { labels: '{alertname="QuorateMemoryFilling"}', value: 1 }
-  - name: certificate, archive and audit log
+  - name: certificate and audit log
     interval: 1m
     input_series:
       - { series: 'up{job="quorate",instance="n1"}', values: '1+0x60' }
       - { series: 'quorate_server_serving{job="quorate",instance="n1"}', values: '1+0x60' }
       - { series: 'quorate_server_tls_expiry_seconds{job="quorate",instance="n1"}', values: '2000000+0x10 1000000+0x30' }
-      - { series: 'quorate_server_archive_lag_seconds{job="quorate",instance="n1"}', values: '0+0x10 400+0x30' }
       - { series: 'quorate_server_audit_lost{job="quorate",instance="n1"}', values: '0+0x10 1+1x30' }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -146,7 +145,6 @@ tests:
         eval_time: 30m
         exp_samples:
           - { labels: '{alertname="QuorateCertificateExpiring"}', value: 1 }
-          - { labels: '{alertname="QuorateArchiveLags"}', value: 1 }
           - { labels: '{alertname="QuorateAuditLinesLost"}', value: 1 }
   - name: backups stop
     interval: 1m

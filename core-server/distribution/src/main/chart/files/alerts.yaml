@@ -113,13 +113,6 @@ groups:
         annotations:
           summary: "No server knows of a backup."
           runbook: docs/operations/runbook.md#no-recent-backup
-      - alert: QuorateArchiveLags
-        expr: quorate_server_archive_lag_seconds{job="quorate"} > 300
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: "The log archive of server {{ $labels.server }} is more than five minutes behind."
-          runbook: docs/operations/runbook.md#no-recent-backup
       - alert: QuorateAuditLinesLost
         expr: delta(quorate_server_audit_lost{job="quorate"}[15m]) > 0
         for: 1m

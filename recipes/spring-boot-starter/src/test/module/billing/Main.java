@@ -57,8 +57,9 @@ public final class Main {
 
   private static String cached(Quorate quorate) throws InterruptedException {
     quorate.client().create("/flag", Codec.TEXT.encode("on"));
-    try (var cache = quorate.nearCache("/", Codec.TEXT).start()) {
-      return cache.get("flag").orElseThrow();
+    try (var cache = quorate.treeCache("/flag").start()) {
+      cache.await(WAIT);
+      return new String(cache.get("/flag").orElseThrow().data(), StandardCharsets.UTF_8);
     }
   }
 

@@ -22,7 +22,7 @@ public class Billing {
   @Fenced
   public void charge(Order order) {
     if (isCharged(order)) {
-      return; // The queue can deliver an order twice.
+      return; // A customer who got no answer repeats the order.
     }
     int price = prices.get().of(order.price());
     int total = total(order.customer()) + price;

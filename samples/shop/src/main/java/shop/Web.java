@@ -1,7 +1,6 @@
 package shop;
 
 import io.quorate.Quorate;
-import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.spring.Leadership;
 import io.quorate.spring.config.Live;
 import java.util.List;
@@ -26,7 +25,7 @@ class Web {
       "SELECT author, revenue, total FROM report ORDER BY id DESC LIMIT 3";
 
   private final JdbcClient db;
-  private final WorkQueue<Order> orders;
+  private final Billing billing;
   private final Live<Prices> prices;
   private final Quorate quorate;
   private final Neighbours neighbours;
@@ -34,13 +33,13 @@ class Web {
 
   Web(
       JdbcClient db,
-      WorkQueue<Order> orders,
+      Billing billing,
       Live<Prices> prices,
       Quorate quorate,
       Neighbours neighbours,
       Leadership leadership) {
     this.db = db;
-    this.orders = orders;
+    this.billing = billing;
     this.prices = prices;
     this.quorate = quorate;
     this.neighbours = neighbours;
@@ -80,9 +79,8 @@ class Web {
   }
 
   @PutMapping("/orders/{id}")
-  void order(@PathVariable String id, @RequestParam String customer, @RequestParam int price)
-      throws InterruptedException {
-    orders.put(new Order(id, customer, price));
+  void order(@PathVariable String id, @RequestParam String customer, @RequestParam int price) {
+    billing.charge(new Order(id, customer, price));
   }
 
   @PutMapping("/discount/{percent}")

@@ -13,6 +13,8 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -34,6 +36,7 @@ import org.springframework.web.client.RestClient;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class FaultsTest {
   private static final int PRICE = 100;
+  private static final int ORDERS_IN_FLIGHT = 8;
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** Each charge must belong to an invoice, and each report must continue the one before. */
@@ -50,6 +53,7 @@ class FaultsTest {
 
   private final List<Integer> ports = new ArrayList<>();
   private final Queue<Order> orders = new ConcurrentLinkedQueue<>();
+  private final ExecutorService requests = Executors.newCachedThreadPool();
   private final AtomicInteger numbers = new AtomicInteger();
   private final Random random = new Random(1);
   private volatile boolean open = true;
@@ -66,6 +70,7 @@ class FaultsTest {
   @AfterEach
   void stop() {
     shop.close();
+    requests.shutdown();
   }
 
   @Test
@@ -138,7 +143,7 @@ class FaultsTest {
     while (open) {
       int customer = numbers.get() % 10;
       place(newOrder("customer " + customer));
-      await("charges", () -> charges() > orders.size() - 20);
+      await("charges", () -> charges() > orders.size() - ORDERS_IN_FLIGHT);
     }
   }
 
@@ -146,9 +151,10 @@ class FaultsTest {
     return new Order("order " + numbers.incrementAndGet(), customer, PRICE);
   }
 
+  /** Does not wait for the charge, because the test blocks some orders on purpose. */
   private void place(Order order) {
     orders.add(order);
-    shop.order(order);
+    requests.execute(() -> shop.order(order));
   }
 
   /** Between reading an invoice and writing it. */

@@ -38,7 +38,7 @@ final class LocalShop implements AutoCloseable {
   private final Path authority;
   private final Map<Integer, Process> instances = new ConcurrentHashMap<>();
   private final AtomicInteger turn = new AtomicInteger();
-  private boolean closed;
+  private volatile boolean closed;
 
   private static RestClient client() {
     JdkClientHttpRequestFactory requests = new JdkClientHttpRequestFactory();
@@ -144,11 +144,11 @@ final class LocalShop implements AutoCloseable {
     }
   }
 
-  /** Orders at another instance if one does not accept it. */
+  /** Repeats the order at one instance after the other, until it is charged or the shop closes. */
   void order(Order order) {
-    boolean accepted = false;
-    while (!accepted) {
-      accepted =
+    boolean charged = false;
+    while (!charged && !closed) {
+      charged =
           isDone(
               HTTP.put()
                   .uri(

@@ -66,7 +66,8 @@ class RollingTest {
       ports.forEach(port -> await("the discount", () -> quote(port).equals("80")));
       setDiscount(quorate, "-5");
       for (int port : ports) {
-        await("the problem", () -> get(port, "/actuator/quorate").contains("prices.discount"));
+        await(
+            "the problem", () -> get(port, "/actuator/health/quorate").contains("prices.discount"));
         assertThat(quote(port)).isEqualTo("80");
       }
 

@@ -87,11 +87,11 @@ class StarterTest {
                 .config("/config/limits", Json.of(Limits.class))
                 .initially(new Limits(0, Duration.ofSeconds(1)))
                 .start();
-        var cache = quorate.nearCache("/config", Json.of(Limits.class)).start();
         var me = quorate.register("pay", Instance.at("127.0.0.1", 8080)).start();
         var pay = quorate.discover("pay").strategy(Strategy.leastOutstanding()).start()) {
       limits.update(present -> new Limits(present.max() + 1, present.timeout()));
-      assertThat(cache.get("limits")).contains(new Limits(1, Duration.ofSeconds(1)));
+      ensemble.await(
+          "the new limits", () -> limits.get().equals(new Limits(1, Duration.ofSeconds(1))));
       pay.await(Duration.ofSeconds(20));
       ensemble.await("an instance", () -> !pay.instances().preferred().isEmpty());
       pay.run(instance -> assertThat(instance.port()).isEqualTo(8080));

@@ -9,13 +9,6 @@ import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.RequestCounts;
 import io.quorate.recipes.Task;
-import io.quorate.recipes.atomic.DistributedLong;
-import io.quorate.recipes.atomic.DistributedValue;
-import io.quorate.recipes.atomic.IdAllocator;
-import io.quorate.recipes.barrier.DistributedBarrier;
-import io.quorate.recipes.barrier.DistributedCountDownLatch;
-import io.quorate.recipes.barrier.DistributedDoubleBarrier;
-import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
@@ -26,7 +19,6 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.internal.ServiceNames;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
-import io.quorate.recipes.group.Group;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.RecipePaths;
@@ -47,7 +39,6 @@ import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
 import io.quorate.recipes.lock.MultiLock;
-import io.quorate.recipes.queue.WorkQueue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -58,8 +49,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Locks, leader election, configuration, queues and service discovery for the processes that use
- * the same ensemble.
+ * Locks, leader election, configuration and service discovery for the processes that use the same
+ * ensemble.
  *
  * <pre>{@code
  * try (Quorate quorate = Quorate.connect("host1,host2,host3");
@@ -117,6 +108,8 @@ public final class Quorate implements AutoCloseable {
    * <p>After 2 s without an answer, each {@link Config}, {@link ConfigTree} and {@link Discovery}
    * starts with its file, and {@link #services} returns its last result. Data from the servers
    * replaces the copy as soon as it arrives. Writes never rely on the copy.
+   *
+   * <p>Choose a directory that survives a restart and that other users cannot write.
    *
    * @param directory created if it is missing; processes of one user can share it
    * @return this
@@ -325,58 +318,12 @@ public final class Quorate implements AutoCloseable {
   }
 
   /**
-   * {@return a new cache of the values below a path} Call {@code start} to use it.
-   *
-   * @param <T> the type of the values
-   * @param path the znode above the values
-   * @param codec converts the values
-   */
-  public <T> NearCache<T> nearCache(String path, Codec<T> codec) {
-    return new NearCache<>(internal, path, codec);
-  }
-
-  /**
-   * {@return a new cache whose values have the {@linkplain Codec#of(Class) usual format} of their
-   * class}
-   *
-   * @param <T> the type of the values
-   * @param path the znode above the values
-   * @param type the class of the values
-   */
-  public <T> NearCache<T> nearCache(String path, Class<T> type) {
-    return nearCache(path, Codec.of(type));
-  }
-
-  /**
    * {@return a new copy of all znodes at and below a path} Call {@code start} to load it.
    *
    * @param path the root of the subtree
    */
   public TreeCache treeCache(String path) {
     return new TreeCache(internal, path);
-  }
-
-  /**
-   * {@return a work queue} Its znodes are created when first needed.
-   *
-   * @param <T> the type of the values
-   * @param path the path of the queue
-   * @param codec converts the values
-   */
-  public <T> WorkQueue<T> queue(String path, Codec<T> codec) {
-    return new WorkQueue<>(internal, path, codec);
-  }
-
-  /**
-   * {@return a new work queue whose values have the {@linkplain Codec#of(Class) usual format} of
-   * their class}
-   *
-   * @param <T> the type of the values
-   * @param path the path of the queue
-   * @param type the class of the values
-   */
-  public <T> WorkQueue<T> queue(String path, Class<T> type) {
-    return queue(path, Codec.of(type));
   }
 
   /**
@@ -461,29 +408,6 @@ public final class Quorate implements AutoCloseable {
    */
   public <T> PersistentNode<T> persistentNode(String path, Class<T> type, T value) {
     return persistentNode(path, Codec.of(type), value);
-  }
-
-  /**
-   * {@return a new view of a group} Call {@code start} to load its members.
-   *
-   * @param <T> the type of the values
-   * @param path the path of the group
-   * @param codec converts the values
-   */
-  public <T> Group<T> group(String path, Codec<T> codec) {
-    return new Group<>(internal, path, codec);
-  }
-
-  /**
-   * {@return a new view of a group whose values have the {@linkplain Codec#of(Class) usual format}
-   * of their class}
-   *
-   * @param <T> the type of the values
-   * @param path the path of the group
-   * @param type the class of the values
-   */
-  public <T> Group<T> group(String path, Class<T> type) {
-    return group(path, Codec.of(type));
   }
 
   /**
@@ -576,82 +500,5 @@ public final class Quorate implements AutoCloseable {
    */
   public MultiLock lockAll(String... paths) {
     return new MultiLock(internal, List.of(paths));
-  }
-
-  /**
-   * {@return an atomic long that all clients of the path share} It begins with 0.
-   *
-   * @param path the znode that stores the number
-   */
-  public DistributedLong atomicLong(String path) {
-    return new DistributedLong(internal, path);
-  }
-
-  /**
-   * {@return an atomic value that all clients of the path share}
-   *
-   * @param <T> the type of the values
-   * @param path the znode that stores the value
-   * @param codec converts the values
-   * @param initial the value until the first change
-   */
-  public <T> DistributedValue<T> atomicValue(String path, Codec<T> codec, T initial) {
-    return new DistributedValue<>(internal, path, codec, initial);
-  }
-
-  /**
-   * {@return a new atomic value whose values have the {@linkplain Codec#of(Class) usual format} of
-   * their class}
-   *
-   * @param <T> the type of the values
-   * @param path the znode that stores the value
-   * @param type the class of the values
-   * @param initial the value until the first change
-   */
-  public <T> DistributedValue<T> atomicValue(String path, Class<T> type, T initial) {
-    return atomicValue(path, Codec.of(type), initial);
-  }
-
-  /**
-   * {@return a source of ids that are unique among all clients of the path, from 1 on}
-   *
-   * @param path the znode that stores the next free id
-   * @param blockSize the number of ids taken from the ensemble at a time, 1 to 10^9; a crash may
-   *     leave a gap of this size
-   * @throws IllegalArgumentException if {@code blockSize} is out of range
-   */
-  public IdAllocator ids(String path, int blockSize) {
-    return new IdAllocator(internal, path, blockSize);
-  }
-
-  /**
-   * {@return a latch that opens after {@code count} counts}
-   *
-   * @param path the path of the latch
-   * @param count 1 to 100,000; must be the same for all clients of the path
-   * @throws IllegalArgumentException if {@code count} is out of range
-   */
-  public DistributedCountDownLatch countDownLatch(String path, int count) {
-    return new DistributedCountDownLatch(internal, path, count);
-  }
-
-  /**
-   * {@return a barrier that stops its waiters while a client keeps it closed}
-   *
-   * @param path the path of the barrier
-   */
-  public DistributedBarrier barrier(String path) {
-    return new DistributedBarrier(internal, path);
-  }
-
-  /**
-   * {@return a barrier that lets {@code size} members begin together and end together}
-   *
-   * @param path the path of the barrier
-   * @param size 1 to 1,000; must be the same for all clients of the path
-   * @throws IllegalArgumentException if {@code size} is out of range
-   */
-  public DistributedDoubleBarrier doubleBarrier(String path, int size) {
-    return new DistributedDoubleBarrier(internal, path, size);
   }
 }

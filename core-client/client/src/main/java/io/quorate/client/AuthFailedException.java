@@ -2,8 +2,6 @@ package io.quorate.client;
 
 /** The server did not accept a credential or a login, or it requires an identity. */
 public final class AuthFailedException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   private final String scheme;
 
   /**

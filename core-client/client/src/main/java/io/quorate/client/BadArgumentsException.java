@@ -2,8 +2,6 @@ package io.quorate.client;
 
 /** The server refused an argument: the path or the mode is invalid, or the znode is protected. */
 public final class BadArgumentsException extends OperationException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

@@ -2,8 +2,6 @@ package io.quorate.client;
 
 /** The znode has a different version than the operation expected. */
 public final class BadVersionException extends OperationException {
-  private static final long serialVersionUID = 1L;
-
   private final int expected;
   private final int found;
 

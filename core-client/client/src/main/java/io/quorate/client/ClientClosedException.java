@@ -2,8 +2,6 @@ package io.quorate.client;
 
 /** The client was closed before it sent the operation. The operation was not applied. */
 public final class ClientClosedException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

@@ -32,7 +32,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +42,7 @@ final class ClientCore {
   private static final Logger LOG = LoggerFactory.getLogger(ClientCore.class);
 
   /** How long close waits for running callbacks, in addition to the request timeout. */
-  private static final Duration CLOSE_GRACE = Duration.ofSeconds(1);
+  private static final Duration CLOSE_GRACE = Duration.ofSeconds(2);
 
   /** How often the client logs that it can reach no server. */
   private static final long OUTAGE_LOG_PERIOD_NANOS = Duration.ofMinutes(1).toNanos();
@@ -53,7 +52,6 @@ final class ClientCore {
       SessionConfig session,
       String namespace,
       Duration requestTimeout,
-      List<Consumer<AuthFailedException>> credentialRefused,
       @Nullable MeterRegistry meters,
       ObservationRegistry observations,
       @Nullable Executor executor) {}
@@ -97,6 +95,10 @@ final class ClientCore {
   final List<CallbackDispatcher> dispatchers;
   private final SessionRunner driver;
   private final ClientMeters meters;
+
+  /** False if the platform has the threads, as in a simulation. */
+  private final boolean hasOwnThreads;
+
   private final AtomicBoolean overtakingScheduled = new AtomicBoolean();
   private final AtomicBoolean closeBegun = new AtomicBoolean();
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -135,6 +137,7 @@ final class ClientCore {
     this.servers = String.join(", ", settings.session().servers()) + ": not reached yet";
     this.sessionTimeout = Duration.ofMillis(settings.session().timeoutMillis());
     this.io = platform.io();
+    this.hasOwnThreads = platform.threads() == null;
     this.platformClock = platform.clock();
     this.originNanos = platformClock.getAsLong();
     this.clock = () -> platformClock.getAsLong() - originNanos;
@@ -150,14 +153,12 @@ final class ClientCore {
             clientName,
             () -> state,
             () -> Math.max(0, safeUntilNanos - clock.getAsLong()));
-    this.internal =
-        new CallbackDispatcher(platform.threads(), clock, "quorate-callbacks", meters::callbackRan);
+    this.internal = new CallbackDispatcher(platform.threads(), clock, "quorate-callbacks");
     this.steps = new IoThreadExecutor(io, internal);
     this.callbacks =
         settings.executor() == null
             ? internal
-            : new CallbackDispatcher(
-                settings.executor(), clock, "quorate-callbacks", meters::callbackRan);
+            : new CallbackDispatcher(settings.executor(), clock, "quorate-callbacks");
     this.dispatchers = callbacks == internal ? List.of(internal) : List.of(internal, callbacks);
     this.driver = io.runner(settings.session(), clock, random, new Outputs());
   }
@@ -179,7 +180,6 @@ final class ClientCore {
    * @param deadlineNanos see {@link SessionInput.Submit}
    */
   <T> CompletableFuture<T> submit(ClientCall<T> call, SessionRequest request, long deadlineNanos) {
-    meters.begun();
     if (!driver.submit(new SessionInput.Submit(call, request, deadlineNanos))) {
       // The I/O thread may have ended before it could complete the call.
       complete(
@@ -285,7 +285,6 @@ final class ClientCore {
         complete((ClientCall<?>) complete.handle(), complete.outcome());
       } else if (output instanceof SessionOutput.WatchNotice notice) {
         WatchTarget target = (WatchTarget) notice.listener();
-        meters.watchTold(notice);
         WatchEvent event = notice.event();
         if (event != null) {
           target.announceEvent();
@@ -311,6 +310,12 @@ final class ClientCore {
         credentialRefused(refused);
       } else if (output instanceof SessionOutput.Closed) {
         meters.close();
+        if (hasOwnThreads) {
+          Executor timer =
+              CompletableFuture.delayedExecutor(
+                  CallbackDispatcher.SLOW_NANOS, TimeUnit.NANOSECONDS, Runnable::run);
+          dispatchers.forEach(dispatcher -> dispatcher.leaveUnattended(timer));
+        }
         io.shutDown();
         closed.countDown();
       }
@@ -336,15 +341,12 @@ final class ClientCore {
     }
 
     private void credentialRefused(SessionOutput.CredentialRefused refused) {
-      String message =
-          "The server refused a %s with %s. Client %s continues without this identity."
-              .formatted(refused.credential(), refused.code(), clientName);
       if (warnedOf.add(refused.credential())) {
-        LOG.warn(message);
-      }
-      AuthFailedException failure = new AuthFailedException(message, refused.credential().scheme());
-      for (Consumer<AuthFailedException> listener : settings.credentialRefused()) {
-        callbacks.execute(listener, () -> listener.accept(failure));
+        LOG.warn(
+            "The server refused a {} with {}. Client {} continues without this identity.",
+            refused.credential(),
+            refused.code(),
+            clientName);
       }
     }
 

@@ -2,8 +2,6 @@ package io.quorate.client;
 
 /** The znode was deleted and created again since the expected czxid. */
 public final class CzxidMismatchException extends OperationException {
-  private static final long serialVersionUID = 1L;
-
   private final long expected;
   private final long found;
 

@@ -6,8 +6,6 @@ package io.quorate.client;
  * <p>{@link #expected} is the fencing token of the lost grant.
  */
 public final class GrantLostException extends OperationException {
-  private static final long serialVersionUID = 1L;
-
   private final long expected;
   private final long found;
 

@@ -7,8 +7,6 @@ package io.quorate.client;
  * space.
  */
 public final class InsufficientSpaceException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

@@ -2,8 +2,6 @@ package io.quorate.client;
 
 /** The access control list is empty, too long, or contains an invalid entry. */
 public final class InvalidAclException extends OperationException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

@@ -2,8 +2,6 @@ package io.quorate.client;
 
 /** The client does not have the permission for this operation. */
 public final class NoAuthException extends OperationException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

@@ -2,8 +2,6 @@ package io.quorate.client;
 
 /** The parent is an ephemeral znode, which cannot have children. */
 public final class NoChildrenForEphemeralsException extends OperationException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

@@ -2,8 +2,6 @@ package io.quorate.client;
 
 /** A znode with this path already exists. */
 public final class NodeExistsException extends OperationException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

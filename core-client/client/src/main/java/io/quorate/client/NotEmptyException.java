@@ -2,8 +2,6 @@ package io.quorate.client;
 
 /** The znode to delete has children. */
 public final class NotEmptyException extends OperationException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

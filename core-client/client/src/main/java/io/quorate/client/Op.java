@@ -329,20 +329,6 @@ public final class Op {
     return read(path, ReadOp.SubtreeCount::new);
   }
 
-  /**
-   * Counts the znodes below a znode. The multi fails with {@link QuotaExceededException} if there
-   * are more than {@code atMost}.
-   *
-   * <p>If every client adds this operation after its creates, the limit is exact.
-   *
-   * @param path the path of the znode
-   * @param atMost the largest allowed number of descendants, 0 or more
-   * @return the operation
-   */
-  public static Op subtreeCount(String path, long atMost) {
-    return read(path, at -> new ReadOp.SubtreeCount(at, atMost));
-  }
-
   private static Op read(String path, Function<String, ReadOp> withPath) {
     return new Op(Paths.valid(path), at -> new WriteOp.Read(withPath.apply(at)));
   }

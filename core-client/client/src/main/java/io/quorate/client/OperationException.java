@@ -7,8 +7,6 @@ package io.quorate.client;
  * <p>Nothing was changed. The subclasses name the reason.
  */
 public abstract class OperationException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   private final String path;
   private final int opIndex;
 

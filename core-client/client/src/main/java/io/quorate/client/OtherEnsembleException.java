@@ -9,8 +9,6 @@ package io.quorate.client;
  * operator has to act: see "Tokens went back" in {@code docs/operations/runbook.md}.
  */
 public final class OtherEnsembleException extends UnavailableException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

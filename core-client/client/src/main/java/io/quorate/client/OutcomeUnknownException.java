@@ -6,8 +6,6 @@ package io.quorate.client;
  * <p>The session ended, or the request timeout passed. Read the znode to find out.
  */
 public final class OutcomeUnknownException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

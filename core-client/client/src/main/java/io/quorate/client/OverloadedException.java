@@ -4,8 +4,6 @@ package io.quorate.client;
  * The server or this client has reached a limit. The operation was not applied. Try again later.
  */
 public final class OverloadedException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

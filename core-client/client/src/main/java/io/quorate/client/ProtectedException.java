@@ -2,8 +2,6 @@ package io.quorate.client;
 
 /** A protection, such as a policy of the configuration, refuses this kind of transaction. */
 public final class ProtectedException extends OperationException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

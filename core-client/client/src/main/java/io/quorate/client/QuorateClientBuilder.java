@@ -26,7 +26,6 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -47,7 +46,6 @@ public final class QuorateClientBuilder {
   private Duration requestTimeout = Duration.ofSeconds(15);
   private @Nullable String clientName;
   private final List<Credential> credentials = new ArrayList<>();
-  private final List<Consumer<AuthFailedException>> credentialRefused = new ArrayList<>();
   private @Nullable Supplier<SSLContext> tls;
   private @Nullable Supplier<Credential> login;
   private @Nullable MeterRegistry meters;
@@ -196,9 +194,8 @@ public final class QuorateClientBuilder {
   /**
    * Adds a credential that the client presents on every connection.
    *
-   * <p>If a server does not accept it, the client logs a warning, calls {@link
-   * #onCredentialRefused} and continues without this identity. Operations that need the identity
-   * fail with {@link NoAuthException}.
+   * <p>If a server does not accept it, the client logs a warning and continues without this
+   * identity. Operations that need the identity fail with {@link NoAuthException}.
    *
    * <p>The schemes {@code password} and {@code token} are logins and behave like {@link #password}.
    *
@@ -214,18 +211,6 @@ public final class QuorateClientBuilder {
     } else {
       credentials.add(copied);
     }
-    return this;
-  }
-
-  /**
-   * Calls {@code listener} each time a server does not accept a credential on a new connection. It
-   * runs on the callback executor.
-   *
-   * @param listener receives an exception that names the scheme
-   * @return this builder
-   */
-  public QuorateClientBuilder onCredentialRefused(Consumer<AuthFailedException> listener) {
-    credentialRefused.add(listener);
     return this;
   }
 
@@ -257,7 +242,8 @@ public final class QuorateClientBuilder {
    *
    * <p>The executor must not run tasks on the calling thread. A future completes only when one of
    * its threads is free, so it needs more threads than your callbacks can block. Blocking calls and
-   * recipes do not need this executor. If it rejects a task, the client uses its own threads.
+   * recipes do not need this executor. The client uses its own threads if the executor rejects a
+   * task, or leaves one waiting for a second after the client has closed.
    *
    * @param callbackExecutor the executor; the client never shuts it down
    * @return this builder
@@ -288,7 +274,6 @@ public final class QuorateClientBuilder {
                 new SessionConfig(addresses, sessionTimeout.toMillis(), name, credentials),
                 connect.resolve(Paths.valid(namespace)),
                 requestTimeout,
-                List.copyOf(credentialRefused),
                 meters,
                 observations,
                 executor),

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
  * exception with the stack trace of the caller.
  */
 public abstract class QuorateException extends RuntimeException implements Cloneable {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

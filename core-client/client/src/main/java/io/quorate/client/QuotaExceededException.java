@@ -2,8 +2,6 @@ package io.quorate.client;
 
 /** The operation would exceed a limit, such as a quota or the number of ephemerals of a session. */
 public final class QuotaExceededException extends OperationException {
-  private static final long serialVersionUID = 1L;
-
   private final long limit;
   private final long found;
 

@@ -6,8 +6,6 @@ package io.quorate.client;
  * <p>The request was not applied.
  */
 public final class ServerRefusedException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

@@ -6,8 +6,6 @@ package io.quorate.client;
  * <p>The operation changed nothing.
  */
 public final class SessionLostException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

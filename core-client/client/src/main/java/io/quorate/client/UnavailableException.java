@@ -6,8 +6,6 @@ package io.quorate.client;
  * <p>The message names each server and the result of the last attempt to reach it.
  */
 public sealed class UnavailableException extends QuorateException permits OtherEnsembleException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 /**
  * A persistent watch, which reports changes until it is closed.
  *
- * <p>It survives reconnects and lost sessions. If events may have been missed, it reports a resync:
- * read the znode again then.
+ * <p>It survives reconnects and lost sessions. If events may have been missed, the listener
+ * receives {@link ZnodeEvent.Type#RESYNC} and should read the znode again.
  *
  * <p>A server that is overloaded can refuse the watch. The client then tries other servers until
  * one accepts it. The watch ends by itself only if no server will ever accept it, see {@link
@@ -33,15 +33,6 @@ public interface Watch extends AutoCloseable {
    * @return a future that completes on success
    */
   CompletableFuture<Void> awaitAsync();
-
-  /**
-   * Calls {@code action} for each resync, instead of passing {@link ZnodeEvent.Type#RESYNC} to the
-   * listener. Several actions run in the order in which they were added.
-   *
-   * @param action runs on the same executor as the listener
-   * @return this watch
-   */
-  Watch onResync(Runnable action);
 
   /**
    * Calls {@code action} if the watch ends without being closed, because no server accepts it. If

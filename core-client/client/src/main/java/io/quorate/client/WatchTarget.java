@@ -24,7 +24,6 @@ final class WatchTarget implements Watch {
   private final WatchListener listener;
   private final Runnable unwatch;
   private final CompletableFuture<Void> registered;
-  private volatile @Nullable Runnable resync;
 
   // Guarded by this object's monitor.
   private Consumer<QuorateException> endAction = why -> {};
@@ -65,13 +64,10 @@ final class WatchTarget implements Watch {
     }
     WatchEvent event = notice.event();
     OpResult.Failure refusal = notice.refusal();
-    Runnable action = resync;
     if (refusal != null) {
       ended(Failures.of("watch " + path, path, refusal));
     } else if (event != null) {
       listener.onEvent(outside(event));
-    } else if (action != null) {
-      action.run();
     } else {
       listener.onEvent(new ZnodeEvent(ZnodeEvent.Type.RESYNC, path, 0));
     }
@@ -104,7 +100,7 @@ final class WatchTarget implements Watch {
     action.accept(why);
   }
 
-  static ZnodeEvent.Type type(WatchEvent.Type type) {
+  private static ZnodeEvent.Type type(WatchEvent.Type type) {
     return switch (type) {
       case NODE_CREATED -> ZnodeEvent.Type.CREATED;
       case NODE_DELETED -> ZnodeEvent.Type.DELETED;
@@ -116,13 +112,6 @@ final class WatchTarget implements Watch {
   @Override
   public CompletableFuture<Void> awaitAsync() {
     return registered;
-  }
-
-  @Override
-  public synchronized Watch onResync(Runnable action) {
-    Runnable before = resync;
-    resync = before == null ? action : () -> both(before, action);
-    return this;
   }
 
   /** Runs the second action even if the first one throws an exception. */

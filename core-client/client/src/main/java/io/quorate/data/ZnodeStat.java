@@ -32,47 +32,4 @@ public record ZnodeStat(
     long ephemeralOwner,
     int dataLength,
     int numChildren,
-    long expiresAtMillis) {
-  /**
-   * Creates the stat of a znode without expiry and time to live.
-   *
-   * @param czxid the zxid of the creation. It differs if the znode was deleted and created again
-   * @param mzxid the zxid of the last change of the data, or of the creation
-   * @param pzxid the zxid of the last creation or deletion of a direct child, or of the creation
-   * @param ctimeMillis the time of the creation
-   * @param mtimeMillis the time of the last change of the data, or of the creation
-   * @param version the number of changes of the data. After 2^31-1 it continues at -2^31, and it
-   *     skips -1, which stands for any version in conditions
-   * @param cversion the number of creations and deletions of direct children
-   * @param aversion the number of changes of the access control list
-   * @param ephemeralOwner the id of the session that owns an ephemeral znode; otherwise 0
-   * @param dataLength the length of the data in bytes; 0 for null data
-   * @param numChildren the number of direct children
-   */
-  public ZnodeStat(
-      long czxid,
-      long mzxid,
-      long pzxid,
-      long ctimeMillis,
-      long mtimeMillis,
-      int version,
-      int cversion,
-      int aversion,
-      long ephemeralOwner,
-      int dataLength,
-      int numChildren) {
-    this(
-        czxid,
-        mzxid,
-        pzxid,
-        ctimeMillis,
-        mtimeMillis,
-        version,
-        cversion,
-        aversion,
-        ephemeralOwner,
-        dataLength,
-        numChildren,
-        0);
-  }
-}
+    long expiresAtMillis) {}

@@ -239,8 +239,7 @@ final class OperationWire {
     } else if (op instanceof ReadOp.GetLifetime get) {
       wire.setGetLifetime(Wire.GetLifetime.newBuilder().setPath(get.path()));
     } else if (op instanceof ReadOp.SubtreeCount count) {
-      wire.setSubtreeCount(
-          Wire.SubtreeCount.newBuilder().setPath(count.path()).setAtMost(count.atMost()));
+      wire.setSubtreeCount(Wire.SubtreeCount.newBuilder().setPath(count.path()));
     } else if (op instanceof ReadOp.Ephemerals ephemerals) {
       wire.setEphemerals(
           Wire.Ephemerals.newBuilder()
@@ -279,10 +278,7 @@ final class OperationWire {
               (int) WireValues.atLeast(1, op.getChildrenData().getLimit(), "limit"));
       case GET_ACL -> new ReadOp.GetAcl(op.getGetAcl().getPath());
       case GET_LIFETIME -> new ReadOp.GetLifetime(op.getGetLifetime().getPath());
-      case SUBTREE_COUNT ->
-          new ReadOp.SubtreeCount(
-              op.getSubtreeCount().getPath(),
-              WireValues.atLeast(0, op.getSubtreeCount().getAtMost(), "bound of a count"));
+      case SUBTREE_COUNT -> new ReadOp.SubtreeCount(op.getSubtreeCount().getPath());
       case EPHEMERALS ->
           new ReadOp.Ephemerals(
               op.getEphemerals().getPrefix(),

@@ -8,8 +8,6 @@ import io.quorate.data.internal.ErrorCode;
  * <p>The receiver ignores the frame, answers with {@link #code()} and closes the connection.
  */
 public final class ProtocolException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   private final ErrorCode code;
 
   /** Creates an exception with the code {@link ErrorCode#MALFORMED}. */

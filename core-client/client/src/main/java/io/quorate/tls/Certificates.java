@@ -1,5 +1,6 @@
 package io.quorate.tls;
 
+import io.netty.handler.ssl.SslContextBuilder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -164,7 +165,8 @@ public final class Certificates {
       throw new GeneralSecurityException(
           e.getCause() instanceof UnrecoverableKeyException
               ? "the password is wrong"
-              : "it is neither PEM, PKCS12 nor JKS",
+              : "it is neither PEM, PKCS12 nor JKS. Convert a DER certificate with: openssl x509"
+                  + " -inform DER -in FILE",
           e);
     }
     return store;
@@ -195,6 +197,17 @@ public final class Certificates {
 
   public SSLContext context() {
     return context;
+  }
+
+  /** Returns a builder for accepted connections, with the key and the authorities of this side. */
+  public SslContextBuilder forServer() {
+    return SslContextBuilder.forServer(Objects.requireNonNull(own).key(), chain)
+        .trustManager(authorities);
+  }
+
+  /** Returns the trusted authorities. */
+  public List<X509Certificate> authorities() {
+    return List.of(authorities.getAcceptedIssuers());
   }
 
   /** Returns the certificates of this side, beginning with its own; empty if it has none. */

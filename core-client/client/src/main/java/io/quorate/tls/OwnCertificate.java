@@ -88,6 +88,10 @@ final class OwnCertificate extends X509ExtendedKeyManager {
     return List.copyOf(chain);
   }
 
+  PrivateKey key() {
+    return key;
+  }
+
   List<X509Certificate> chain() {
     return chain;
   }

@@ -19,8 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads certificates and private keys in the text format of RFC 7468, or a single one in DER. Error
- * messages never include the file's contents.
+ * Reads certificates and private keys in the text format of RFC 7468. Error messages never include
+ * the file's contents.
  */
 final class Pem {
   private static final String BEGIN = "-----BEGIN ";
@@ -33,12 +33,7 @@ final class Pem {
   private final List<MatchResult> blocks;
 
   Pem(byte[] file) throws GeneralSecurityException {
-    String label = labelOfDer(file);
-    String text =
-        label.isEmpty()
-            ? new String(file, ISO_8859_1)
-            : "%s%s-----%s-----END %2$s-----"
-                .formatted(BEGIN, label, Base64.getEncoder().encodeToString(file));
+    String text = new String(file, ISO_8859_1);
     blocks = BLOCK.matcher(text).results().toList();
     if (blocks.size() != text.split(BEGIN, -1).length - 1) {
       throw new GeneralSecurityException("a PEM block is incomplete");
@@ -47,20 +42,7 @@ final class Pem {
 
   /** Returns whether this class reads the file. It does not read key stores. */
   static boolean isPem(byte[] file) {
-    return new String(file, ISO_8859_1).contains(BEGIN) || !labelOfDer(file).isEmpty();
-  }
-
-  /** Returns the label that a binary file would have as text; empty if it has another format. */
-  private static String labelOfDer(byte[] file) {
-    List<Der> fields = Der.fieldsOf(file);
-    if (fields.size() < 2) {
-      return "";
-    }
-    if (fields.get(0).tag == Der.SEQUENCE) {
-      return fields.size() == 2 ? "ENCRYPTED PRIVATE KEY" : "CERTIFICATE";
-    }
-    boolean isKeyStore = fields.get(0).hex().equals("03"); // the version of PKCS #12
-    return isKeyStore ? "" : "PRIVATE KEY";
+    return new String(file, ISO_8859_1).contains(BEGIN);
   }
 
   /** Returns the certificates in the order of the file. */
@@ -95,7 +77,8 @@ final class Pem {
         blocks.stream()
             .filter(each -> each.group(1).endsWith("PRIVATE KEY"))
             .findFirst()
-            .orElseThrow(() -> new GeneralSecurityException("it contains no private key"));
+            .orElseThrow(
+                () -> new GeneralSecurityException("it contains no private key in PEM format"));
     Matcher encryption = ENCRYPTION.matcher(block.group(2));
     if (encryption.find()) {
       return KeyEncryption.decryptTraditional(

@@ -17,6 +17,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -45,6 +46,12 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
   private static final int BYTES_WITHOUT_DATA_MAX = 128 << 10;
 
   private static final int REASON_CHARS_MAX = 500;
+
+  /** How the JDK and BoringSSL report that the other side has refused a certificate. */
+  private static final Pattern CERTIFICATE_ALERT =
+      Pattern.compile(
+          "(?i)((\\(\\w+\\) )?Received fatal alert: |error:.*:\\w+_ALERT_)"
+              + "(?=\\w*certificate|unknown_ca$)\\w+");
 
   /** Receives the result of a handshake. */
   public interface Outcome {
@@ -197,9 +204,12 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
     if (cause instanceof ClosedChannelException) {
       return "the other side closed the connection; check that its port uses TLS";
     }
+    if (cause.getCause() instanceof CertificateException refusal) {
+      cause = refusal; // BoringSSL does not pass its message on.
+    }
     // A certificate of a stranger can contain any text.
     String reason = SocketFailure.reason(cause).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
-    if (reason.matches("(\\(\\w+\\) )?Received fatal alert: (?=\\w*certificate|unknown_ca$)\\w+")) {
+    if (CERTIFICATE_ALERT.matcher(reason).matches()) {
       return "the other side requires a valid certificate and did not get one; its log has the"
           + " reason ("
           + reason

@@ -32,7 +32,7 @@ class ArrowsTest {
   void starStandsForEverythingAndDotStarForWhatIsBelow() {
     assertThat(arrows.allows("io.quorate.server", "io.quorate.server.node")).isTrue();
     assertThat(arrows.allows("io.quorate.recipes.lock", "io.quorate.recipes.base")).isTrue();
-    assertThat(arrows.allows("io.quorate.recipes.lock", "io.quorate.recipes.queue")).isFalse();
+    assertThat(arrows.allows("io.quorate.recipes.lock", "io.quorate.recipes.leader")).isFalse();
     assertThat(arrows.lists("io.quorate.recipes")).isFalse();
   }
 

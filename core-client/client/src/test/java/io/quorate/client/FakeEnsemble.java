@@ -236,7 +236,7 @@ final class FakeEnsemble implements AutoCloseable {
       changed.acl = node.acl;
       changed.expiresAtMillis = node.expiresAtMillis;
       tree.put(path, changed);
-      events.add(new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, path, zxid));
+      events.add(new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, path, zxid, null, null));
       return new OpResult.Changed(stat(path));
     }
     if (op instanceof WriteOp.SetAcl set) {
@@ -294,15 +294,19 @@ final class FakeEnsemble implements AutoCloseable {
     node.acl = create.acl();
     node.expiresAtMillis = Math.max(create.expireAfterMillis(), create.ttlMillis());
     tree.put(path, node);
-    events.add(new WatchEvent(WatchEvent.Type.NODE_CREATED, path, zxid));
-    events.add(new WatchEvent(WatchEvent.Type.NODE_CHILDREN_CHANGED, ZnodePath.parent(path), zxid));
+    events.add(new WatchEvent(WatchEvent.Type.NODE_CREATED, path, zxid, null, null));
+    events.add(
+        new WatchEvent(
+            WatchEvent.Type.NODE_CHILDREN_CHANGED, ZnodePath.parent(path), zxid, null, null));
     return new OpResult.Created(path, stat(path));
   }
 
   private void remove(String path, List<WatchEvent> events) {
     tree.remove(path);
-    events.add(new WatchEvent(WatchEvent.Type.NODE_DELETED, path, zxid));
-    events.add(new WatchEvent(WatchEvent.Type.NODE_CHILDREN_CHANGED, ZnodePath.parent(path), zxid));
+    events.add(new WatchEvent(WatchEvent.Type.NODE_DELETED, path, zxid, null, null));
+    events.add(
+        new WatchEvent(
+            WatchEvent.Type.NODE_CHILDREN_CHANGED, ZnodePath.parent(path), zxid, null, null));
   }
 
   private List<String> children(String path) {
@@ -360,13 +364,11 @@ final class FakeEnsemble implements AutoCloseable {
     if (op instanceof ReadOp.GetAcl) {
       return new OpResult.AclRead(node.acl, stat(op.path()));
     }
-    if (op instanceof ReadOp.SubtreeCount bounded) {
+    if (op instanceof ReadOp.SubtreeCount) {
       String below = op.path().equals("/") ? "/" : op.path() + "/";
       long count =
           tree.keySet().stream().filter(p -> p.startsWith(below) && !p.equals("/")).count();
-      return count > bounded.atMost()
-          ? new OpResult.Failure(ErrorCode.QUOTA_EXCEEDED, 0, bounded.atMost(), count)
-          : new OpResult.Count(count);
+      return new OpResult.Count(count);
     }
     ReadOp.Children children = (ReadOp.Children) op;
     List<String> names = new ArrayList<>(children(op.path()));
@@ -581,7 +583,7 @@ final class FakeEnsemble implements AutoCloseable {
         sessions.put(sessionId, session);
         send(
             new ServerMessage.SessionOpened(
-                sessionId, SECRET, timeoutMillis, zxid, MAX_IN_FLIGHT, server.id));
+                sessionId, SECRET, timeoutMillis, zxid, MAX_IN_FLIGHT, server.id, 0));
       } else if (message instanceof ClientMessage.AttachSession attach) {
         Session session = sessions.get(attach.sessionId());
         check(attach.lastZxid() <= zxid, "a zxid from the future: " + attach.lastZxid());

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.internal.BuilderSpi;
 import io.quorate.data.Acl;
@@ -32,6 +30,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -303,9 +302,7 @@ final class QuorateClientTest {
   void recursiveWatch_hearsOfWhatIsBelow() throws Exception {
     client.create("/a", null);
     BlockingQueue<ZnodeEvent> events = new LinkedBlockingQueue<>();
-    BlockingQueue<String> resyncs = new LinkedBlockingQueue<>();
-    Watch watch =
-        client.watch("/a", WatchScope.RECURSIVE, events::add).onResync(() -> resyncs.add("!"));
+    Watch watch = client.watch("/a", WatchScope.RECURSIVE, events::add);
     client.join(watch.awaitAsync());
     client.create("/a/b", null);
     client.create("/a/b/c", null);
@@ -314,7 +311,7 @@ final class QuorateClientTest {
     assertThat(take(events).path()).isEqualTo("/a/b/c");
     assertThat(take(events).type()).isEqualTo(ZnodeEvent.Type.DATA_CHANGED);
     ensemble.expireSessions();
-    take(resyncs);
+    assertThat(take(events).type()).isEqualTo(ZnodeEvent.Type.RESYNC);
     client.create("/a/b/d", null);
     assertThat(take(events).path()).isEqualTo("/a/b/d");
     watch.close();
@@ -352,16 +349,15 @@ final class QuorateClientTest {
     assertThat(unknown.scheme()).isEqualTo("magic");
     assertThat(unknown).hasMessageNotContaining("secret");
     ensemble.refuseCredentials();
-    BlockingQueue<AuthFailedException> refused = new LinkedBlockingQueue<>();
-    try (QuorateClient ann =
-        client()
-            .credential("digest", "ann:secret")
-            .onCredentialRefused(refused::add)
-            .onCredentialRefused(refused::add)
-            .build()) {
-      assertThat(take(refused)).hasMessageContaining("digest").hasMessageNotContaining("secret");
-      assertThat(take(refused)).as("the second listener").hasMessageContaining("digest");
+    try (LogLines log = new LogLines(ClientCore.class);
+        QuorateClient ann = client().credential("digest", "ann:secret").build()) {
       ann.create("/still", null);
+      assertThat(log.lines("The server refused"))
+          .singleElement()
+          .asString()
+          .startsWith("WARN")
+          .contains("digest")
+          .doesNotContain("secret");
     }
   }
 
@@ -554,6 +550,56 @@ final class QuorateClientTest {
     other.close();
   }
 
+  /** The I/O thread has ended, so another timer must let the call overtake the listener. */
+  @Test
+  void callAfterClose_fails_whileAListenerBlocks() throws Exception {
+    QuorateClient other = client().build();
+    CompletableFuture<Boolean> blocks = new CompletableFuture<>();
+    CompletableFuture<Boolean> release = new CompletableFuture<>();
+    other.onSessionLost(
+        loss -> {
+          blocks.complete(true);
+          release.join();
+        });
+    other.sync();
+    other.close();
+    assertThat(blocks).isDone();
+
+    try {
+      assertThat(other.getAsync("/a"))
+          .failsWithin(Duration.ofSeconds(10))
+          .withThrowableThat()
+          .withCauseInstanceOf(ClientClosedException.class);
+    } finally {
+      release.complete(true);
+    }
+  }
+
+  /** A pool drops its waiting tasks in {@code shutdownNow}, without an exception. */
+  @Test
+  void callAfterClose_fails_evenIfTheExecutorDropsItsTasks() {
+    QuorateClient other = client().executor(dropped -> {}).build();
+    other.close();
+
+    assertThat(other.getAsync("/a"))
+        .failsWithin(Duration.ofSeconds(10))
+        .withThrowableThat()
+        .withCauseInstanceOf(ClientClosedException.class);
+  }
+
+  @Test
+  void callbackAfterClose_canWaitForAnotherCall() {
+    QuorateClient other = client().build();
+    other.close();
+
+    CompletableFuture<Boolean> outer =
+        CompletableFuture.supplyAsync(
+            () -> other.getAsync("/a").handle((znode, closed) -> true).join(),
+            other.spi().newCallbackExecutor("outer"));
+
+    assertThat(outer).succeedsWithin(Duration.ofSeconds(10));
+  }
+
   @Test
   void close_isNoLossForStateListeners() throws Exception {
     QuorateClient other = client().build();
@@ -616,19 +662,16 @@ final class QuorateClientTest {
   @Test
   void persistentWatch_resyncsAfterReconnectsAndSessionsAndEndsWhenClosed() throws Exception {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-    Watch watch =
-        client
-            .watch("/w", event -> heard.add(event.type().name()))
-            .onResync(() -> heard.add("resync"));
+    Watch watch = client.watch("/w", event -> heard.add(event.type().name()));
     watch.await();
     ensemble.createFromElsewhere("/w");
     assertThat(take(heard)).isEqualTo("CREATED");
     ensemble.dropConnections();
-    assertThat(take(heard)).isEqualTo("resync");
+    assertThat(take(heard)).isEqualTo("RESYNC");
     ensemble.setFromElsewhere("/w", bytes("x"));
     assertThat(take(heard)).isEqualTo("DATA_CHANGED");
     ensemble.expireSessions();
-    assertThat(take(heard)).isEqualTo("resync");
+    assertThat(take(heard)).isEqualTo("RESYNC");
     ensemble.setFromElsewhere("/w", bytes("y"));
     assertThat(take(heard)).isEqualTo("DATA_CHANGED");
     watch.close();
@@ -877,6 +920,7 @@ final class QuorateClientTest {
     CountDownLatch release = new CountDownLatch(1);
     try (QuorateClient other = client().executor(mine).meters(registry).build()) {
       other.create("/large", new byte[1_000_000]);
+      other.get("/large"); // registers the timer
       mine.execute(
           () -> {
             try {
@@ -890,16 +934,16 @@ final class QuorateClientTest {
       for (int i = 0; i < count; i++) {
         all.add(other.getAsync("/large").thenApply(found -> found.data().length));
       }
-      Gauge unread = registry.get("quorate.client.inflight").gauge();
+      LongSupplier unread = () -> count + 1 - timer(registry, "get", "OK");
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-      while (unread.value() > count - 16) {
+      while (unread.getAsLong() > count - 16) {
         assertThat(System.nanoTime()).isLessThan(deadline);
         LockSupport.parkNanos(1_000_000);
       }
       // 16 MiB wait for the executor; the rest stays in the sockets and in the server.
       long quietUntil = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(300);
       while (System.nanoTime() < quietUntil) {
-        assertThat(unread.value()).isGreaterThan(20);
+        assertThat(unread.getAsLong()).isGreaterThan(20);
         LockSupport.parkNanos(1_000_000);
       }
       release.countDown();
@@ -928,51 +972,8 @@ final class QuorateClientTest {
       assertThat(registry.get("quorate.client.sessions.lost").counter().count()).isEqualTo(1);
       assertThat(timer(registry, "create", "OK")).isEqualTo(1);
       assertThat(timer(registry, "create", "NODE_EXISTS")).isEqualTo(1);
-      assertThat(registry.get("quorate.client.inflight").gauge().value()).isZero();
     }
     assertThat(registry.getMeters()).isEmpty();
-  }
-
-  @Test
-  void meters_countWatchEventsByTypeAndTimeCallbacks() throws Exception {
-    SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    try (QuorateClient metered = client().meters(registry).build()) {
-      BlockingQueue<ZnodeEvent> events = new LinkedBlockingQueue<>();
-      metered
-          .watch(
-              "/w",
-              event -> {
-                LockSupport.parkNanos(20_000_000);
-                events.add(event);
-              })
-          .await();
-      metered.create("/w", null);
-      metered.set("/w", bytes("x"));
-      metered.set("/w", bytes("y"));
-      take(events);
-      take(events);
-      take(events);
-      metered.sync(); // callbacks run one after the other
-      assertThat(events(registry, ZnodeEvent.Type.CREATED)).isEqualTo(1);
-      assertThat(events(registry, ZnodeEvent.Type.DATA_CHANGED)).isEqualTo(2);
-      assertThat(events(registry, ZnodeEvent.Type.DELETED)).isZero();
-      assertThat(events(registry, ZnodeEvent.Type.RESYNC)).isZero();
-      Timer run = registry.get("quorate.client.callbacks.run").timer();
-      assertThat(run.count()).isGreaterThanOrEqualTo(6);
-      assertThat(run.totalTime(TimeUnit.MILLISECONDS)).isGreaterThan(3 * 19);
-      Timer wait = registry.get("quorate.client.callbacks.wait").timer();
-      assertThat(wait.count()).isGreaterThanOrEqualTo(6);
-      // The answer of each change waits behind the callback of its event.
-      assertThat(wait.totalTime(TimeUnit.MILLISECONDS)).isGreaterThan(3 * 10);
-      ensemble.expireSessions();
-      assertThat(take(events).type()).isEqualTo(ZnodeEvent.Type.RESYNC);
-      assertThat(events(registry, ZnodeEvent.Type.RESYNC)).isEqualTo(1);
-    }
-    assertThat(registry.getMeters()).isEmpty();
-  }
-
-  private static double events(SimpleMeterRegistry registry, ZnodeEvent.Type type) {
-    return registry.get("quorate.client.watch.events").tag("type", type.name()).counter().count();
   }
 
   private static long timer(SimpleMeterRegistry registry, String op, String outcome) {

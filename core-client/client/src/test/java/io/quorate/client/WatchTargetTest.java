@@ -22,7 +22,7 @@ final class WatchTargetTest {
   private final List<QuorateException> ends = new ArrayList<>();
   private final WatchTarget target =
       new WatchTarget(
-          new CallbackDispatcher(null, System::nanoTime, "test-callbacks", (waited, ran) -> {}),
+          new CallbackDispatcher(null, System::nanoTime, "test-callbacks"),
           new Paths("/app"),
           "/a",
           heard::add,
@@ -43,16 +43,10 @@ final class WatchTargetTest {
   }
 
   @Test
-  void actionsForResyncAndEnd_areAllCalledInOrder_evenIfOneThrows() {
+  void actionsForTheEnd_areAllCalledInOrder_evenIfOneThrows() {
     List<String> told = new ArrayList<>();
     RuntimeException bug = new IllegalStateException("bug");
     target
-        .onResync(
-            () -> {
-              told.add("resync 1");
-              throw bug;
-            })
-        .onResync(() -> told.add("resync 2"))
         .onEnd(
             why -> {
               told.add("end 1");
@@ -60,10 +54,9 @@ final class WatchTargetTest {
             })
         .onEnd(why -> told.add("end 2"));
 
-    assertThatThrownBy(() -> target.tell(WatchNotice.resync(target))).isSameAs(bug);
     assertThatThrownBy(() -> target.tell(WatchNotice.refused(target, TOO_MANY))).isSameAs(bug);
 
-    assertThat(told).containsExactly("resync 1", "resync 2", "end 1", "end 2");
+    assertThat(told).containsExactly("end 1", "end 2");
   }
 
   @Test
@@ -84,17 +77,14 @@ final class WatchTargetTest {
   }
 
   @Test
-  void changesAndResyncs_comeToTheListenerOrToTheirAction() {
-    WatchEvent change = new WatchEvent(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/app/a/b", 7);
+  void changesAndResyncs_comeToTheListener() {
+    WatchEvent change =
+        new WatchEvent(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/app/a/b", 7, null, null);
     target.tell(WatchNotice.changed(target, change));
-    target.tell(WatchNotice.resync(target));
-    List<String> resyncs = new ArrayList<>();
-    target.onResync(() -> resyncs.add("resync"));
     target.tell(WatchNotice.resync(target));
     assertThat(heard)
         .containsExactly(
             new ZnodeEvent(ZnodeEvent.Type.CHILDREN_CHANGED, "/a/b", 7),
             new ZnodeEvent(ZnodeEvent.Type.RESYNC, "/a", 0));
-    assertThat(resyncs).containsExactly("resync");
   }
 }

@@ -26,7 +26,8 @@ public final class ExampleMessages {
       List.of(new Acl(Acl.READ, Identity.ANYONE), new Acl(Acl.ALL, new Identity("digest", "a:x")));
 
   private static final ZnodeStat STAT =
-      new ZnodeStat(1L << 40, Long.MAX_VALUE, 3, 4, 5, -7, Integer.MIN_VALUE, 8, 1L << 33, 9, 10);
+      new ZnodeStat(
+          1L << 40, Long.MAX_VALUE, 3, 4, 5, -7, Integer.MIN_VALUE, 8, 1L << 33, 9, 10, 0);
 
   private ExampleMessages() {}
 
@@ -68,7 +69,6 @@ public final class ExampleMessages {
             new ReadOp.Children("/a", "b", 1),
             new ReadOp.GetAcl("/a"),
             new ReadOp.SubtreeCount("/"),
-            new ReadOp.SubtreeCount("/a", 7),
             new ReadOp.Ephemerals("/a", "/ab", Integer.MAX_VALUE),
             new ReadOp.WhoAmI());
     List<WriteOp> inMulti = new ArrayList<>(ops);
@@ -98,7 +98,7 @@ public final class ExampleMessages {
                 new ClientMessage.Registration(1, "/a", WatchKind.PERSISTENT),
                 new ClientMessage.Registration(2, "/b", WatchKind.EXIST))));
     messages.add(new ClientMessage.ResumeWatches(4, 0, List.of()));
-    messages.add(new ClientMessage.StatusQuery(8));
+    messages.add(new ClientMessage.StatusQuery(8, OptionalInt.empty()));
     messages.add(new ClientMessage.StatusQuery(9, OptionalInt.of(0)));
     messages.add(new ClientMessage.Auth(8, "digest", new byte[] {'a', ':', 'b'}));
     return messages.stream();
@@ -143,7 +143,7 @@ public final class ExampleMessages {
       messages.add(new ServerMessage.Response(1, 2, result));
     }
     messages.add(new ServerMessage.Response(1, 2, new OpResult.MultiDone(results)));
-    messages.add(new ServerMessage.SessionOpened(1L << 32, SECRET, 10_000, 1L << 32, 128, 3));
+    messages.add(new ServerMessage.SessionOpened(1L << 32, SECRET, 10_000, 1L << 32, 128, 3, 0));
     messages.add(new ServerMessage.SessionAttached(1L << 32, 10_000, 1L << 33, 128, 2, 77));
     messages.add(new ServerMessage.Refused(ErrorCode.NOT_SERVING, "no leader"));
     messages.add(new ServerMessage.Pong(4, 5, 6));

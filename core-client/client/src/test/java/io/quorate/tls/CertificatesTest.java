@@ -158,17 +158,22 @@ class CertificatesTest {
   }
 
   @Test
-  void certificateAndKeyInDer_areRead() throws IOException {
+  void certificateOrKeyInDer_isRefusedWithTheReason() throws IOException {
     TlsFiles files = files("ec.crt", "ec.key", "");
-    for (Path file : List.of(files.certificate(), files.key())) {
-      Files.write(
-          file, Base64.getMimeDecoder().decode(Files.readString(file).replaceAll("-.*-", "")));
-    }
 
-    Certificates certificates =
-        Certificates.read(
-            new TlsFiles(files.certificate(), files.key(), "", files.certificate(), ""));
+    convertToDer(files.key());
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Certificates.read(files))
+        .withMessageContainingAll("ec.key", "no private key in PEM format");
 
-    assertThat(subject(certificates)).isEqualTo("CN=ec");
+    convertToDer(files.certificate());
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Certificates.read(files))
+        .withMessageContainingAll("ec.crt", "openssl x509 -inform DER");
+  }
+
+  private static void convertToDer(Path file) throws IOException {
+    Files.write(
+        file, Base64.getMimeDecoder().decode(Files.readString(file).replaceAll("-.*-", "")));
   }
 }

@@ -89,8 +89,10 @@ final class FileDescriptors {
     }
     int connections = (int) Math.min(clients, wantedClients);
     int reserve = (int) Math.min(clients - connections, config.client().reservedConnections());
-    return config.withClient(
-        config.client().withConnectionsMax(connections, reserve, (int) pending));
+    return config.with(
+        "client.connections.max", connections,
+        "client.connections.reserve.max", reserve,
+        "port.pending.connections.max", pending);
   }
 
   /** Each segment stays open. The log is twice as long as usual if snapshots are delayed. */

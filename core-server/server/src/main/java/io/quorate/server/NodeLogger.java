@@ -116,7 +116,7 @@ final class NodeLogger implements NodeObserver {
   }
 
   @Override
-  public void turnTaken(int events, long nanos) {
+  public void turnTaken(long nanos) {
     if (nanos >= SLOW_TURN_NANOS_MIN) {
       slowestTurnNanos = Math.max(slowestTurnNanos, nanos);
     }

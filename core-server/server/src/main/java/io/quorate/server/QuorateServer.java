@@ -10,7 +10,6 @@ import io.quorate.server.admin.WebConsole;
 import io.quorate.server.audit.JournalRecorder;
 import io.quorate.server.backup.LastBackup;
 import io.quorate.server.backup.LiveBackups;
-import io.quorate.server.backup.LogArchive;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.Platform;
 import io.quorate.server.config.ServerConfig;
@@ -86,7 +85,6 @@ public final class QuorateServer implements AutoCloseable {
 
   // These continue during a rebuild.
   private final JournalRecorder recorder;
-  private final LogArchive archive;
   private final Security security;
   private final LastBackup lastBackup;
   private final @Nullable AdminServer admin;
@@ -142,8 +140,6 @@ public final class QuorateServer implements AutoCloseable {
       try {
         recorder = new JournalRecorder(config, options.clock());
         belowNode.add(recorder);
-        archive = new LogArchive(config);
-        belowNode.add(archive);
         security = new Security(this.config, recorder::loginFailed);
         belowNode.add(security);
         requireAdminForClosedRoot(config);
@@ -369,7 +365,6 @@ public final class QuorateServer implements AutoCloseable {
                   log,
                   meters,
                   recorder,
-                  archive,
                   storageMeters,
                   options.observer()));
       opened.add(node);
@@ -424,7 +419,7 @@ public final class QuorateServer implements AutoCloseable {
 
   /** Clients know the port that the first start has chosen. */
   private ServerConfig atSamePort(Sockets sockets) {
-    return config.withClient(config.client().withPort(sockets.clientAddress().getPort()));
+    return config.with("client.port", sockets.clientAddress().getPort());
   }
 
   private ServerInfo info(Sockets sockets) {
@@ -467,10 +462,6 @@ public final class QuorateServer implements AutoCloseable {
         security::secondsUntilExpiry);
     meters.gauge(
         "quorate.server.audit.lost", "Audit lines lost since the start.", recorder::lostLines);
-    meters.gauge(
-        "quorate.server.archive.lag.seconds",
-        "Time since the log archive was last complete; NaN without one.",
-        archive::lagSeconds);
     meters.gauge(
         "quorate.server.backup.age.seconds",
         "Age of the last quorate backup from this server; +Inf without one.",

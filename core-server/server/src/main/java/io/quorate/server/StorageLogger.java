@@ -70,7 +70,7 @@ final class StorageLogger implements NodeObserver {
   }
 
   @Override
-  public void stored(Effect.Storage effect, @Nullable Input completion, long nanos) {
+  public void stored(Effect.Storage effect, @Nullable Input completion) {
     if (completion instanceof Input.LogPurged purged && purged.baseZxid() != purgedZxid) {
       purgedZxid = purged.baseZxid();
       LOG.info("Deleted old log files; server={} logBeginsAfter={}", id, Zxid.format(purgedZxid));

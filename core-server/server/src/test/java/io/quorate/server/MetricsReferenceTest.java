@@ -125,7 +125,6 @@ class MetricsReferenceTest {
             0,
             0,
             0,
-            0,
             "",
             false,
             0,

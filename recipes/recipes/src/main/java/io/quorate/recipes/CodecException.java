@@ -4,8 +4,6 @@ import io.quorate.client.QuorateException;
 
 /** The data of a znode cannot be read as a value, or a value cannot be written as data. */
 public final class CodecException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

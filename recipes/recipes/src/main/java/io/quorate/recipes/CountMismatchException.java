@@ -3,12 +3,10 @@ package io.quorate.recipes;
 import io.quorate.client.QuorateException;
 
 /**
- * Thrown if the caller uses a different limit, count or size than the one stored for a semaphore,
- * latch or barrier. Nothing was changed. All clients of a path must use the same number.
+ * Thrown if the stored limit of a semaphore differs from the limit of the caller, or is below the
+ * requested number of permits. Nothing was changed. All clients of a path must use the same limit.
  */
 public final class CountMismatchException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   private final int expected;
   private final int found;
 

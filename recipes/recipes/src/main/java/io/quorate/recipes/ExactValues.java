@@ -39,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Refuses the values that Jackson would round, convert or drop, and has no setting for. */
 final class ExactValues extends BeanDeserializerModifier {
-  private static final long serialVersionUID = 1L;
-
   private static final Map<Class<?>, Function<String, Object>> NUMBERS =
       Map.ofEntries(
           Map.entry(Byte.class, text -> ExactNumbers.whole(text).byteValueExact()),
@@ -240,8 +238,6 @@ final class ExactValues extends BeanDeserializerModifier {
 
   /** Reads with a {@link Reader}, and leaves null and absent values to the usual deserializer. */
   private static final class Checked extends DelegatingDeserializer {
-    private static final long serialVersionUID = 1L;
-
     private final transient Reader reader;
     private final boolean annotated;
 

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A lock, leadership, permit or queue item that this client holds until it is released or lost. A
- * grant does not belong to a thread, so any thread can use and close it.
+ * A lock, leadership, permit or partitioner item that this client holds until it is released or
+ * lost. A grant does not belong to a thread, so any thread can use and close it.
  *
  * <p>{@link #safeUntil()} tells how long no other client can get it. But a process can be paused
  * right after any check, and lose the grant without knowing it. To protect a write in Quorate, add
@@ -30,7 +30,7 @@ public interface Grant extends AutoCloseable {
    *
    * <p>Another client can get the grant earlier if somebody deletes its znode or runs {@code
    * quorate break --unsafe}. A server that starts with a clock that is ahead can also shorten
-   * {@code maxHold}, the pause after a break, and the time for a queue item.
+   * {@code maxHold} and the pause after a break.
    */
   Deadline safeUntil();
 

@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
  * value stays in use.
  */
 public final class InvalidValueException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   private final String path;
   private final long zxid;
 

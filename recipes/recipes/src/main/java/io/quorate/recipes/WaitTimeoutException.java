@@ -9,8 +9,6 @@ import io.quorate.client.QuorateException;
  * <p>If no server answers, {@link io.quorate.client.UnavailableException} is thrown instead.
  */
 public final class WaitTimeoutException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

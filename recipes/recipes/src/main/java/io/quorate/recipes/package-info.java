@@ -10,11 +10,11 @@
  *
  * <ul>
  *   <li>A repeated option replaces the earlier value. Listeners, checks and conditions add up.
- *   <li>For two variants of a lock or a queue, create two recipes with the same path.
+ *   <li>For two variants of a lock, create two recipes with the same path.
  *   <li>You can add {@code onChange}, {@code onProblem} and {@code onPresenceChange} at any time,
  *       because they first receive the current state.
- *   <li>A method such as {@code withPriority} or {@code withPermits} is no option. It returns a
- *       view for single requests, and leaves the recipe unchanged.
+ *   <li>A method such as {@code withPermits} is no option. It returns a view for single requests,
+ *       and leaves the recipe unchanged.
  *   <li>Arguments such as {@code Instance}, {@code Strategy} and {@code Stages} are immutable
  *       values. Their methods return a new value.
  * </ul>

@@ -12,7 +12,6 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
-import io.quorate.recipes.internal.Envelope;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -276,13 +275,5 @@ class ExactValuesTest {
     String valid = "\uFEFF\uFFFD\ud83d\ude00";
     assertThat(Codec.TEXT.decode(Codec.TEXT.encode(valid))).isEqualTo(valid);
     assertThat(again(String.class, valid + "\ud800")).isEqualTo(valid + "\ud800");
-  }
-
-  @Test
-  void queueItemWithMalformedText_isRefused() {
-    byte[] bytes = new Envelope("a", 0, false, 0, "b", new byte[0]).encode();
-    bytes[bytes.length - 1] = (byte) 0xff;
-
-    assertThatThrownBy(() -> Envelope.decode(bytes)).isInstanceOf(IllegalArgumentException.class);
   }
 }

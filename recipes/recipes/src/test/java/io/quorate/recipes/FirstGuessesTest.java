@@ -31,23 +31,25 @@ class FirstGuessesTest extends EnsembleFixture {
     Limits limits = new Limits(5);
 
     quorate.config(path + "/limits", Limits.class).set(limits);
-    quorate.queue(path + "/queue", Limits.class).put(limits);
 
     assertThat(quorate.client().get(path + "/limits").data())
         .asString(UTF_8)
         .isEqualTo("{\"max\":5}");
-    assertThat(quorate.nearCache(path, Limits.class).start().get("limits")).contains(limits);
-    assertThat(quorate.queue(path + "/queue", Limits.class).poll(LONG).value()).isEqualTo(limits);
-    assertThat(quorate.atomicValue(path + "/value", Limits.class, limits).get()).isEqualTo(limits);
+    assertThat(read("/limits", Limits.class)).isEqualTo(limits);
   }
 
   @Test
   void stringsAndBytes_areStoredAsTheyAre() throws InterruptedException {
     quorate.config(path + "/text", String.class).set("hello");
 
-    assertThat(quorate.nearCache(path, byte[].class).start().get("text").orElseThrow())
-        .asString(UTF_8)
-        .isEqualTo("hello");
+    assertThat(read("/text", byte[].class)).asString(UTF_8).isEqualTo("hello");
+  }
+
+  private <T> T read(String name, Class<T> type) throws InterruptedException {
+    try (Config<T> config = quorate.config(path + name, type).start()) {
+      config.await(LONG);
+      return config.get();
+    }
   }
 
   /** Spring's {@code Live} is a {@code Supplier} too. */

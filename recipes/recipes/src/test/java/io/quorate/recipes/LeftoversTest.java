@@ -7,8 +7,6 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Watch;
 import io.quorate.client.ZnodeEvent;
-import io.quorate.recipes.barrier.DistributedBarrier;
-import io.quorate.recipes.barrier.DistributedCountDownLatch;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
 import io.quorate.recipes.discovery.Instance;
@@ -24,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -90,11 +87,6 @@ class LeftoversTest {
     try (LeaderLatch leader = quorate.leader("/all/leader", "me").start()) {
       leader.await(LONG);
     }
-    DistributedBarrier barrier = quorate.barrier("/all/barrier");
-    barrier.acquire().close();
-    barrier.set();
-    barrier.remove();
-    quorate.doubleBarrier("/all/double", 1).enter(LONG).leave(LONG);
     try (PersistentNode<String> node =
         quorate.persistentNode("/all/a/node", Codec.TEXT, "here").start()) {
       node.await(LONG);
@@ -114,22 +106,12 @@ class LeftoversTest {
 
   @Test
   void parentsOfStoredValues_goWithTheValues() throws Exception {
-    quorate.atomicLong("/stored/by/counter").incrementAndGet();
-    quorate.countDownLatch("/stored/latch", 1).countDown();
+    quorate.semaphore("/stored/by/pool", 2).setLimit(7);
     awaitSweep();
 
-    assertThat(quorate.atomicLong("/stored/by/counter").incrementAndGet()).isEqualTo(2);
-    quorate.countDownLatch("/stored/latch", 1).await(Duration.ZERO);
+    assertThat(text(client, "/stored/by/pool")).isEqualTo("7");
 
-    for (String each : List.of("/stored/by/counter", "/stored/latch")) {
-      for (String child : get(client.childrenAsync(each)).names()) {
-        for (String mark : get(client.childrenAsync(each + "/" + child)).names()) {
-          get(client.deleteAsync(each + "/" + child + "/" + mark));
-        }
-        get(client.deleteAsync(each + "/" + child));
-      }
-      get(client.deleteAsync(each));
-    }
+    client.delete("/stored/by/pool/.kept");
 
     awaitGone("/stored");
   }
@@ -137,41 +119,32 @@ class LeftoversTest {
   @Test
   void valuesWrittenToTheParentsOfLocks_stay() throws Exception {
     quorate.lock("/prices/lock").acquire(LONG).close();
-    quorate.lock("/total").acquire(LONG).close();
     quorate.lock("/app/color/lock").acquire(LONG).close();
     try (Config<String> config = quorate.config("/prices", Codec.TEXT).initially("").start();
         ConfigTree tree = quorate.configTree("/app").start()) {
       config.set("1");
       tree.update(Map.of("color", "red"));
     }
-    quorate.atomicLong("/total").incrementAndGet();
 
     awaitSweep();
 
     assertThat(text(client, "/prices")).isEqualTo("1");
     assertThat(text(client, "/app/color")).isEqualTo("red");
-    assertThat(quorate.atomicLong("/total").get()).isEqualTo(1);
   }
 
   @Test
   void parentOfALock_countsAsAValueThatNobodyHasSet() throws Exception {
     List<Grant> below = new ArrayList<>();
-    for (String each : List.of("ids", "pool", "loaded", "steps", "color")) {
+    for (String each : List.of("pool", "color")) {
       below.add(quorate.lock("/shared/" + each + "/lock").acquire(LONG));
     }
     DistributedSemaphore pool = quorate.semaphore("/shared/pool", 2);
-    DistributedCountDownLatch loaded = quorate.countDownLatch("/shared/loaded", 1);
-    CompletableFuture<?> waiting = loaded.awaitAsync(LONG);
 
-    assertThat(quorate.ids("/shared/ids", 10).next()).isEqualTo(1);
     assertThat(pool.limit()).isEqualTo(2);
     assertThat(pool.available()).isEqualTo(2);
     assertThat(pool.recall()).isEmpty();
     pool.acquire(LONG).close();
     pool.setLimit(7);
-    assertThat(loaded.countDown()).isZero();
-    get(waiting);
-    quorate.doubleBarrier("/shared/steps", 1).enter(LONG).close();
     try (Config<String> color =
         quorate.config("/shared/color", Codec.TEXT).initially("red").start()) {
       color.await(LONG);
@@ -182,9 +155,7 @@ class LeftoversTest {
     below.forEach(Grant::close);
     awaitSweep();
 
-    assertThat(quorate.ids("/shared/ids", 10).next()).isEqualTo(11);
     assertThat(pool.limit()).isEqualTo(7);
-    loaded.await(Duration.ZERO);
     assertThat(text(client, "/shared/color")).isEqualTo("blueish");
   }
 

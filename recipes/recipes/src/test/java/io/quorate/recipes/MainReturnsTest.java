@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.queue.QueueConsumer;
-import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -20,8 +17,11 @@ import org.junit.jupiter.api.Test;
 final class MainReturnsTest {
 
   @Test
-  void program_runsUntilItsConsumptionAndItsCandidacyAreClosed() throws Exception {
-    try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1)) {
+  void program_runsUntilItsCandidacyIsClosed() throws Exception {
+    try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1);
+        Quorate rival = Quorate.connect(ensemble.connectString())) {
+      // The lock keeps the program from leading until its main method has returned.
+      Grant lock = rival.lock("/leader").acquire();
       Process process =
           new ProcessBuilder(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -32,46 +32,26 @@ final class MainReturnsTest {
                   ensemble.connectString())
               .redirectErrorStream(true)
               .start();
-      try (QuorateClient client = QuorateClient.builder(ensemble.connectString()).build();
-          BufferedReader output =
-              new BufferedReader(
-                  new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+      try (BufferedReader output =
+          new BufferedReader(
+              new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
         String line = output.readLine();
         while (line != null && !line.equals("main returns")) {
           line = output.readLine();
         }
         assertThat(line).isNotNull();
-        queue(client).put("item");
-        assertThat(output.lines()).contains("handled item", "led");
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("exits when both are closed").isTrue();
+        lock.close();
+        assertThat(output.lines()).contains("led");
+        assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("exits after the close").isTrue();
       } finally {
         process.destroyForcibly();
       }
     }
   }
 
-  private static WorkQueue<String> queue(QuorateClient client) {
-    return Quorate.on(client).queue("/queue", Codec.TEXT);
-  }
-
   /** The program. All its threads except the main thread are daemons. */
   public static void main(String[] args) {
     QuorateClient client = QuorateClient.builder(args[0]).build();
-    CompletableFuture<QueueConsumer> started = new CompletableFuture<>();
-    started.complete(
-        queue(client)
-            .consumer(
-                ForkJoinPool.commonPool(),
-                item -> {
-                  System.out.println("handled " + item.value());
-                  lead(client);
-                  var unused = started.join().closeAsync();
-                })
-            .start());
-    System.out.println("main returns");
-  }
-
-  private static void lead(QuorateClient client) {
     var unused =
         Quorate.on(client)
             .leader("/leader", "me")
@@ -82,5 +62,6 @@ final class MainReturnsTest {
                   client.close();
                 })
             .start();
+    System.out.println("main returns");
   }
 }

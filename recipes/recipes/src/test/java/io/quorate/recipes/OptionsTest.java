@@ -12,7 +12,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
-import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
@@ -23,7 +22,6 @@ import io.quorate.recipes.config.TestKey;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
-import io.quorate.recipes.group.Group;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.EnsembleFixture;
@@ -34,9 +32,6 @@ import io.quorate.recipes.job.RecurringJob;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
-import io.quorate.recipes.queue.ItemHandler;
-import io.quorate.recipes.queue.QueueConsumer;
-import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.seeds.SeededTest;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -52,7 +47,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
@@ -116,7 +110,7 @@ class OptionsTest extends EnsembleFixture {
       return this;
     }
 
-    /** Adds an option that must set a field, such as {@code core.settings.capacity}. */
+    /** Adds an option that must set a field, such as {@code options.maxHold}. */
     <V> Case<R> stored(String name, BiFunction<R, V, R> apply, V value, String field) {
       return option(name, it -> apply.apply(it, value), it -> value.equals(read(it, field)));
     }
@@ -252,21 +246,16 @@ class OptionsTest extends EnsembleFixture {
 
   @Test
   void views_leaveTheirRecipeUnchanged() throws InterruptedException {
-    WorkQueue<String> queue = quorate.queue(path + "/queue", String.class);
     DistributedSemaphore pool = quorate.semaphore(path + "/pool", 5);
 
-    queue.withDelay(TIME).put("later");
-    queue.withPriority(0).put("low");
-    queue.put("usual");
     pool.withPermits(3).acquire(LONG);
     pool.acquire(LONG);
 
-    assertThat(queue.poll(LONG).value()).isEqualTo("usual");
     assertThat(pool.available()).isEqualTo(1);
   }
 
   private List<Case<?>> cases() {
-    return Stream.of(grants(), configuration(), services(), groups(), queuesAndCaches())
+    return Stream.of(grants(), configuration(), services(), groups(), caches())
         .flatMap(List::stream)
         .toList();
   }
@@ -497,7 +486,6 @@ class OptionsTest extends EnsembleFixture {
   }
 
   private List<Case<?>> groups() {
-    String group = path + "/group";
     String shards = path + "/shards";
     return List.of(
         new Case<PersistentNode<String>>(
@@ -509,19 +497,6 @@ class OptionsTest extends EnsembleFixture {
                 (it, listener) -> it.onPresenceChange(listener::accept),
                 Boolean.TRUE::equals)
             .called("onProblem", PersistentNode::onProblem),
-        new Case<Group<String>>(
-                Group.class,
-                () -> quorate.group(group, String.class),
-                it -> startWhileTaken(group + "/me", it::start, () -> it.problem().isPresent()))
-            .option(
-                "join",
-                it -> it.join("me", "up"),
-                it -> {
-                  it.await(LONG); // the problem can be known before the members
-                  return it.members().find("me").filter(me -> "up".equals(me.value())).isPresent();
-                })
-            .called("onChange", Group::onChange)
-            .called("onProblem", Group::onProblem),
         new Case<SetPartitioner>(
                 SetPartitioner.class,
                 () -> quorate.partitioner(shards, "me"),
@@ -552,36 +527,9 @@ class OptionsTest extends EnsembleFixture {
     }
   }
 
-  private List<Case<?>> queuesAndCaches() {
+  private List<Case<?>> caches() {
     String tree = path + "/tree";
-    String settings = "core.settings.";
-    Set<String> running = ConcurrentHashMap.newKeySet();
-    WorkQueue<String> jobs = quorate.queue(path + "/jobs", String.class);
-    ItemHandler<String> failsInPairs =
-        item -> {
-          running.add(item.value());
-          await("the other handler", () -> running.size() == 2);
-          throw new IllegalStateException("planned");
-        };
     return List.of(
-        new Case<WorkQueue<String>>(
-                WorkQueue.class,
-                () -> quorate.queue(path + "/queue", String.class),
-                it -> it.put("a"))
-            .time("visibility", WorkQueue::visibility, settings)
-            .time("maxHold", WorkQueue::maxHold, settings)
-            .time("backoff", (it, time) -> it.backoff(time, time), settings)
-            .stored("maxAttempts", WorkQueue::maxAttempts, 3, settings + "maxAttempts")
-            .stored("capacity", WorkQueue::capacity, 5L, settings + "capacity"),
-        new Case<QueueConsumer>(
-                QueueConsumer.class,
-                () -> jobs.consumer(THREADS, failsInPairs),
-                it -> {
-                  jobs.putAll(List.of("a", "b"));
-                  it.start();
-                })
-            .stored("concurrency", QueueConsumer::concurrency, 2, "concurrency")
-            .called("onProblem", QueueConsumer::onProblem),
         new Case<TreeCache>(
                 TreeCache.class,
                 () -> quorate.treeCache(tree),
@@ -599,15 +547,7 @@ class OptionsTest extends EnsembleFixture {
                 it -> it.depth(1),
                 it -> it.get(tree + "/a").isPresent() && it.children(tree + "/a").isEmpty())
             .called("onChange", TreeCache::onChange)
-            .called("onProblem", TreeCache::onProblem),
-        new Case<NearCache<String>>(
-                NearCache.class,
-                () -> quorate.nearCache(path + "/near", String.class),
-                it -> {
-                  it.start().get("a");
-                  it.get("b");
-                })
-            .option("maximumSize", it -> it.maximumSize(1), it -> it.size() == 1));
+            .called("onProblem", TreeCache::onProblem));
   }
 
   private static Object read(Object owner, String fields) throws ReflectiveOperationException {

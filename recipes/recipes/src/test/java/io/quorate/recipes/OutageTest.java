@@ -7,8 +7,6 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Strategy;
-import io.quorate.recipes.queue.QueueConsumer;
-import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,8 +15,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
@@ -64,19 +60,9 @@ final class OutageTest {
     waits.put(
         "discovery",
         () -> quorate.discover("pay").strategy(Strategy.leastOutstanding()).start().await(timeout));
-    waits.put("group", () -> quorate.group("/g", Codec.TEXT).start().await(timeout));
     waits.put("member", () -> quorate.persistentNode("/m", Codec.TEXT, "x").start().await(timeout));
     waits.put("partitioner", () -> quorate.partitioner("/p", "me").start().await(timeout));
-    waits.put("latch", () -> quorate.countDownLatch("/cdl", 2).await(timeout));
-    waits.put("barrier", () -> quorate.barrier("/b").await(timeout));
-    waits.put("double barrier", () -> quorate.doubleBarrier("/db", 2).enter(timeout));
-    waits.put("queue", () -> queue(quorate).poll(timeout));
-    waits.put("counter", () -> quorate.atomicLong("/n").incrementAndGet());
     return waits;
-  }
-
-  private static WorkQueue<String> queue(Quorate quorate) {
-    return quorate.queue("/q", Codec.TEXT).visibility(TIMEOUT);
   }
 
   private static int freePort() throws IOException {
@@ -87,7 +73,6 @@ final class OutageTest {
 
   @Test
   void handlesAndClient_closeWithoutWaitingForTheEndOfTheSession() throws Exception {
-    ExecutorService workers = Executors.newCachedThreadPool();
     EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1);
     QuorateClient client =
         QuorateClient.builder(ensemble.connectString())
@@ -95,12 +80,7 @@ final class OutageTest {
             .requestTimeout(Duration.ofSeconds(60))
             .build();
     Quorate quorate = Quorate.on(client);
-    WorkQueue<String> queue = queue(quorate);
-    queue.put("item");
     Map<String, AutoCloseable> handles = new LinkedHashMap<>();
-    handles.put("item", queue.poll(TIMEOUT));
-    QueueConsumer consumer = queue.consumer(workers, item -> {}).concurrency(2).start();
-    handles.put("consumer", consumer);
     handles.put("lock", quorate.lock("/l").acquire(TIMEOUT));
     handles.put("locks", quorate.lockAll("/a", "/b").acquire(TIMEOUT));
     handles.put("permits", quorate.semaphore("/s", 2).acquire(TIMEOUT));
@@ -127,6 +107,5 @@ final class OutageTest {
     boolean alive = !client.safeUntil().hasPassed();
     client.close();
     assertThat(alive).isTrue();
-    workers.shutdownNow();
   }
 }

@@ -30,8 +30,6 @@ class RecipePagesTest {
       import io.quorate.client.*;
       import io.quorate.data.*;
       import io.quorate.recipes.*;
-      import io.quorate.recipes.atomic.*;
-      import io.quorate.recipes.barrier.*;
       import io.quorate.recipes.cache.*;
       import io.quorate.recipes.config.*;
       import io.quorate.recipes.discovery.*;
@@ -40,7 +38,6 @@ class RecipePagesTest {
       import io.quorate.recipes.job.*;
       import io.quorate.recipes.leader.*;
       import io.quorate.recipes.lock.*;
-      import io.quorate.recipes.queue.*;
       import jakarta.persistence.EntityManager;
       import java.io.IOException;
       import java.time.*;
@@ -84,18 +81,9 @@ class RecipePagesTest {
       record Customer(String name) {}
       static void check(boolean condition) {}
       static void resize(int max) {}
-      // ---- queue
-      record Mail(String to) {}
-      static WorkQueue<Mail> mails;
-      static Mail mail;
-      static void send(Mail mail) throws IOException {}
       // ---- discovery
       static String charge(java.net.URI uri) throws IOException { return ""; }
       static CompletableFuture<String> chargeAsync(java.net.URI uri) { return null; }
-      // ---- barriers
-      interface Migration { void run(); void abort(); }
-      static Migration migration;
-      static void compute() {}
       """;
 
   @TempDir private Path classes;

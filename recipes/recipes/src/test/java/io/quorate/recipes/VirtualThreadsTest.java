@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.atomic.DistributedLong;
-import io.quorate.recipes.cache.NearCache;
+import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.group.PersistentNode;
-import io.quorate.recipes.queue.QueueConsumer;
-import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +27,6 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -114,8 +110,8 @@ final class VirtualThreadsTest {
       PersistentNode<String> node = quorate.persistentNode("/node", Codec.TEXT, "x").start();
       node.onPresenceChange(present -> {});
       node.await(TIMEOUT);
-      NearCache<String> cache = quorate.nearCache("/", Codec.TEXT).start();
-      assertThat(cache.get("config")).hasValue("a");
+      TreeCache cache = quorate.treeCache("/config").start();
+      cache.await(TIMEOUT);
       node.close();
       config.close();
       cache.close();
@@ -146,7 +142,7 @@ final class VirtualThreadsTest {
               .start();
       try (InputStream output = process.getInputStream()) {
         assertThat(new String(output.readAllBytes(), StandardCharsets.UTF_8))
-            .endsWith("counted %1$d, handled %1$d\n".formatted(THREADS));
+            .endsWith("counted %d\n".formatted(THREADS));
       } finally {
         process.destroyForcibly();
       }
@@ -183,21 +179,7 @@ final class VirtualThreadsTest {
     try (QuorateClient client =
         QuorateClient.builder(args[0]).executor(threads).requestTimeout(TIMEOUT).build()) {
       Quorate quorate = Quorate.on(client);
-      DistributedLong count = quorate.atomicLong("/count");
-      WorkQueue<String> queue = quorate.queue("/queue", Codec.TEXT);
-      Set<String> handled = ConcurrentHashMap.newKeySet();
-      CountDownLatch unhandled = new CountDownLatch(THREADS);
-      QueueConsumer consumer =
-          queue
-              .consumer(
-                  threads,
-                  item -> {
-                    if (handled.add(item.value())) {
-                      unhandled.countDown();
-                    }
-                  })
-              .concurrency(100)
-              .start();
+      client.create("/done", null);
       List<AtomicInteger> holders = Stream.generate(AtomicInteger::new).limit(LOCKS).toList();
       List<Future<?>> all = new ArrayList<>();
       for (int i = 0; i < THREADS; i++) {
@@ -216,17 +198,14 @@ final class VirtualThreadsTest {
                             holder.decrementAndGet();
                             grant.close();
                           });
-                  count.incrementAndGet();
-                  queue.put("item " + own);
+                  client.create("/done/" + own, null);
                   return released.get();
                 }));
       }
       for (Future<?> each : all) {
         each.get();
       }
-      unhandled.await();
-      consumer.close();
-      System.out.println("counted " + count.get() + ", handled " + handled.size());
+      System.out.println("counted " + client.get("/done").stat().numChildren());
     }
   }
 }

@@ -2,21 +2,16 @@ package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.tuple;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -117,32 +112,18 @@ class ApplicationTest {
   }
 
   @Test
-  void endpointListsWhatIsHeld_andTheApplicationHearsOfALoss(EmbeddedEnsemble ensemble)
+  void lostGrants_reachTheApplicationAsEvents(EmbeddedEnsemble ensemble)
       throws InterruptedException {
-    Instant before = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     ConfigurableApplicationContext shop =
         start(
             ensemble,
             Careful.class,
-            "management.endpoints.web.exposure.include=quorate",
             "quorate.leader.path=/leaders/shop",
             "spring.main.lazy-initialization=true");
-    GrantsEndpoint endpoint = shop.getBean(GrantsEndpoint.class);
 
-    Grant grant = shop.getBean(Quorate.class).lock("/locks/held").acquire(TIMEOUT);
+    shop.getBean(Quorate.class).lock("/locks/held").acquire(TIMEOUT);
     Leadership leadership = shop.getBean(Leadership.class);
     ensemble.await("the leadership", () -> leadership.term().isPresent());
-
-    assertThat(endpoint.grants().grants())
-        .extracting(GrantsEndpoint.Held::path, GrantsEndpoint.Held::fencingToken)
-        .containsExactlyInAnyOrder(
-            tuple("/locks/held", grant.fencingToken()),
-            tuple("/leaders/shop", leadership.term().orElseThrow().fencingToken()));
-    assertThat(
-            new ObjectMapper().findAndRegisterModules().valueToTree(endpoint.grants()).toString())
-        .contains("\"fencingToken\":\"" + grant.fencingToken() + "\"");
-    assertThat(endpoint.grants().grants())
-        .allSatisfy(held -> assertThat(held.since()).isBetween(before, Instant.now()));
 
     ensemble.expireSession(shop.getBean(QuorateClient.class));
     BlockingQueue<GrantLoss> losses = shop.getBean(Careful.class).losses;

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -175,6 +176,21 @@ class LockedTest {
 
     awaitFree(ensemble.client("other"), "/locks/cached");
     assertThat(work.cached(token)).isGreaterThan(first);
+  }
+
+  @Test
+  void interruptBeforeTheGrant_isThrownIfDeclared_andOtherwiseKept() throws InterruptedException {
+    Work work = start().getBean(Work.class);
+
+    try (Grant other = Quorate.on(ensemble.client("other")).lock("/locks/a-7").acquire(TIMEOUT)) {
+      Thread.currentThread().interrupt();
+      assertThatThrownBy(() -> work.joined(7)).isInstanceOf(CancellationException.class);
+      assertThat(Thread.interrupted()).isTrue();
+
+      Thread.currentThread().interrupt();
+      assertThatThrownBy(() -> work.value("a-7", () -> "ran"))
+          .isInstanceOf(InterruptedException.class);
+    }
   }
 
   @Test

@@ -144,7 +144,6 @@ class RunningWorkTest {
     ACQUIRE_ASYNC,
     TRY_ACQUIRE_ASYNC,
     READ_LOCK,
-    DOWNGRADE,
     MULTI_LOCK,
     LEADER_TASK,
     LEADER_ONLY,
@@ -190,15 +189,9 @@ class RunningWorkTest {
               .readWriteLock("/work/a")
               .writeLock()
               .tryAcquireAsync(TIMEOUT)
-              .thenCompose(write -> write.downgradeAsync())
               .thenAcceptAsync(this::workUnder, threads);
       case READ_LOCK ->
           quorate.readWriteLock("/work/a").readLock().run(TIMEOUT, grant -> work.run());
-      case DOWNGRADE -> {
-        try (Grant grant = quorate.readWriteLock("/work/a").writeLock().acquire().downgrade()) {
-          work.run();
-        }
-      }
       case MULTI_LOCK -> quorate.lockAll("/work/a", "/work/b").run(TIMEOUT, grants -> work.run());
       case LEADER_TASK ->
           quorate

@@ -3,7 +3,6 @@ package io.quorate.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.embedded.EmbeddedEnsemble;
@@ -120,25 +119,6 @@ class SettingsTest {
 
       assertThat(ensemble.client("root").exists("/app/a")).isPresent();
     }
-  }
-
-  @Test
-  void descriptionsForTheIde_areSentences() throws Exception {
-    Path file =
-        Path.of(QuorateProperties.class.getProtectionDomain().getCodeSource().getLocation().toURI())
-            .resolve("META-INF/spring-configuration-metadata.json");
-    String page = Files.readString(Path.of("..", "..", "docs", "spring.md"));
-
-    assertThat(new ObjectMapper().readTree(file.toFile()).get("properties"))
-        .isNotEmpty()
-        .allSatisfy(
-            property -> {
-              assertThat(property.path("description").asText()).matches("[A-Z][^{}@<>]+\\.");
-              String name = property.get("name").asText();
-              assertThat(name.startsWith("management.") || page.contains("`" + name))
-                  .as(name)
-                  .isTrue();
-            });
   }
 
   @Test

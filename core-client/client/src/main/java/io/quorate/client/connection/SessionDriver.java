@@ -113,7 +113,20 @@ public final class SessionDriver implements SessionRunner {
         disconnect();
       } else {
         sink.output(output);
+        if (output instanceof SessionOutput.Closed) {
+          emptyInbox();
+        }
       }
+    }
+  }
+
+  /**
+   * Ends the inputs that wait for a wake-up, because that may now come too late. A later caller of
+   * {@link #submit} sees that the I/O thread is ending.
+   */
+  private void emptyInbox() {
+    for (SessionInput input = inbox.poll(); input != null; input = inbox.poll()) {
+      step(input);
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -55,24 +56,11 @@ public final class CallbackDispatcher implements SerialExecutor {
 
   private static final int FAILURES_LOGGED = 10;
 
-  private record Task(Object owner, Runnable action, long bytes, long givenNanos) {}
-
-  /** Measures tasks. */
-  @FunctionalInterface
-  public interface Observer {
-    /**
-     * Called after each task, on the thread that ran it.
-     *
-     * @param waitedNanos the time from the submission to the start of the task
-     * @param ranNanos the time from its start to its end
-     */
-    void ran(long waitedNanos, long ranNanos);
-  }
+  private record Task(Object owner, Runnable action, long bytes) {}
 
   private final Executor executor;
   private final Executor fallback;
   private final LongSupplier clock;
-  private final Observer observer;
 
   /** The threads that are running tasks. */
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
@@ -86,6 +74,9 @@ public final class CallbackDispatcher implements SerialExecutor {
 
   /** Logs only once, because an executor that rejects a task usually rejects all later ones. */
   private final LogLimit refusalLimit = new LogLimit(1, Long.MAX_VALUE);
+
+  private final AtomicBoolean isTimerSet = new AtomicBoolean();
+  private volatile @Nullable Executor ownTimer;
 
   // Guarded by lock.
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
@@ -105,12 +96,10 @@ public final class CallbackDispatcher implements SerialExecutor {
    * @param executor runs the tasks; null for threads of the dispatcher itself
    * @param clock monotonic nanoseconds
    */
-  public CallbackDispatcher(
-      @Nullable Executor executor, LongSupplier clock, String threadName, Observer observer) {
+  public CallbackDispatcher(@Nullable Executor executor, LongSupplier clock, String threadName) {
     this.fallback = ownThreads(threadName);
     this.executor = executor == null ? fallback : executor;
     this.clock = clock;
-    this.observer = observer;
   }
 
   /** Returns an executor with daemon threads, which end when they are idle. */
@@ -138,10 +127,9 @@ public final class CallbackDispatcher implements SerialExecutor {
   @Override
   public void execute(Object owner, long bytes, Runnable action) {
     Runner start;
-    long now = clock.getAsLong();
     lock.lock();
     try {
-      Task task = new Task(owner, action, TASK_BYTES + bytes, now);
+      Task task = new Task(owner, action, TASK_BYTES + bytes);
       tasks.add(task);
       waitingBytes += task.bytes();
       start = startIfNeeded();
@@ -149,6 +137,30 @@ public final class CallbackDispatcher implements SerialExecutor {
       lock.unlock();
     }
     launch(start);
+    watchUnattended();
+  }
+
+  /**
+   * Makes this dispatcher call {@link #overtakeSlow} itself, because the I/O thread ends.
+   *
+   * @param timer runs each task after {@link #SLOW_NANOS}
+   */
+  public void leaveUnattended(Executor timer) {
+    ownTimer = timer;
+    watchUnattended();
+  }
+
+  private void watchUnattended() {
+    Executor timer = ownTimer;
+    if (timer != null && isTimerSet.compareAndSet(false, true)) {
+      timer.execute(
+          () -> {
+            isTimerSet.set(false);
+            if (overtakeSlow()) {
+              watchUnattended();
+            }
+          });
+    }
   }
 
   /**
@@ -159,6 +171,7 @@ public final class CallbackDispatcher implements SerialExecutor {
   public boolean overtakeSlow() {
     Runner start;
     Object slow = null;
+    Runner dropped = null;
     boolean nowStarved = false;
     boolean busy;
     lock.lock();
@@ -173,9 +186,15 @@ public final class CallbackDispatcher implements SerialExecutor {
         }
       }
       start = startIfNeeded();
-      if (runner != null && runner.current == null && !starved) {
-        nowStarved = now - runner.sinceNanos >= STARVED_NANOS;
-        starved = nowStarved;
+      if (runner != null && runner.current == null && now - runner.sinceNanos >= STARVED_NANOS) {
+        if (ownTimer != null) {
+          // An application often shuts its pool down with the client, which drops the waiting
+          // tasks.
+          dropped = runner;
+        } else {
+          nowStarved = !starved;
+          starved = true;
+        }
       }
       busy = active != null;
       for (Runner each : runners) {
@@ -202,6 +221,9 @@ public final class CallbackDispatcher implements SerialExecutor {
           LOG_AFTER_NANOS / 1_000_000,
           slow,
           slowLimit.suppressed());
+    }
+    if (dropped != null) {
+      launchOnOwnThread(dropped);
     }
     launch(start);
     return busy;
@@ -261,6 +283,10 @@ public final class CallbackDispatcher implements SerialExecutor {
         LOG.warn("The executor for callbacks failed. The client uses its own threads instead.", e);
       }
     }
+    launchOnOwnThread(runner);
+  }
+
+  private void launchOnOwnThread(Runner runner) {
     try {
       fallback.execute(runner);
     } catch (RuntimeException | Error e) {
@@ -317,7 +343,6 @@ public final class CallbackDispatcher implements SerialExecutor {
     }
 
     private void runLogged(Task task) {
-      long began = sinceNanos;
       try {
         task.action().run();
       } catch (Throwable e) {
@@ -325,7 +350,6 @@ public final class CallbackDispatcher implements SerialExecutor {
           LOG.error("A callback failed: {}{}", task.owner(), failureLimit.suppressed(), e);
         }
       }
-      observer.ran(began - task.givenNanos(), clock.getAsLong() - began);
     }
 
     /** Returns the task to run after {@code done}; null if this runner should end. */
@@ -333,7 +357,7 @@ public final class CallbackDispatcher implements SerialExecutor {
       lock.lock();
       try {
         if (done == null && (current != null || active != this)) {
-          // The executor threw an exception but runs this all the same. Another runner has started.
+          // The executor has started this after all, but another thread has taken its place.
           return null;
         }
         Task task = done != null && active != this ? nextOfOwner(done.owner()) : nextInOrder();

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,10 @@ final class OutgoingRequests {
       }
     }
     return false;
+  }
+
+  boolean restoresWatches() {
+    return all().anyMatch(Pending::restoresWatches);
   }
 
   // ---- to the server ----------------------------------------------------------------------------
@@ -210,8 +215,8 @@ final class OutgoingRequests {
   }
 
   /** Drops the requests that are pointless on another connection. */
-  void connectionLost() {
-    inFlight.removeIf(Pending::endsWithConnection);
+  void connectionLost(LongPredicate watchExists) {
+    inFlight.removeIf(pending -> pending.endsWithConnection(watchExists));
   }
 
   /** Removes all requests in flight, so that they can be sent again in this order. */

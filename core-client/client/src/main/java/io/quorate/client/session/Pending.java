@@ -3,6 +3,7 @@ package io.quorate.client.session;
 import io.quorate.data.internal.Credential;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.protocol.message.ClientMessage;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A request between its submission and its response. */
@@ -57,12 +58,19 @@ final class Pending {
   }
 
   /** Whether the request is pointless on another connection than the one that it was sent on. */
-  boolean endsWithConnection() {
+  boolean endsWithConnection(LongPredicate watchExists) {
     return request instanceof SessionRequest.ResumeWatches
         || (handle == null
             && (request instanceof SessionRequest.Read
                 || request instanceof SessionRequest.Sync
-                || request instanceof SessionRequest.Authenticate));
+                || request instanceof SessionRequest.Authenticate
+                || (request instanceof SessionRequest.AddWatch add
+                    && !watchExists.test(add.watchId()))));
+  }
+
+  /** Whether the client sends this request by itself to prepare a connection. */
+  boolean isSetup() {
+    return restoresWatches() || (handle == null && request instanceof SessionRequest.Authenticate);
   }
 
   /** Returns what is at fault if a server answers this request with {@code code}. */
@@ -80,7 +88,7 @@ final class Pending {
     };
   }
 
-  private boolean restoresWatches() {
+  boolean restoresWatches() {
     return request instanceof SessionRequest.ResumeWatches
         || (handle == null && request instanceof SessionRequest.AddWatch);
   }

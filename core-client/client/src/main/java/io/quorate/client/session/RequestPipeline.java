@@ -42,6 +42,9 @@ final class RequestPipeline {
   /** The peeks in flight, by their xids. They are outside the order of the other requests. */
   private final TreeMap<Long, Pending> peeks = new TreeMap<>();
 
+  /** False once the present connection is known to have all watches. */
+  private boolean mayLackWatches;
+
   /**
    * @param servers knows why there is no response from a server
    * @param credentials the credentials from the configuration
@@ -254,6 +257,7 @@ final class RequestPipeline {
   void sessionOpened(ServerMessage.SessionOpened opened, long now) {
     queue.sessionOpened(opened.maxInFlight());
     watches.sessionOpened(opened.zxid());
+    mayLackWatches = true;
     authenticate(now);
   }
 
@@ -262,6 +266,13 @@ final class RequestPipeline {
     authenticate(now);
     watches.sessionAttached(attached.zxid()).forEach(resume -> send(resume, now));
     again.forEach(pending -> send(pending, now));
+    mayLackWatches = true;
+  }
+
+  /** Whether the server has yet to accept watches of an earlier connection or session. */
+  boolean isRestoringWatches() {
+    mayLackWatches = mayLackWatches && queue.restoresWatches();
+    return mayLackWatches;
   }
 
   /** Presents the credentials first, because the other requests may need their identities. */
@@ -271,7 +282,7 @@ final class RequestPipeline {
 
   void connectionLost() {
     failPeeks();
-    queue.connectionLost();
+    queue.connectionLost(watches.table::contains);
     watches.connectionLost();
   }
 

@@ -105,7 +105,7 @@ public final class SessionMachine {
       lose("no contact confirmed by the ensemble for 9/10 of the session timeout", nowNanos);
     }
     handle(input, nowNanos);
-    if (link.isUp() && !watches.isResuming()) {
+    if (link.isUp() && !requests.isRestoringWatches()) {
       contactNanos = safe.contactNanos();
     }
     if (!ended) {
@@ -150,7 +150,7 @@ public final class SessionMachine {
 
   /**
    * Returns when the client sent the newest confirmed ping, write or attach. It counts only after
-   * the watches are resumed, so the events of all earlier changes have arrived.
+   * the watches are restored, so the events of all earlier changes have arrived.
    */
   public long contactNanos() {
     return contactNanos;
@@ -519,13 +519,16 @@ public final class SessionMachine {
       return;
     }
     lastResponseZxid = Math.max(lastResponseZxid, response.zxid());
-    unreadable = 0;
     silence.answered(pending.firstSentNanos, now);
     if (pending.isWrite() && isFromLog(result)) {
       safe.extend(pending.firstSentNanos);
     }
     requests.answered(response);
-    serverWasUseful();
+    // The request after the setup may be the one that has ended the earlier connections.
+    if (!pending.isSetup() || queue.inFlight() == 0) {
+      unreadable = 0;
+      serverWasUseful();
+    }
     advanceTo(response.zxid());
     if (pending.request instanceof SessionRequest.CloseSession) {
       end(now);
@@ -568,7 +571,7 @@ public final class SessionMachine {
 
   /** Resets the backoff, unless the server may still refuse to hold the watches. */
   private void serverWasUseful() {
-    if (!watches.isResuming()) {
+    if (!requests.isRestoringWatches()) {
       link.rotation.succeeded();
     }
   }

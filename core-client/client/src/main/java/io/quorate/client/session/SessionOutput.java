@@ -48,10 +48,6 @@ public sealed interface SessionOutput {
     public static WatchNotice refused(Object listener, OpResult.Failure refusal) {
       return new WatchNotice(listener, null, refusal);
     }
-
-    public boolean isResync() {
-      return event == null && refusal == null;
-    }
   }
 
   /** A new session is open. Later outputs are about this session. */

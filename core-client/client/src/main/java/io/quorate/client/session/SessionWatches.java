@@ -51,11 +51,6 @@ final class SessionWatches {
 
   private long lastEventZxid;
 
-  /** Whether the server has yet to confirm that it holds the watches. */
-  boolean isResuming() {
-    return resumesLeft > 0;
-  }
-
   // ---- connections ------------------------------------------------------------------------------
 
   void sessionOpened(long zxid) {

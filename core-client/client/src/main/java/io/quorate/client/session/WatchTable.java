@@ -95,6 +95,10 @@ final class WatchTable {
     return missed ? WatchNotice.resync(entry.listener) : null;
   }
 
+  boolean contains(long id) {
+    return entries.containsKey(id);
+  }
+
   /** Removes a watch. Returns false if it does not exist. */
   boolean remove(long id) {
     return entries.remove(id) != null;

@@ -79,7 +79,11 @@ public sealed interface OpResult {
 
     @Override
     public long bytes() {
-      return results.stream().mapToLong(OpResult::bytes).sum();
+      long bytes = 0;
+      for (OpResult result : results) {
+        bytes += result.bytes();
+      }
+      return bytes;
     }
 
     @Override

@@ -103,34 +103,8 @@ public sealed interface ReadOp {
    * Counts the znodes below this one.
    *
    * @param path the path of the znode
-   * @param atMost the read fails with {@link ErrorCode#QUOTA_EXCEEDED} if there are more. In a
-   *     multi this enforces a limit, provided that all clients do so
    */
-  record SubtreeCount(String path, long atMost) implements ReadOp {
-    /** Larger than any count. */
-    public static final long NO_BOUND = Long.MAX_VALUE;
-
-    /**
-     * Checks the limit.
-     *
-     * @param path the path of the znode
-     * @param atMost the read fails with {@link ErrorCode#QUOTA_EXCEEDED} if there are more. In a
-     *     multi this enforces a limit, provided that all clients do so
-     * @throws IllegalArgumentException if the limit is negative
-     */
-    public SubtreeCount {
-      requireAtLeast(0, atMost, "atMost");
-    }
-
-    /**
-     * Creates a count without a limit.
-     *
-     * @param path the path of the znode
-     */
-    public SubtreeCount(String path) {
-      this(path, NO_BOUND);
-    }
-  }
+  record SubtreeCount(String path) implements ReadOp {}
 
   /**
    * Reads one page of the ephemeral znodes of the session, in path order.

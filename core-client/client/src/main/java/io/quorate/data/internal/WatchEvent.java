@@ -19,17 +19,6 @@ public record WatchEvent(
     long zxid,
     OpResult.@Nullable Data znode,
     @Nullable List<String> names) {
-  /**
-   * Creates an event without contents.
-   *
-   * @param type what happened to the znode
-   * @param path the path of the znode that changed
-   * @param zxid the zxid of the change
-   */
-  public WatchEvent(Type type, String path, long zxid) {
-    this(type, path, zxid, null, null);
-  }
-
   /** {@return the approximate size of the znode and the names, in bytes} */
   public long contentBytes() {
     return (znode == null ? 0 : znode.bytes()) + (names == null ? 0 : Utf8Size.of(names));

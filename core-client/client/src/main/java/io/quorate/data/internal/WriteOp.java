@@ -512,7 +512,11 @@ public sealed interface WriteOp {
 
     @Override
     public long bytes() {
-      return ops.stream().mapToLong(WriteOp::bytes).sum();
+      long bytes = 0;
+      for (WriteOp op : ops) {
+        bytes += op.bytes();
+      }
+      return bytes;
     }
   }
 }

@@ -165,10 +165,5 @@ public sealed interface ClientMessage {
    *
    * @param serverId the member whose status this server passes on; empty for its own
    */
-  record StatusQuery(long xid, OptionalInt serverId) implements ClientMessage {
-    /** Asks for the status of this server. */
-    public StatusQuery(long xid) {
-      this(xid, OptionalInt.empty());
-    }
-  }
+  record StatusQuery(long xid, OptionalInt serverId) implements ClientMessage {}
 }

@@ -32,19 +32,7 @@ public sealed interface ServerMessage {
       int maxInFlight,
       int serverId,
       long clusterId)
-      implements ServerMessage {
-
-    /** For a server that does not name its ensemble. */
-    public SessionOpened(
-        long sessionId,
-        byte[] secret,
-        long timeoutMillis,
-        long zxid,
-        int maxInFlight,
-        int serverId) {
-      this(sessionId, secret, timeoutMillis, zxid, maxInFlight, serverId, 0);
-    }
-  }
+      implements ServerMessage {}
 
   /**
    * The session continues on this connection. The client now sends all unanswered requests again,

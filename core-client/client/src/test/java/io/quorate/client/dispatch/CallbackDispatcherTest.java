@@ -18,7 +18,7 @@ final class CallbackDispatcherTest {
   private final AtomicLong clock = new AtomicLong();
   private final List<String> ran = java.util.Collections.synchronizedList(new ArrayList<>());
   private final CallbackDispatcher dispatcher =
-      new CallbackDispatcher(null, clock::get, "test-callbacks", (waited, ran) -> {});
+      new CallbackDispatcher(null, clock::get, "test-callbacks");
 
   private void execute(String owner, String what) {
     dispatcher.execute(owner, () -> ran.add(what));
@@ -125,8 +125,7 @@ final class CallbackDispatcherTest {
   @Test
   void tooMuchWaiting_isFullUntilHalfOfItHasBegun() {
     ArrayDeque<Runnable> given = new ArrayDeque<>();
-    CallbackDispatcher mine =
-        new CallbackDispatcher(given::add, clock::get, "test-callbacks", (waited, ran) -> {});
+    CallbackDispatcher mine = new CallbackDispatcher(given::add, clock::get, "test-callbacks");
     List<Boolean> seen = new ArrayList<>();
     int parts = 16;
     long part = CallbackDispatcher.WAITING_BYTES_MAX / parts - CallbackDispatcher.TASK_BYTES;
@@ -147,8 +146,7 @@ final class CallbackDispatcherTest {
   @Test
   void executorThatDoesNotBegin_isNoticed() {
     ArrayDeque<Runnable> given = new ArrayDeque<>();
-    CallbackDispatcher mine =
-        new CallbackDispatcher(given::add, clock::get, "test-callbacks", (waited, ran) -> {});
+    CallbackDispatcher mine = new CallbackDispatcher(given::add, clock::get, "test-callbacks");
     mine.execute("x", () -> ran.add("ran"));
     try (LogLines log = new LogLines(CallbackDispatcher.class)) {
       clock.set(CallbackDispatcher.STARVED_NANOS - 1);
@@ -183,8 +181,7 @@ final class CallbackDispatcherTest {
               throw new RejectedExecutionException("shut down");
             },
             clock::get,
-            "test-callbacks",
-            (waited, ran) -> {});
+            "test-callbacks");
     refused.execute("x", () -> ran.add("ran"));
     assertThat(refused.drain(ofSeconds(20))).isTrue();
     assertThat(ran).containsExactly("ran");
@@ -198,8 +195,7 @@ final class CallbackDispatcherTest {
               throw new RejectedExecutionException("shut down");
             },
             clock::get,
-            "test-callbacks",
-            (waited, ran) -> {});
+            "test-callbacks");
     try (LogLines log = new LogLines(CallbackDispatcher.class)) {
       for (int i = 0; i < 3; i++) {
         refused.execute("x", () -> ran.add("ran"));
@@ -223,8 +219,7 @@ final class CallbackDispatcherTest {
               throw new OutOfMemoryError("on purpose");
             },
             clock::get,
-            "test-callbacks",
-            (waited, ran) -> {});
+            "test-callbacks");
     mine.execute("x", () -> ran.add("first"));
     assertThat(mine.drain(ofSeconds(20))).isTrue();
     CountDownLatch release = new CountDownLatch(1);
@@ -250,8 +245,7 @@ final class CallbackDispatcherTest {
   @Test
   void givenExecutor_getsOneTaskForManyCallbacks() throws InterruptedException {
     ArrayDeque<Runnable> given = new ArrayDeque<>();
-    CallbackDispatcher mine =
-        new CallbackDispatcher(given::add, clock::get, "test-callbacks", (waited, ran) -> {});
+    CallbackDispatcher mine = new CallbackDispatcher(given::add, clock::get, "test-callbacks");
     for (int i = 0; i < 10; i++) {
       mine.execute("x", () -> ran.add("ran"));
     }

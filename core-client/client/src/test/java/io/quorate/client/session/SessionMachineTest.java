@@ -22,8 +22,10 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Feeds the session machine one input after another, with a simulated clock. */
@@ -33,7 +35,7 @@ final class SessionMachineTest {
   private static final long SAFE = TIMEOUT / 10 * 9;
   private static final long NEVER = Long.MAX_VALUE;
   private static final byte[] SECRET = new byte[16];
-  private static final ZnodeStat STAT = new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 0, 0);
+  private static final ZnodeStat STAT = new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
   private SessionMachine machine = machine(List.of("a:1", "b:1", "c:1"));
   private long now = 1_000 * MILLI;
@@ -92,7 +94,7 @@ final class SessionMachineTest {
 
   private ServerMessage opened() {
     zxid++;
-    return new ServerMessage.SessionOpened(zxid, SECRET, 10_000, zxid, 3, 1);
+    return new ServerMessage.SessionOpened(zxid, SECRET, 10_000, zxid, 3, 1, 0);
   }
 
   private void attach() {
@@ -378,7 +380,7 @@ final class SessionMachineTest {
     connected();
     now += 90 * MILLI;
     zxid++;
-    receive(new ServerMessage.SessionOpened(zxid, SECRET, 100, zxid, 3, 1));
+    receive(new ServerMessage.SessionOpened(zxid, SECRET, 100, zxid, 3, 1, 0));
     assertThat(machine.sessionId()).isZero();
     assertThat(machine.state()).isEqualTo(SessionState.SUSPENDED);
     assertThat(sentInOrder()).containsExactly("CloseSession");
@@ -827,6 +829,97 @@ final class SessionMachineTest {
     assertThat(machine.safeUntilNanos()).isEqualTo(attached);
   }
 
+  /**
+   * A server can refuse a write without asking the leader, which then has not heard of the session.
+   */
+  @ParameterizedTest
+  @CsvSource({"NO_NODE, true", "BAD_VERSION, true", "NO_AUTH, false", "INSUFFICIENT_SPACE, false"})
+  void failedWrite_extendsSafety_onlyIfItsAnswerIsFromTheLog(ErrorCode code, boolean isFromLog) {
+    open();
+    long before = machine.safeUntilNanos();
+    now += 100 * MILLI;
+    write("w");
+
+    fail(sent(ClientMessage.Write.class).get(0).xid(), code);
+
+    assertThat(machine.safeUntilNanos()).isEqualTo(isFromLog ? now + SAFE : before);
+  }
+
+  @Test
+  void successfulWrite_extendsSafetyFromItsSendTime() {
+    open();
+    now += 100 * MILLI;
+    long sentAt = now;
+    write("w");
+    now += 100 * MILLI;
+
+    answer(sent(ClientMessage.Write.class).get(0).xid());
+
+    assertThat(machine.safeUntilNanos()).isEqualTo(sentAt + SAFE);
+  }
+
+  @Test
+  void pongWithoutAPing_extendsNothing() {
+    open();
+    long before = machine.safeUntilNanos();
+    now += 100 * MILLI;
+
+    receive(new ServerMessage.Pong(now, zxid, 0));
+
+    assertThat(machine.safeUntilNanos()).isEqualTo(before);
+  }
+
+  @Test
+  void eachOperation_failsAtItsOwnDeadline() {
+    tick();
+    long start = now;
+    write("early", start + MILLI);
+    write("late", start + 2 * MILLI);
+
+    now = start + MILLI;
+    tick();
+    assertThat(completed()).containsOnlyKeys("early");
+    assertThat(machine.nextTickNanos()).isEqualTo(start + 2 * MILLI);
+    now = start + 2 * MILLI;
+    tick();
+    assertThat(completed()).containsOnlyKeys("early", "late");
+  }
+
+  @Test
+  void readsInFlight_areLimited_andAnAnswerMakesRoom() {
+    open();
+    read("first", NEVER);
+    long xid = sent(ClientMessage.Read.class).get(0).xid();
+    for (int i = 1; i <= OutgoingRequests.OTHERS_IN_FLIGHT_MAX; i++) {
+      read(i, NEVER);
+    }
+    assertThat(sent(ClientMessage.Read.class)).isEmpty();
+
+    fail(xid, ErrorCode.NO_NODE);
+
+    assertThat(sent(ClientMessage.Read.class)).hasSize(1);
+  }
+
+  @Test
+  void bytesInFlight_areLimited_andAnAnswerMakesRoom() {
+    tick();
+    connected();
+    receive(new ServerMessage.SessionOpened(++zxid, SECRET, 10_000, zxid, 100, 1, 0));
+    int fitting = 16;
+    byte[] data = new byte[(int) (OutgoingRequests.BYTES_IN_FLIGHT_MAX / fitting) - 1_000];
+    SessionRequest large = new SessionRequest.Write(new WriteOp.SetData("/a", data, -1));
+    step(new SessionInput.Submit("first", large, NEVER));
+    long xid = sent(ClientMessage.Write.class).get(0).xid();
+    for (int i = 1; i <= fitting; i++) {
+      step(new SessionInput.Submit(i, large, NEVER));
+      assertThat(sent(ClientMessage.Write.class)).hasSize(i < fitting ? 1 : 0);
+    }
+
+    answer(xid);
+
+    assertThat(sent(ClientMessage.Write.class)).hasSize(1);
+  }
+
   @Test
   void reads_extendNothing() {
     open();
@@ -1183,7 +1276,7 @@ final class SessionMachineTest {
         .containsExactly(
             WatchNotice.resync("listener1"),
             WatchNotice.changed(
-                "once", new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, "/a", 131)));
+                "once", new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, "/a", 131, null, null)));
     disconnect();
     attach();
     resume = sent(ClientMessage.ResumeWatches.class).get(0);
@@ -1205,7 +1298,8 @@ final class SessionMachineTest {
 
   private static WatchNotice changeNotice(long id, long eventZxid) {
     return WatchNotice.changed(
-        "listener" + id, new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, "/p" + id, eventZxid));
+        "listener" + id,
+        new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, "/p" + id, eventZxid, null, null));
   }
 
   /** Adds {@code count} persistent watches, with ids from 1. */
@@ -1518,6 +1612,91 @@ final class SessionMachineTest {
     assertThat(again.watchId()).isEqualTo(1);
     done(again.xid());
     assertThat(notices()).containsExactly(WatchNotice.resync("listener1"));
+  }
+
+  @Test
+  void watchesThatNoServerTakesInTheNextSession_neitherKeepItNorResetTheBackoff() {
+    open();
+    hold(2);
+    now += 100 * MILLI;
+    receive(new ServerMessage.Refused(ErrorCode.SESSION_EXPIRED, "gone"));
+    connected();
+    receive(opened());
+    final long safe = machine.safeUntilNanos();
+    List<ClientMessage.AddWatch> adds = sent(ClientMessage.AddWatch.class);
+    done(adds.get(0).xid());
+    fail(adds.get(1).xid(), ErrorCode.OVERLOADED);
+    waitForConnect();
+
+    long pause =
+        pauseAfterManyRefusals(
+            () -> sent(ClientMessage.AddWatch.class).get(0).xid(), ErrorCode.OVERLOADED);
+
+    assertThat(pause).isGreaterThan(60 * MILLI);
+    assertThat(machine.safeUntilNanos()).isEqualTo(safe);
+  }
+
+  @Test
+  void watchThatIsClosedWhileNoServerTakesIt_isNotAskedForAgain() {
+    open();
+    hold(1);
+    receive(new ServerMessage.Refused(ErrorCode.SESSION_EXPIRED, "gone"));
+    connected();
+    receive(opened());
+    long add = sent(ClientMessage.AddWatch.class).get(0).xid();
+    step(new SessionInput.Submit("close", new SessionRequest.RemoveWatch(1), NEVER));
+    fail(add, ErrorCode.OVERLOADED);
+    waitForConnect();
+
+    attach();
+
+    assertThat(sent(ClientMessage.AddWatch.class)).isEmpty();
+  }
+
+  @Test
+  void writeThatEndsEachConnection_isTriedMoreAndMoreSeldom_evenIfTheWatchesResume() {
+    open();
+    hold(1);
+    write("refused");
+    disconnect();
+
+    long pause = pauseAfterManyRefusals(this::onlyXid, ErrorCode.TOO_MANY_IN_FLIGHT);
+
+    assertThat(pause).isGreaterThan(60 * MILLI);
+  }
+
+  @Test
+  void unreadableRequest_endsTheSession_evenIfTheWatchesResume() {
+    open();
+    hold(1);
+    write("poison");
+    receive(new ServerMessage.Refused(ErrorCode.MALFORMED, "what?"));
+    waitForConnect();
+    attach();
+    acceptResume();
+
+    receive(new ServerMessage.Refused(ErrorCode.MALFORMED, "what?"));
+
+    assertThat(completed()).containsEntry("poison", Reason.OUTCOME_UNKNOWN);
+  }
+
+  /** Lets twelve servers resume the watches and refuse a request, and returns the last pause. */
+  private long pauseAfterManyRefusals(LongSupplier request, ErrorCode code) {
+    long failedAt = now;
+    for (int i = 0; i < 12; i++) {
+      attach();
+      long xid = request.getAsLong();
+      acceptResume();
+      fail(xid, code);
+      failedAt = now;
+      waitForConnect();
+    }
+    return now - failedAt;
+  }
+
+  private void acceptResume() {
+    long xid = sent(ClientMessage.ResumeWatches.class).get(0).xid();
+    receive(new ServerMessage.Response(xid, zxid, new OpResult.WatchesResumed(false)));
   }
 
   @Test

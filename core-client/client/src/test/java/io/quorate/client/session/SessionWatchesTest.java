@@ -86,7 +86,8 @@ final class SessionWatchesTest {
         .as("held back, not dropped, and no resync for what was dropped earlier")
         .containsExactly(
             WatchNotice.changed(
-                "listener 1", new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, "/path", 12)));
+                "listener 1",
+                new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, "/path", 12, null, null)));
   }
 
   @Test
@@ -114,7 +115,7 @@ final class SessionWatchesTest {
         .isEmpty();
 
     watches.connectionLost();
-    assertThat(watches.isResuming()).isFalse();
+
     for (SessionRequest.ResumeWatches again : watches.sessionAttached(20)) {
       assertThat(watches.resumed(again.watches(), new OpResult.WatchesResumed(false))).isEmpty();
     }

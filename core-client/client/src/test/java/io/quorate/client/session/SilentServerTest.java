@@ -113,7 +113,8 @@ final class SilentServerTest {
       answer(now, new ServerMessage.Refused(ErrorCode.NOT_SERVING, "no leader"));
     } else if (message instanceof ClientMessage.OpenSession) {
       answer(
-          handshakeEnd, new ServerMessage.SessionOpened(1, new byte[16], timeoutMillis, 1, 9, 1));
+          handshakeEnd,
+          new ServerMessage.SessionOpened(1, new byte[16], timeoutMillis, 1, 9, 1, 0));
     } else if (message instanceof ClientMessage.AttachSession) {
       answer(handshakeEnd, new ServerMessage.SessionAttached(1, timeoutMillis, 1, 9, 1, 0));
     }

@@ -21,7 +21,8 @@ final class WatchTableTest {
   }
 
   private static WatchNotice event(Object listener) {
-    return WatchNotice.changed(listener, new WatchEvent(WatchEvent.Type.NODE_DELETED, "/x", 9));
+    return WatchNotice.changed(
+        listener, new WatchEvent(WatchEvent.Type.NODE_DELETED, "/x", 9, null, null));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.quorate.server.cli;
 
-import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.command.PathArguments;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
@@ -35,13 +34,16 @@ final class Cli {
           "locks",
           "lock show",
           "who",
+          "leader list",
+          "locks",
+          "leader ls",
+          "locks",
           "leader show",
           "who",
           "leader depose",
           "recall");
 
   private final QuorateCommand quorate;
-  private final HelpText help;
   private final CliContext context;
   private final String[] args;
   private final CommandLine line;
@@ -49,10 +51,9 @@ final class Cli {
   Cli(QuorateCommand quorate, String... args) {
     this.quorate = quorate;
     this.context = quorate.context();
-    this.help = new HelpText(quorate.client.isInShell());
     this.args = inParserWords(args);
     this.line = Commands.parser(quorate, this.args);
-    help.applyTo(line);
+    HelpText.applyTo(line);
 
     line.setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8));
     line.setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8));
@@ -117,7 +118,7 @@ final class Cli {
         throw new UnmatchedArgumentException(each, each.getUnmatchedArguments());
       }
     }
-    new PathArguments(quorate.shell == null ? null : quorate.shell.directory()).resolveAll(parsed);
+    PathArguments.check(parsed);
     if (parsed.hasSubcommand()) {
       prepare.accept(Commands.traitsOf(parsed.subcommand().commandSpec()));
     }
@@ -142,11 +143,7 @@ final class Cli {
       context
           .err()
           .println("quorate: " + (typo == null ? FailureMessages.describe(failure) : typo));
-      String name = command.getCommandSpec().qualifiedName();
-      context
-          .err()
-          .println(
-              "Try: " + (help.inShell() ? name.replaceFirst("quorate", "help") : name + " --help"));
+      context.err().println("Try: " + command.getCommandSpec().qualifiedName() + " --help");
     }
     return ExitCodes.USAGE;
   }
@@ -160,16 +157,6 @@ final class Cli {
     boolean isOption = word.startsWith("-");
     if (!isOption && command.getSubcommands().isEmpty()) {
       return Optional.empty();
-    }
-    if (help.inShell() && ClientOptions.CONNECTION.contains(word)) {
-      return Optional.of(
-          "Give " + word + " when you start the shell. Its commands share one session.");
-    }
-    if (command.getParent() == null && Commands.named(word).isPresent()) {
-      return Optional.of(
-          help.inShell()
-              ? "'%s' does not work in the shell. Leave it, and run 'quorate %1$s'.".formatted(word)
-              : "'%s' works only in 'quorate shell'.".formatted(word));
     }
     List<String> similar = new UnmatchedArgumentException(command, List.of(word)).getSuggestions();
     return Optional.of(
@@ -210,7 +197,7 @@ final class Cli {
     } else if (FailureMessages.exitCode(failure) == ExitCodes.INTERNAL) {
       text = "internal error: " + failure + (verbose ? "" : " (--verbose prints the stack trace)");
     } else {
-      text = FailureMessages.describe(failure);
+      text = FailureMessages.describe(failure) + FailureMessages.advice(failure);
     }
     if (command.equals("quorate server")) {
       new ServerOutput(context).error(command + ": " + text);

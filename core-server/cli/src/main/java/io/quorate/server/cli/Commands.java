@@ -2,7 +2,6 @@ package io.quorate.server.cli;
 
 import io.quorate.server.cli.backup.BackupCommand;
 import io.quorate.server.cli.backup.CheckCommand;
-import io.quorate.server.cli.backup.DiffCommand;
 import io.quorate.server.cli.backup.RecoverCommand;
 import io.quorate.server.cli.backup.RestoreCommand;
 import io.quorate.server.cli.command.ClientOptions;
@@ -16,26 +15,21 @@ import io.quorate.server.cli.recipe.BreakCommand;
 import io.quorate.server.cli.recipe.ConfigCommand;
 import io.quorate.server.cli.recipe.ElectCommand;
 import io.quorate.server.cli.recipe.JobCommand;
-import io.quorate.server.cli.recipe.LeaderCommand;
 import io.quorate.server.cli.recipe.LockCommand;
 import io.quorate.server.cli.recipe.LocksCommand;
 import io.quorate.server.cli.recipe.PartitionCommand;
-import io.quorate.server.cli.recipe.QueueCommand;
 import io.quorate.server.cli.recipe.RecallCommand;
 import io.quorate.server.cli.recipe.RegisterCommand;
 import io.quorate.server.cli.recipe.ServiceCommand;
 import io.quorate.server.cli.recipe.WhoCommand;
 import io.quorate.server.cli.security.CertificateCommand;
 import io.quorate.server.cli.security.InitCommand;
-import io.quorate.server.cli.security.QuotaCommand;
 import io.quorate.server.cli.security.TenantCommand;
 import io.quorate.server.cli.security.UserCommand;
 import io.quorate.server.cli.security.WhoamiCommand;
 import io.quorate.server.cli.server.HandBackCommand;
+import io.quorate.server.cli.server.ImportCommand;
 import io.quorate.server.cli.server.ServerCommand;
-import io.quorate.server.cli.shell.Shell;
-import io.quorate.server.cli.transfer.ExportCommand;
-import io.quorate.server.cli.transfer.ImportCommand;
 import io.quorate.server.cli.znode.CreateCommand;
 import io.quorate.server.cli.znode.DeleteCommand;
 import io.quorate.server.cli.znode.GetAclCommand;
@@ -52,7 +46,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -85,12 +78,10 @@ final class Commands {
         RecallCommand.class,
         BreakCommand.class,
         ElectCommand.class,
-        LeaderCommand.class,
         JobCommand.class,
         ConfigCommand.class,
         RegisterCommand.class,
         ServiceCommand.class,
-        QueueCommand.class,
         PartitionCommand.class,
         ListCommand.class,
         GetCommand.class,
@@ -100,8 +91,6 @@ final class Commands {
         StatCommand.class,
         WatchCommand.class,
         SyncCommand.class,
-        ExportCommand.class,
-        ImportCommand.class,
         DemoCommand.class,
         EnsembleCommand.class,
         InitCommand.class,
@@ -111,24 +100,20 @@ final class Commands {
         BackupCommand.class,
         RestoreCommand.class,
         RecoverCommand.class,
-        DiffCommand.class,
         CheckCommand.class,
+        ImportCommand.class,
         HandBackCommand.class,
         WhoamiCommand.class,
         UserCommand.class,
         CertificateCommand.class,
         TenantCommand.class,
-        QuotaCommand.class,
         GetAclCommand.class,
         SetAclCommand.class,
-        ShellCommand.class,
-        CompletionCommand.class,
-        Shell.Cd.class,
-        Shell.Exit.class);
+        CompletionCommand.class);
   }
 
   /** Returns the class of a command. The start of a server loads no other one. */
-  static Optional<Class<?>> named(String name) {
+  private static Optional<Class<?>> named(String name) {
     return name.equals(nameOf(ServerCommand.class))
         ? Optional.of(ServerCommand.class)
         : all()
@@ -144,19 +129,10 @@ final class Commands {
    * because building all of them doubles the time of a tool.
    */
   static CommandLine parser(QuorateCommand quorate, String... args) {
-    boolean inShell = quorate.shell != null;
-    Predicate<Class<?>> isAvailable =
-        type -> type.getAnnotation(Traits.class).connection().isAvailable(inShell);
     CommandLine root = new CommandLine(quorate);
-    if (inShell) {
-      remove(root, ClientOptions.CONNECTION);
-    }
     named(args.length == 0 ? "" : args[0])
-        .filter(isAvailable)
-        .ifPresentOrElse(
-            type -> add(root, type),
-            () -> all().filter(isAvailable).forEach(type -> add(root, type)));
-    if (inShell || args.length > 0) {
+        .ifPresentOrElse(type -> add(root, type), () -> all().forEach(type -> add(root, type)));
+    if (args.length > 0) {
       addAliases(root); // a script for completion must not offer them
     }
     return root.registerConverter(Duration.class, Commands::duration);
@@ -193,7 +169,7 @@ final class Commands {
       remove(command, List.of("--timeout"));
       command.getCommandSpec().addOption(own);
     }
-    if (traits.connection() == Traits.Connection.NONE) {
+    if (!traits.connects()) {
       remove(command, ClientOptions.CONNECTION);
       remove(command, List.of("--timeout"));
     }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
       "Prints a script that completes commands and options in bash and zsh.",
       "Add this to ~/.bashrc or ~/.zshrc: source <(quorate completion)"
     })
-@Traits(group = Traits.Group.SHELL, connection = Traits.Connection.NONE)
+@Traits(group = Traits.Group.SHELL, connects = false)
 final class CompletionCommand extends Subcommand {
 
   @Override

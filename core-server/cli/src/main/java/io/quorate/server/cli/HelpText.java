@@ -1,6 +1,5 @@
 package io.quorate.server.cli;
 
-import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.command.Traits;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,44 +18,30 @@ import picocli.CommandLine.Model.OptionSpec;
  *
  * <p>A method reference to a class of picocli would keep that class out of the archive of {@code
  * bin/archive-classes}, so this class uses lambdas.
- *
- * @param inShell whether the reader types commands without the word "quorate"
  */
-record HelpText(boolean inShell) {
-
-  static final List<String> SHELL_EXAMPLES =
-      List.of(
-          "locks                      # list all locks and their holders",
-          "cd /config                 # other paths can then be relative",
-          "config set limit 100       # store a value with its history",
-          "list ..                    # Tab completes commands and paths");
+final class HelpText {
+  private HelpText() {}
 
   /** Makes a command and all commands below it use this layout. */
-  void applyTo(CommandLine line) {
+  static void applyTo(CommandLine line) {
     line.setHelpSectionKeys(List.of("all"));
-    line.getHelpSectionMap().put("all", this::render);
+    line.getHelpSectionMap().put("all", HelpText::render);
     line.getCommandSpec()
         .usageMessage()
         .abbreviateSynopsis(true)
         .synopsisSubcommandLabel("COMMAND");
-    line.getSubcommands().values().forEach(this::applyTo);
+    line.getSubcommands().values().forEach(HelpText::applyTo);
   }
 
-  /** Returns a command line as the reader would type it. */
-  String typed(String commandLine) {
-    return inShell ? commandLine.replaceFirst("^quorate ", "") : commandLine;
-  }
-
-  private String render(Help help) {
+  private static String render(Help help) {
     List<String> sections = help.commandSpec().parent() == null ? overview(help) : page(help);
     return sections.stream().filter(text -> !text.isEmpty()).collect(Collectors.joining("\n"));
   }
 
-  private List<String> overview(Help help) {
+  private static List<String> overview(Help help) {
     CommandSpec root = help.commandSpec();
     List<String> sections = new ArrayList<>();
-    sections.add(
-        section("Examples", inShell ? SHELL_EXAMPLES : List.of(root.usageMessage().footer())));
+    sections.add(examples(root));
     for (Traits.Group group : Traits.Group.values()) {
       List<String> names =
           root.subcommands().values().stream()
@@ -68,13 +52,11 @@ record HelpText(boolean inShell) {
       sections.add(section(group.title(), summaries(root, names)));
     }
     sections.add("Options of all commands:\n" + options(help, option -> true));
-    sections.add(
-        "Run '%s' for the examples and options of a command.\n"
-            .formatted(typed("quorate help COMMAND")));
+    sections.add("Run 'quorate help COMMAND' for the examples and options of a command.\n");
     return sections;
   }
 
-  private List<String> page(Help help) {
+  private static List<String> page(Help help) {
     CommandSpec command = help.commandSpec();
     String usage = "Usage: ";
     String parameters =
@@ -90,9 +72,9 @@ record HelpText(boolean inShell) {
             .sorted()
             .toList();
     return List.of(
-        usage + typed(help.synopsis(usage.length())),
+        usage + help.synopsis(usage.length()),
         help.description(),
-        section("Examples", examples(command)),
+        examples(command),
         section(
             "Commands",
             summaries(
@@ -103,21 +85,11 @@ record HelpText(boolean inShell) {
                     .sorted()
                     .toList())),
         arguments.isEmpty() ? "" : "Arguments:\n" + arguments,
-        section(
-            "Shared options (see '%s')".formatted(typed("quorate help")),
-            List.of(String.join(", ", shared))));
+        section("Shared options (see 'quorate help')", List.of(String.join(", ", shared))));
   }
 
-  /** The shell has no redirections, and its commands cannot choose servers or credentials. */
-  private List<String> examples(CommandSpec command) {
-    return Stream.of(command.usageMessage().footer())
-        .filter(
-            line ->
-                !inShell
-                    || Stream.concat(Stream.of(">"), ClientOptions.CONNECTION.stream())
-                        .noneMatch(line::contains))
-        .map(this::typed)
-        .toList();
+  private static String examples(CommandSpec command) {
+    return section("Examples", List.of(command.usageMessage().footer()));
   }
 
   private static List<String> summaries(CommandSpec parent, List<String> names) {

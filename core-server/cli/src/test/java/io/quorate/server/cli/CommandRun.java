@@ -111,9 +111,9 @@ public final class CommandRun {
     return out.toByteArray();
   }
 
-  /** Returns standard error without the lines of a {@link ProgressLine}. */
+  /** Returns standard error without the lines that announce phases. */
   public String messages() {
-    return err().replaceAll("(?m)^[A-Z].*(\\.\\.\\.|\\(\\d+[sm](, no change for \\w+)?\\))\n", "");
+    return err().replaceAll("(?m)^[A-Z].*\\.\\.\\.\n", "");
   }
 
   public String err() {

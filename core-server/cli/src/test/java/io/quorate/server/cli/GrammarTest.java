@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,19 +29,19 @@ class GrammarTest {
       List.of("ls", "rm", "del", "put", "info", "describe", "cat", "update", "new");
 
   private static List<CommandSpec> commands() {
-    return Stream.of(false, true).flatMap(CommandTree::commands).toList();
+    return CommandTree.commands().toList();
   }
 
   private static String commandOf(String line) {
     String[] args = (line + " --help").split(" ", -1);
-    List<CommandLine> parsed = CommandTree.parser(false, args).parseArgs(args).asCommandLineList();
+    List<CommandLine> parsed = CommandTree.parser(args).parseArgs(args).asCommandLineList();
     return CommandTree.nameOf(parsed.get(parsed.size() - 1).getCommandSpec());
   }
 
   @Test
   void eachVerb_hasOneMeaning_andEachMeaningHasOneVerb() {
     assertThat(commands())
-        .hasSizeGreaterThan(160)
+        .hasSizeGreaterThan(75)
         .allSatisfy(
             command -> {
               String first = command.usageMessage().header()[0].split(" ", 2)[0];
@@ -76,7 +75,7 @@ class GrammarTest {
   @ParameterizedTest
   @CsvSource({"list, ls", "delete, rm", "remove, rm", "remove, delete", "set, put"})
   void alias_worksWhereverItsVerbDoes_andNoHelpShowsIt(String verb, String alias) {
-    assertThat(CommandTree.commands(false))
+    assertThat(CommandTree.commands())
         .filteredOn(command -> command.name().equals(verb))
         .isNotEmpty()
         .allSatisfy(
@@ -113,7 +112,13 @@ class GrammarTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"lock list, locks", "lock show, who", "leader show, who", "leader depose, recall"})
+  @CsvSource({
+    "lock list, locks",
+    "lock show, who",
+    "leader list, locks",
+    "leader show, who",
+    "leader depose, recall"
+  })
   void guess_leadsToItsCommand(String guess, String command) {
     assertThat(CommandRun.of("", (guess + " --help").split(" ")).out())
         .startsWith("Usage: quorate " + command + " ");

@@ -12,24 +12,12 @@ import org.jline.reader.impl.DefaultParser;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
 /** Goal: rules for the help and the arguments hold for every command. Method: the parser alone. */
 class HelpTest {
-
-  /** Returns the commands of both modes, with their subcommands. */
-  private static List<CommandSpec> commands() {
-    List<CommandSpec> all = new ArrayList<>(CommandTree.commands(false).toList());
-    List<String> names = all.stream().map(CommandSpec::qualifiedName).toList();
-    CommandTree.commands(true)
-        .filter(each -> !names.contains(each.qualifiedName()))
-        .forEach(all::add);
-    return all;
-  }
 
   /** Returns the arguments of an example, without its comment and its redirection. */
   private static List<String> words(String example) {
@@ -41,14 +29,12 @@ class HelpTest {
 
   private static ParseResult parse(List<String> words) {
     String[] args = words.toArray(String[]::new);
-    CommandLine line = CommandTree.parser(false, args);
-    return (line.getSubcommands().containsKey(args[0]) ? line : CommandTree.parser(true, args))
-        .parseArgs(args);
+    return CommandTree.parser(args).parseArgs(args);
   }
 
   @Test
   void everyCommand_hasASummaryAndExamplesThatParse() {
-    for (CommandSpec command : commands()) {
+    for (CommandSpec command : CommandTree.commands().toList()) {
       assertThat(command.usageMessage().header()).as(command.qualifiedName()).hasSize(1);
       assertThat(command.usageMessage().footer())
           .as(command.qualifiedName())
@@ -57,9 +43,8 @@ class HelpTest {
               example -> assertThat(example + " ").startsWith(command.qualifiedName() + " "))
           .allSatisfy(example -> parse(words(example)));
     }
-    assertThat(CommandTree.parser(false).getCommandSpec().usageMessage().footer())
+    assertThat(CommandTree.parser().getCommandSpec().usageMessage().footer())
         .allSatisfy(example -> parse(words(example)));
-    assertThat(HelpText.SHELL_EXAMPLES).allSatisfy(example -> parse(words("quorate " + example)));
   }
 
   @Test
@@ -74,7 +59,7 @@ class HelpTest {
     assertThat(CommandRun.of("", "help", "config", "set").out())
         .startsWith("Usage: quorate config set ")
         .contains("\nExamples:\n  quorate config set ", "--file", "--connect");
-    assertThat(CommandRun.of("", "queue").err()).contains("\nCommands:\n  add ");
+    assertThat(CommandRun.of("", "tenant").err()).contains("\nCommands:\n  add ");
   }
 
   @ParameterizedTest
@@ -92,7 +77,6 @@ class HelpTest {
           --conect a:1 ls                | Did you mean '--connect'?
           get /a --auht=digest:a:secret  | Unknown option '--auht'. Did you mean '--auth'
           xyzzy                          | Unknown command 'xyzzy'.
-          cd /a                          | 'cd' works only in 'quorate shell'.
           """)
   void typo_getsASuggestion(String line, String message) {
     CommandRun run = CommandRun.of("", line.split(" "));
@@ -101,12 +85,11 @@ class HelpTest {
     assertThat(run.exitCode()).isEqualTo(ExitCodes.USAGE);
   }
 
-  /** Puts each form of a path into an example of each command that takes one. */
+  /** Puts such a path into an example of each command that takes one. */
   @Test
-  void everyPath_canBeRelativeInTheShell_andEndWithASlashUnlessDataIsAtRisk() {
-    List<String> refusing = new ArrayList<>();
+  void everyCommand_refusesAPathWithATrailingSlash() {
     int checked = 0;
-    for (CommandSpec command : commands()) {
+    for (CommandSpec command : CommandTree.commands().toList()) {
       List<PositionalParamSpec> parameters = command.positionalParameters();
       assertThat(parameters.stream().skip(1)).noneMatch(PathArguments::isPath);
       if (parameters.isEmpty() || !PathArguments.isPath(parameters.get(0))) {
@@ -118,79 +101,22 @@ class HelpTest {
               .filter(words -> words.stream().anyMatch(word -> word.startsWith("/")))
               .findFirst()
               .orElse(words(command.qualifiedName() + " /path"));
-      assertThat(resolved(example, new PathArguments("/a/c"), "./../b")).isEqualTo("/a/b");
-      try {
-        assertThat(resolved(example, new PathArguments(null), "/a/b/")).isEqualTo("/a/b");
-      } catch (CommandLine.ParameterException e) {
-        refusing.add(CommandTree.nameOf(command));
-      }
+      PathArguments.check(parseWithPath(example, "/"));
+      PathArguments.check(parseWithPath(example, "/a/b"));
+      ParseResult withSlash = parseWithPath(example, "/a/b/");
+      assertThatThrownBy(() -> PathArguments.check(withSlash), "%s", command.qualifiedName())
+          .hasMessageContaining("does not end with a name");
       checked++;
     }
-    assertThat(refusing)
-        .containsExactlyInAnyOrder(
-            "delete",
-            "set",
-            "set-acl",
-            "import",
-            "config set",
-            "config delete",
-            "config rollback",
-            "config purge",
-            "config approve",
-            "config abort",
-            "config adopt",
-            "config policy",
-            "queue delete",
-            "break",
-            "quota set",
-            "quota delete");
     assertThat(checked).isGreaterThan(30);
   }
 
-  private static String resolved(List<String> example, PathArguments paths, String typed) {
+  private static ParseResult parseWithPath(List<String> example, String path) {
     List<String> words = new ArrayList<>(example);
     words.set(
         words.indexOf(
             words.stream().filter(word -> word.startsWith("/")).findFirst().orElseThrow()),
-        typed);
-    ParseResult parsed = parse(words);
-    paths.resolveAll(parsed);
-    List<CommandLine> commands = parsed.asCommandLineList();
-    return commands
-        .get(commands.size() - 1)
-        .getCommandSpec()
-        .positionalParameters()
-        .get(0)
-        .getValue();
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    ",a,a",
-    ",/a/..,/a/..",
-    ",/,/",
-    "/a,'',''",
-    "/a,/b//,/b//",
-    "/a,../..,/",
-    "/a,.,/a",
-    "/,b,/b"
-  })
-  void path_isResolved_unlessItMayBeAMistake(String directory, String typed, String expected) {
-    assertThat(new PathArguments(directory).resolve(typed)).isEqualTo(expected);
-  }
-
-  @CommandLine.Command(name = "new")
-  static final class NewCommand {
-    @CommandLine.Parameters(paramLabel = "PATH")
-    String path = "";
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"/a/", ".", "b/.."})
-  void commandThatDeclaresNothing_refusesAPathWithoutAName(String path) {
-    ParseResult parsed = new CommandLine(new NewCommand()).parseArgs(path);
-
-    assertThatThrownBy(() -> new PathArguments("/a").resolveAll(parsed))
-        .hasMessageContaining("does not end with a name");
+        path);
+    return parse(words);
   }
 }

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** Compares the manual page with the help of the commands, or writes it. */
 class ManualPageTest {
@@ -24,12 +22,12 @@ class ManualPageTest {
 
   @Test
   void page_describesEachCommand() throws IOException {
-    CommandSpec quorate = CommandTree.parser(false).getCommandSpec();
+    CommandSpec quorate = CommandTree.parser().getCommandSpec();
     String page = Files.readString(PAGE);
     text.append(page, 0, page.indexOf(BEGIN)).append(BEGIN).append(".SH OPTIONS\n");
     describeArguments(quorate);
     text.append(".SH COMMANDS\n");
-    CommandTree.commands(false).forEach(this::describeCommand);
+    CommandTree.commands().forEach(this::describeCommand);
     text.append(".SH EXIT STATUS\n");
     quorate.usageMessage().exitCodeList().forEach((code, meaning) -> item(code.strip(), meaning));
 
@@ -50,18 +48,9 @@ class ManualPageTest {
     describeArguments(command);
   }
 
-  /** Sorts the options, because reflection finds them in any order. */
   private void describeArguments(CommandSpec command) {
     command.positionalParameters().forEach(one -> describe(one, one.paramLabel()));
-    command.options().stream()
-        .filter(option -> !option.inherited() && !option.hidden())
-        .sorted(Comparator.comparing(OptionSpec::longestName))
-        .forEach(
-            option ->
-                describe(
-                    option,
-                    String.join(", ", option.names())
-                        + (option.arity().max() > 0 ? " " + option.paramLabel() : "")));
+    CommandTree.ownOptions(command).forEach(one -> describe(one, CommandTree.usageOf(one)));
   }
 
   private void describe(ArgSpec argument, String name) {

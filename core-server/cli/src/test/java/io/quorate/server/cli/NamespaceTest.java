@@ -69,11 +69,9 @@ class NamespaceTest {
   @Test
   void commands_workBelowThePath_exceptThoseForTheEnsemble() throws Exception {
     run("/cli", "create", "/a", "value");
-    run("/cli", "quota", "set", "/a", "--count-hard", "5");
 
     assertThat(root.get("/cli/a").data()).asString(UTF_8).isEqualTo("value");
     assertThat(run("/cli", "ls", "/")).doesNotContain("zookeeper");
-    assertThat(run("", "quota", "ls", "/cli/a")).contains("5");
     assertThat(run("/cli", "status")).contains("leader");
     assertThat(run("/cli", "member", "list")).contains("leader");
   }

@@ -42,14 +42,6 @@ public final class Terminal implements AutoCloseable {
     process.getOutputStream().flush();
   }
 
-  /** Types keys, then waits for an answer and for the next prompt. */
-  public void enter(String keys, String answer) throws IOException {
-    type(keys);
-    expect(answer);
-    expect("quorate /");
-    expect("> ");
-  }
-
   public void expect(String text) {
     Await.until(() -> text + " in " + output(), () -> output().indexOf(text, seen) >= 0);
     seen = output().indexOf(text, seen) + text.length();

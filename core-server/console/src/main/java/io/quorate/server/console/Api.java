@@ -76,7 +76,7 @@ final class Api {
     }
   }
 
-  /** The driver knows more than the tree: it has failures, and rollouts that asked nobody. */
+  /** The driver knows more than the tree: it has results, and rollouts that asked nobody. */
   private RolloutStatus rollout(Query query, User user, Budget budget) {
     try {
       return new ConfigReleases(http, node, user, budget).started(query.text("id"));
@@ -86,8 +86,7 @@ final class Api {
       }
     }
     try (ReadableTree tree = node.tree(user, budget)) {
-      return new ConfigFleet(tree)
-          .rollout(server.recorder().journal(), query.root(), query.text("id"));
+      return new ConfigFleet(tree).rollout(query.root(), query.text("id"));
     }
   }
 
@@ -110,13 +109,11 @@ final class Api {
       case "sources" -> new ConfigValues(tree).sources(query);
       case "processes" -> new ConfigFleet(tree).processes(query);
       case "rollouts" -> new ConfigFleet(tree).rollouts(query.root());
-      case "ended" -> new ConfigFleet(tree).ended(journal, query.root());
       case "proposed" ->
           ConfigReleases.describe(
               new ConfigFleet(tree).proposed(query.root(), query.text("id")), tree.budget());
       case "sessions" -> new Sessions(tree, node, reports).all(query);
       case "session" -> new Sessions(tree, node, reports).one(query.number("id", 0));
-      case "watchers" -> new Sessions(tree, node, reports).watching(query.path());
       case "znode" -> new TreeBrowser(tree).one(query.path());
       case "children" ->
           new TreeBrowser(tree).children(query.path(), query.text("prefix"), query.text("after"));

@@ -181,7 +181,7 @@ final class Applications {
         addOwners(new Role(kind, path, "runs"));
       }
       case PARTITIONER -> addOwners(new Role(kind, path, "is a member of"));
-      case CONFIG, QUEUE -> {}
+      case CONFIG -> {}
     }
   }
 

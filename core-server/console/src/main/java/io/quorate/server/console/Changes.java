@@ -65,8 +65,8 @@ record Changes(ReadableTree tree, Journal journal) {
   /**
    * Returns the newest changes. The filters are {@code path} (a subtree, or a part of a path),
    * {@code who}, {@code operation}, {@code minutes} and {@code before} (a zxid). With {@code
-   * traffic=hidden}, the requests of locks, the items of queues and histories are left out. The
-   * aliases of requests never appear. With {@code traffic=events}, there are only {@link Events}.
+   * traffic=hidden}, the requests of locks and histories are left out. The aliases of requests
+   * never appear. With {@code traffic=events}, there are only {@link Events}.
    */
   Rows all(Query query) {
     String typed = query.text("path");
@@ -96,7 +96,7 @@ record Changes(ReadableTree tree, Journal journal) {
                       || (isWanted.test(path)
                           && query.isInEnvironment(Attachments.subjectOf(path))
                           && !RequestNames.isAlias(ZnodePath.name(path))
-                          && !(hidesTraffic && Recipes.isTraffic(tree, path)));
+                          && !(hidesTraffic && Recipes.isTraffic(path)));
                 })
             .takeWhile(entry -> entry.timeMillis() >= fromMillis)
             .filter(entry -> entry.zxid() < before)

@@ -9,24 +9,17 @@ import io.quorate.recipes.config.ValueChange;
 import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Topics;
-import io.quorate.server.audit.Journal;
-import io.quorate.server.audit.JournalEntry;
 import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The readers, rollouts and policies of the configuration, as far as a user may read them. */
 record ConfigFleet(ReadableTree tree) {
@@ -44,10 +37,6 @@ record ConfigFleet(ReadableTree tree) {
    * @param policies by their paths. The root also has a policy that it inherits
    */
   record Rollouts(List<RolloutStatus> running, SortedMap<String, String> policies) {}
-
-  record Ended(RolloutStatus rollout, long timeMillis, String writer) {}
-
-  private record Recorded(RolloutStatus status, JournalEntry entry) {}
 
   /** Returns the top-level znodes with attachments of a topic, even if the root is closed. */
   List<String> subtreesIn(Attachments topic) {
@@ -111,31 +100,13 @@ record ConfigFleet(ReadableTree tree) {
         policies);
   }
 
-  List<Ended> ended(Journal journal, String root) {
-    return recorded(journal, root, path -> tree.at(path) == null)
-        .limit(ROLLOUTS_MAX)
-        .map(
-            it ->
-                new Ended(
-                    Fleet.withoutProcesses(it.status()),
-                    it.entry().timeMillis(),
-                    it.entry().actor().clientName()))
-        .toList();
-  }
-
-  /** Returns a running or an ended rollout of any writer, or throws an {@link HttpProblem}. */
-  RolloutStatus rollout(Journal journal, String root, String id) {
+  /** Returns a running rollout of any writer, or throws an {@link HttpProblem}. */
+  RolloutStatus rollout(String root, String id) {
     return running(root, id)
-        .or(
-            () ->
-                recorded(journal, root, path -> Attachments.nameOf(path).equals(id))
-                    .map(Recorded::status)
-                    .findFirst())
         .orElseThrow(
             () ->
                 HttpProblem.Code.NOT_FOUND.because(
-                    "This rollout is not running, and this server does not know its outcome. The"
-                        + " releases show whether it was stored."));
+                    "This rollout is not running. The releases show whether it was stored."));
   }
 
   private Optional<RolloutStatus> running(String root, String id) {
@@ -153,59 +124,5 @@ record ConfigFleet(ReadableTree tree) {
       }
     }
     return changes;
-  }
-
-  /** Returns the last progress of each rollout in the journal, the newest first. */
-  private Stream<Recorded> recorded(Journal journal, String root, Predicate<String> isWanted) {
-    Set<String> seen = new HashSet<>();
-    return journal
-        .newestFirst(
-            path ->
-                Topics.ROLLOUTS.has(path)
-                    && Attachments.isEntry(path)
-                    && overlap(root, Attachments.subjectOf(path))
-                    && isWanted.test(path))
-        .filter(
-            it ->
-                it.zxid() <= tree.state().zxid()
-                    && !seen.contains(it.path())
-                    && Changes.isVisible(tree, it))
-        .flatMap(
-            it ->
-                Fleet.progressIn(it.path(), Objects.requireNonNull(it.change()).after())
-                    .map(status -> new Recorded(settled(status, it.path()), it))
-                    .stream())
-        .filter(it -> seen.add(it.entry().path()))
-        .filter(it -> it.status().paths().stream().anyMatch(path -> overlap(root, path)));
-  }
-
-  private static boolean overlap(String one, String other) {
-    return ZnodePath.isInSubtree(one, other) || ZnodePath.isInSubtree(other, one);
-  }
-
-  /** A writer that dies leaves no outcome. */
-  private RolloutStatus settled(RolloutStatus it, String entry) {
-    if (it.outcome() != RolloutStatus.Outcome.RUNNING || tree.at(entry) != null) {
-      return it;
-    }
-    String reason =
-        "The writer stopped without a result. All processes get the stored values. The releases"
-            + " show whether this change is among them.";
-    return new RolloutStatus(
-        it.id(),
-        it.message(),
-        it.paths(),
-        it.stages(),
-        it.stage(),
-        RolloutStatus.Phase.ENDED,
-        RolloutStatus.Outcome.UNKNOWN,
-        reason,
-        it.release(),
-        it.processes(),
-        it.unprovenKeys(),
-        it.unvalidatedKeys(),
-        it.missingEvidence(),
-        it.withoutEvidence(),
-        Stream.concat(it.lines().stream(), Stream.of(reason)).toList());
   }
 }

@@ -8,7 +8,6 @@ import io.quorate.recipes.config.internal.format.ConfigLayout;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.protocol.AppliedValues;
 import io.quorate.recipes.internal.ConfigZnodes;
-import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.http.ZnodeRevision;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.tree.FoundZnode;
@@ -136,7 +135,7 @@ record ConfigValues(ReadableTree tree) {
 
   private void collect(String root, String path, Map<String, FoundZnode> values) {
     FoundZnode znode = isPossible(path) && values.size() < LIST_MAX ? tree.at(path) : null;
-    if (znode == null || new QueueZnodes(tree, path).exists()) {
+    if (znode == null) {
       return;
     }
     if (isValue(znode) && (!path.equals(root) || znode.stat().dataLength() > 0)) {

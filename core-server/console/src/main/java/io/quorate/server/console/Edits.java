@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.Envelope;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.access.Access;
 import io.quorate.server.access.AclText;
@@ -46,8 +45,7 @@ final class Edits {
           "v1/services/traffic/resume",
           "v1/services/traffic/weight",
           "v1/config/rollouts/approve",
-          "v1/config/rollouts/abort",
-          "v1/queues/requeue");
+          "v1/config/rollouts/abort");
 
   /** The identities to which each permit was given. */
   private final Cache<String, List<Identity>> permits;
@@ -57,12 +55,10 @@ final class Edits {
   enum Action {
     CREATE,
     SET,
-    DELETE,
-    REQUEUE
+    DELETE
   }
 
   /**
-   * @param path of the znode, or of the dead letter
    * @param data for {@code CREATE} and {@code SET}
    */
   record Edit(@Nullable Action action, @Nullable String path, byte @Nullable [] data) {
@@ -122,12 +118,7 @@ final class Edits {
     }
     FoundZnode znode = tree.require(edit.validPath());
     byte[] data = ReadableTree.dataOf(znode);
-    Envelope item = Value.itemOf(data);
     String revision = ZnodeRevision.of(znode.stat()).toString();
-    if (edit.action() == Action.REQUEUE) {
-      String preview = Value.preview(item == null ? data : item.payload());
-      return new Preview(List.of("-dead:  " + preview, "+ready: " + preview), revision, false, "");
-    }
     List<String> difference = Difference.of(data, edit.newData());
     return new Preview(
         edit.action() == Action.DELETE

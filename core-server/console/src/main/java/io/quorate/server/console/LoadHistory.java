@@ -35,7 +35,6 @@ final class LoadHistory {
               meanMillis(before.readLatency(), now.readLatency()),
               meanMillis(before.writeLatency(), now.writeLatency()),
               meanMillis(before.syncs(), now.syncs()),
-              (float) (Math.max(0, now.turns().millis() - before.turns().millis()) / millis),
               Math.max(0, Math.round(millis) - INTERVAL_MILLIS)));
     }
     if (samples.size() > SAMPLES_MAX) {

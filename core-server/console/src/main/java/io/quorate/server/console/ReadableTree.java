@@ -109,12 +109,6 @@ record ReadableTree(StateView state, User user, Budget budget, AtomicInteger ref
     return znode == null ? null : znode.stat();
   }
 
-  @Override
-  public long descendants(String path) {
-    FoundZnode znode = at(path);
-    return znode == null ? 0 : znode.descendants();
-  }
-
   /**
    * Visits the readable znodes at and below a path, parents first.
    *

@@ -10,7 +10,6 @@ import io.quorate.recipes.group.internal.Division;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.job.internal.JobZnodes;
-import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.tree.SystemPaths;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -78,7 +77,7 @@ record RecipeFinder(ReadableTree tree) {
                 .filter(service -> isEmptyService(service) && wanted.test(service))
                 .forEach(service -> report.accept(RecipeKind.SERVICE, service));
           }
-          return znode.descendants() > znode.childCount() && !new QueueZnodes(tree, path).exists();
+          return znode.descendants() > znode.childCount();
         });
     findCalled(
         service -> {
@@ -122,9 +121,6 @@ record RecipeFinder(ReadableTree tree) {
   }
 
   private @Nullable RecipeKind ofFolder(String path) {
-    if (new QueueZnodes(tree, path).exists()) {
-      return RecipeKind.QUEUE;
-    }
     if (JobZnodes.isAt(tree, path)) {
       return RecipeKind.JOB;
     }

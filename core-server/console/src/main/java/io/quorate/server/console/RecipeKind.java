@@ -7,6 +7,5 @@ enum RecipeKind {
   JOB,
   PARTITIONER,
   SERVICE,
-  CONFIG,
-  QUEUE
+  CONFIG
 }

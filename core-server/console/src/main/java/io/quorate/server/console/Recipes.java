@@ -19,9 +19,6 @@ import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.report.SickCandidate;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.job.internal.JobZnodes;
-import io.quorate.recipes.queue.QueueSizes;
-import io.quorate.recipes.queue.ReadyItem;
-import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.audit.Journal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +36,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Describes locks, elections, jobs, partitioners, services and queues. */
+/** Describes locks, elections, jobs, partitioners and services. */
 record Recipes(ReadableTree tree, Journal journal) {
   /** The longest list of recipes of one kind, and of the parts of one recipe. */
   private static final int LIST_MAX = 100;
@@ -102,17 +99,6 @@ record Recipes(ReadableTree tree, Journal journal) {
       int callerCount,
       List<Caller> callers) {}
 
-  record Item(String path, long sinceMillis, int attempts, String reason, String preview) {}
-
-  record Queue(
-      String path,
-      long ready,
-      long inFlight,
-      long delayed,
-      long dead,
-      @Nullable Item oldest,
-      List<Item> deadLetters) {}
-
   /**
    * @param members those that get items
    * @param owners by item, with an empty text for a free one. Only the details have them
@@ -127,7 +113,6 @@ record Recipes(ReadableTree tree, Journal journal) {
       List<JobZnodes.Status> jobs,
       List<Partitioner> partitioners,
       List<Service> services,
-      List<Queue> queues,
       Timeline.Chart timeline,
       Set<String> gaps) {}
 
@@ -195,7 +180,6 @@ record Recipes(ReadableTree tree, Journal journal) {
             .apply(RecipeKind.SERVICE)
             .map(path -> service(path, inDetail ? LIST_MAX : INSTANCES_NAMED_MAX))
             .toList(),
-        first.apply(RecipeKind.QUEUE).map(path -> queue(path, inDetail)).toList(),
         timeline.chart(
             row ->
                 only == null
@@ -204,18 +188,14 @@ record Recipes(ReadableTree tree, Journal journal) {
         gaps);
   }
 
-  /**
-   * Whether a znode is a request for a lock or its alias, a part of a queue or a run, or a report.
-   */
-  static boolean isTraffic(ReadableTree tree, String path) {
+  /** Whether a znode is a request for a lock or its alias, or a part of a run. */
+  static boolean isTraffic(String path) {
     int slash = path.lastIndexOf('/');
     String name = path.substring(slash + 1);
     return LockQueue.isEntry(name)
         || RequestNames.isAlias(name)
         || name.equals(JobZnodes.RUN)
-        || name.equals(JobZnodes.STATE)
-        || Topics.ROLLOUTS.has(path)
-        || QueueZnodes.isTraffic(tree, path);
+        || name.equals(JobZnodes.STATE);
   }
 
   // ---- locks and elections
@@ -360,27 +340,5 @@ record Recipes(ReadableTree tree, Journal journal) {
     Instances.Entry entry = Roster.find(tree, service, id);
     tree.budget().spend((long) service.length() + (entry == null ? 0 : entry.stat().dataLength()));
     return entry == null ? null : InstanceStatus.of(ZnodePath.name(service), entry, preferred);
-  }
-
-  // ---- queues
-
-  private Queue queue(String path, boolean withDeadLetters) {
-    QueueZnodes queue = new QueueZnodes(tree, path);
-    QueueSizes sizes = queue.sizes();
-    return new Queue(
-        path,
-        sizes.ready(),
-        sizes.inFlight(),
-        sizes.delayed(),
-        sizes.dead(),
-        queue.oldest().map(this::item).orElse(null),
-        withDeadLetters ? queue.deadLetters(LIST_MAX).map(this::item).toList() : List.of());
-  }
-
-  private Item item(QueueZnodes.Entry entry) {
-    tree.budget().spend(entry.path().length());
-    ReadyItem item = entry.item();
-    String preview = Value.preview(item.payload());
-    return new Item(entry.path(), item.sinceMillis(), item.attempts(), entry.reason(), preview);
   }
 }

@@ -12,17 +12,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects from all servers what is not replicated: health, connections and watches. A server that
- * does not answer within a second is left out. Thread-safe.
+ * Collects from all servers what is not replicated: health and connections. A server that does not
+ * answer within a second is left out. Thread-safe.
  */
 final class ServerSurvey {
-  /** The most watches or watchers that one server lists. */
-  static final int LIST_MAX = 500;
-
   private static final int CONNECTIONS_PER_PAGE = 1_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -33,14 +29,13 @@ final class ServerSurvey {
   enum Topic {
     HEALTH,
     CONNECTIONS,
-    SESSION,
-    WATCHERS
+    SESSION
   }
 
   /**
    * @param number the session, or the connection after which a page begins
    */
-  record Question(Topic topic, long number, String path) {}
+  record Question(Topic topic, long number) {}
 
   /**
    * The connection of a session.
@@ -62,8 +57,6 @@ final class ServerSurvey {
    */
   record Connections(List<Connection> connections, long next) {}
 
-  record Watching(@Nullable Connection connection, List<String> paths) {}
-
   ServerSurvey(QuorateServer server, LocalNode node, LoadHistory history) {
     this.server = server;
     this.node = node;
@@ -73,36 +66,31 @@ final class ServerSurvey {
   // ---- questions
 
   SortedMap<Integer, ServerReport> ofServers() {
-    return askAll(new Question(Topic.HEALTH, 0, ""), ServerReport.class);
+    return askAll(new Question(Topic.HEALTH, 0), ServerReport.class);
   }
 
   /** Returns the connections by their sessions. */
   Map<Long, Connection> connections() {
     Map<Long, Connection> all = new HashMap<>();
-    askAll(new Question(Topic.CONNECTIONS, 0, ""), Connections.class)
+    askAll(new Question(Topic.CONNECTIONS, 0), Connections.class)
         .forEach(
             (id, first) -> {
               Connections page = first;
               while (page != null) {
                 page.connections().forEach(each -> all.put(each.sessionId(), each));
-                Question next = new Question(Topic.CONNECTIONS, page.next(), "");
+                Question next = new Question(Topic.CONNECTIONS, page.next());
                 page = page.next() == 0 ? null : ask(Set.of(id), next, Connections.class).get(id);
               }
             });
     return all;
   }
 
-  Watching ofSession(long id) {
-    return askAll(new Question(Topic.SESSION, id, ""), Watching.class).values().stream()
-        .filter(found -> found.connection() != null)
+  /** Returns the connection of a session; null if no server reports one. */
+  @Nullable Connection ofSession(long id) {
+    return askAll(new Question(Topic.SESSION, id), Connections.class).values().stream()
+        .flatMap(found -> found.connections().stream())
         .findFirst()
-        .orElse(new Watching(null, List.of()));
-  }
-
-  List<Long> watchersOf(String path) {
-    return askAll(new Question(Topic.WATCHERS, 0, path), Long[].class).values().stream()
-        .flatMap(Stream::of)
-        .toList();
+        .orElse(null);
   }
 
   private <T> SortedMap<Integer, T> askAll(Question question, Class<T> type) {
@@ -143,9 +131,7 @@ final class ServerSurvey {
     return switch (question.topic()) {
       case HEALTH -> ServerReport.of(server, history);
       case CONNECTIONS -> node.ask(view -> connectionsAfter(question.number(), view));
-      case SESSION -> node.ask(view -> watching(question.number(), view));
-      case WATCHERS ->
-          node.ask(view -> view.watchersOf(question.path(), LIST_MAX).toArray(Long[]::new));
+      case SESSION -> node.ask(view -> connectionsOf(question.number(), view));
     };
   }
 
@@ -159,15 +145,9 @@ final class ServerSurvey {
         page.size() < CONNECTIONS_PER_PAGE ? 0 : page.get(page.size() - 1).id());
   }
 
-  private Watching watching(long sessionId, ServerView view) {
+  private Connections connectionsOf(long sessionId, ServerView view) {
     ServerView.ConnectionInfo info = view.connectionOf(sessionId);
-    return info == null
-        ? new Watching(null, List.of())
-        : new Watching(
-            describe(info, view),
-            view.watches().pathsOf(info.id(), LIST_MAX).stream()
-                .filter(path -> path.length() <= ReadableTree.PATH_CHARS_MAX)
-                .toList());
+    return new Connections(info == null ? List.of() : List.of(describe(info, view)), 0);
   }
 
   private Connection describe(ServerView.ConnectionInfo info, ServerView view) {

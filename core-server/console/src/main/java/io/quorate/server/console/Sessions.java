@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of the ensemble, with their connections to any server. */
 record Sessions(ReadableTree tree, LocalNode node, ServerSurvey reports) {
   private static final int ROWS_MAX = 100;
+  private static final int OWNED_MAX = 500;
 
   /**
    * @param connection null if the client is disconnected, or if its server has not answered
@@ -40,9 +40,9 @@ record Sessions(ReadableTree tree, LocalNode node, ServerSurvey reports) {
       int total, int matching, List<Map.Entry<String, Long>> addresses, List<Session> sessions) {}
 
   /**
-   * @param truncated whether a list has reached its limit
+   * @param truncated whether the list has reached its limit
    */
-  record Detail(Session session, List<String> owned, List<String> watches, boolean truncated) {}
+  record Detail(Session session, List<String> owned, boolean truncated) {}
 
   Listing all(Query query) {
     Map<Long, ServerSurvey.Connection> connections = reports.connections();
@@ -84,30 +84,14 @@ record Sessions(ReadableTree tree, LocalNode node, ServerSurvey reports) {
       throw HttpProblem.Code.NOT_FOUND.because(
           "Session " + Zxid.format(id) + " has ended, or never existed.");
     }
-    ServerSurvey.Watching watching = reports.ofSession(id);
-    OpResult.Paths ephemerals =
-        node.ask(view -> view.state().ephemeralsAfter(id, "", ServerSurvey.LIST_MAX));
-
-    ServerSurvey.Connection connection = watching.connection();
+    ServerSurvey.Connection connection = reports.ofSession(id);
+    OpResult.Paths ephemerals = node.ask(view -> view.state().ephemeralsAfter(id, "", OWNED_MAX));
     return new Detail(
         session(info, connection),
         ephemerals.paths().stream()
             .filter(path -> tree.at(path) != null && !RequestNames.isAlias(ZnodePath.name(path)))
             .toList(),
-        watching.paths().stream().distinct().filter(tree::reveals).toList(),
-        ephemerals.more()
-            || (connection != null && connection.watches() > watching.paths().size()));
-  }
-
-  /** Returns the sessions that watch a znode. */
-  List<Session> watching(String path) {
-    return !tree.reveals(path)
-        ? List.of()
-        : reports.watchersOf(path).stream()
-            .map(tree::session)
-            .filter(Objects::nonNull)
-            .map(info -> session(info, null))
-            .toList();
+        ephemerals.more());
   }
 
   private static Session session(SessionInfo info, ServerSurvey.@Nullable Connection connection) {

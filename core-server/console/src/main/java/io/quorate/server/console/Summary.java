@@ -15,9 +15,7 @@ import io.quorate.recipes.internal.report.SickCandidate;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.job.internal.JobState;
 import io.quorate.recipes.job.internal.JobZnodes;
-import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.web.HttpProblem;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -34,7 +32,6 @@ import java.util.stream.Collectors;
 final class Summary {
   private static final int FINDINGS_MAX = 100;
   private static final int INSTANCES_NAMED_MAX = 3;
-  private static final Duration LONG_WAIT_OF_AN_ITEM = Duration.ofMinutes(10);
 
   private final ReadableTree tree;
   private final Query query;
@@ -126,7 +123,6 @@ final class Summary {
       case JOB -> JobZnodes.statusAt(tree, path).ifPresent(this::checkJob);
       case PARTITIONER -> {}
       case SERVICE -> checkService(path);
-      case QUEUE -> checkQueue(path);
       case CONFIG -> checkConfig(path);
     }
   }
@@ -227,20 +223,6 @@ final class Summary {
             text,
             next,
             0));
-  }
-
-  private void checkQueue(String path) {
-    QueueZnodes queue = new QueueZnodes(tree, path);
-    long dead = queue.sizes().dead();
-    if (dead > 0) {
-      String next = "Read why the items failed, then requeue or delete them.";
-      add(new Finding(RecipeKind.QUEUE, path, false, "has " + count(dead, "dead letter"), next, 0));
-    }
-    long sinceMillis = queue.oldest().map(entry -> entry.item().sinceMillis()).orElse(nowMillis);
-    if (nowMillis - sinceMillis >= LONG_WAIT_OF_AN_ITEM.toMillis()) {
-      String next = "Check that its consumers run and keep up.";
-      add(new Finding(RecipeKind.QUEUE, path, false, "keeps an item waiting", next, sinceMillis));
-    }
   }
 
   private void checkConfig(String path) {

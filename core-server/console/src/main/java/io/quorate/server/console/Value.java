@@ -7,7 +7,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
-import io.quorate.recipes.internal.Envelope;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
@@ -54,20 +53,6 @@ record Value(String format, String text, int bytes, boolean isText, byte @Nullab
 
   /** Returns one short line. */
   static String preview(byte[] data) {
-    Envelope item = textOf(data, PREVIEW_CHARS_MAX) == null ? itemOf(data) : null;
-    return plainPreview(item == null ? data : item.payload());
-  }
-
-  /** Returns null if the data is no item of a queue. */
-  static @Nullable Envelope itemOf(byte[] data) {
-    try {
-      return Envelope.decode(data);
-    } catch (IllegalArgumentException e) {
-      return null;
-    }
-  }
-
-  private static String plainPreview(byte[] data) {
     String text = textOf(data, PREVIEW_CHARS_MAX);
     return text == null
         ? data.length + " binary bytes"

@@ -6,7 +6,6 @@ import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.WatchScope;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.Credential;
@@ -272,7 +271,6 @@ class AccessTest extends ConsoleFixture {
     admin.create("/vault/hush", bytes("hush"), acl(CreateMode.EPHEMERAL, "user:otto:r"));
     admin.create(
         "/vault/lock-", bytes("hush"), acl(CreateMode.EPHEMERAL_SEQUENTIAL, "user:otto:r"));
-    admin.watch("/vault/hush-later", WatchScope.ZNODE, event -> {}).await();
     admin.create("/leaked", bytes("hush"));
     admin.setAcl("/leaked", AclText.parse("user:otto:r"), -1);
     String zxid = Zxid.format(admin.get("/vault").stat().czxid());
@@ -374,19 +372,14 @@ class AccessTest extends ConsoleFixture {
     admin.create("/vault", null, acl(CreateMode.PERSISTENT, "user:otto:r"));
     for (Attachments topic : List.of(Topics.READERS, Topics.CANDIDATES, Topics.ROLLOUTS)) {
       String entry = topic.entry("/vault", "x");
-      Op create = Op.create(entry, bytes("hunter2"), CreateMode.EPHEMERAL);
-      admin.multi(
-          topic.equals(Topics.CANDIDATES)
-              ? List.of(create)
-              : List.of(Op.label(entry, "note", ""), create));
+      admin.multi(Op.create(entry, bytes("hunter2"), CreateMode.EPHEMERAL));
 
       signIn("vera", "secret");
       assertThat(request("znode?path=" + entry, null).status()).isEqualTo(403);
       assertThat(get("changes").toString()).doesNotContain("vault");
       signIn("otto", "secret");
       assertThat(get("znode?path=" + entry).at("/value/text").asText()).endsWith("\nhunter2");
-      assertThat(get("changes").toString().contains(entry))
-          .isEqualTo(topic.equals(Topics.ROLLOUTS));
+      assertThat(get("changes").toString()).doesNotContain(entry);
     }
   }
 

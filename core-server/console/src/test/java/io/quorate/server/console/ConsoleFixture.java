@@ -198,11 +198,7 @@ abstract class ConsoleFixture {
     if (action.equals("SET") || action.equals("DELETE")) {
       body.put("ifRevision", preview.path("revision").asText());
     }
-    return permitted(
-        action.equals("REQUEUE")
-            ? "v1/queues/requeue"
-            : "v1/znodes/" + action.toLowerCase(Locale.ROOT),
-        body);
+    return permitted("v1/znodes/" + action.toLowerCase(Locale.ROOT), body);
   }
 
   /** Publishes, and returns the outcome or the failure. */

@@ -65,9 +65,8 @@ class EnsembleTest extends ConsoleFixture {
     String id = get("sessions?q=READER").at("/sessions/0/id").asText();
     JsonNode session = get("session?id=" + id);
     assertThat(session.at("/session/connection/server").asInt()).isEqualTo(3);
-    assertThat(each(session.path("watches"), "")).containsExactly("/a");
+    assertThat(session.at("/session/connection/watches").asInt()).isEqualTo(1);
     assertThat(each(session.path("owned"), "")).containsExactly("/a/own");
-    assertThat(each(get("watchers?path=/a/own"), "/id")).containsExactly(id);
     String holder = get("recipe?path=/mutex").at("/locks/0/requests/0/owner/session").asText();
     assertThat(get("application?id=" + holder).at("/processes/0/roles/0/role").asText())
         .isEqualTo("holds");

@@ -11,7 +11,6 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Config;
-import io.quorate.recipes.internal.Envelope;
 import io.quorate.server.access.AclText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -186,18 +185,6 @@ class HostileDataTest extends ConsoleFixture {
 
     assertThat(request("search?q=" + "a".repeat(4_000) + "b", null).problem())
         .contains("at most 256 characters");
-  }
-
-  @Test
-  void longReasonOfADeadLetter_isShortened() throws InterruptedException {
-    QuorateClient client = client();
-    for (String folder : List.of("", "/ready", "/inflight", "/dead")) {
-      client.create("/q" + folder, null);
-    }
-    client.create(
-        "/q/dead/a", new Envelope("a", 0, false, 1, "x".repeat(30_000), new byte[0]).encode());
-
-    assertThat(get("recipe?path=/q").at("/queues/0/deadLetters/0/reason").asText()).hasSize(300);
   }
 
   @Test

@@ -113,7 +113,6 @@ class HttpRulesTest extends ConsoleFixture {
             "recipe",
             "sessions",
             "session",
-            "watchers",
             "znode",
             "children",
             "search",
@@ -136,7 +135,7 @@ class HttpRulesTest extends ConsoleFixture {
             "release?number=")) {
       assertThat(values).as(query).allMatch(value -> request(query + value, null).status() < 500);
     }
-    for (String action : List.of("CREATE", "SET", "DELETE", "REQUEUE", "other")) {
+    for (String action : List.of("CREATE", "SET", "DELETE", "other")) {
       for (String path : values) {
         assertThat(request("preview", Map.of("action", action, "path", path)).status())
             .as("%s %s", action, path)

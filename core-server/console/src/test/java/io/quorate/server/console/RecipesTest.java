@@ -9,7 +9,6 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
-import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.discovery.Discovery;
@@ -17,15 +16,11 @@ import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.lock.Acquirable;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
-import io.quorate.recipes.queue.QueueSizes;
-import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.transport.Await;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -42,9 +37,6 @@ import org.junit.jupiter.api.Test;
 /** Goal: the console shows what the real recipes do, and its repairs work with them. */
 @Tag("slow")
 class RecipesTest extends ConsoleFixture {
-  private static final Codec<String> TEXT =
-      Codec.of("a text", ConsoleFixture::bytes, bytes -> new String(bytes, UTF_8));
-
   @BeforeEach
   void start() {
     start(1);
@@ -374,27 +366,6 @@ class RecipesTest extends ConsoleFixture {
   }
 
   @Test
-  void queue_showsTheItemThatAConsumerGetsNext() throws InterruptedException {
-    WorkQueue<String> queue = connect("app").queue("/q", TEXT);
-    queue.withDelay(Duration.ofHours(1)).put("later");
-    for (int i = 0; i < 3; i++) {
-      queue.putAll(Collections.nCopies(100, "batch " + i));
-    }
-    for (int i = 0; i < 100; i++) {
-      assertThat(queue.poll(Duration.ofSeconds(30))).isNotNull();
-    }
-
-    JsonNode shown = get("recipe?path=/q").at("/queues/0");
-    assertThat(queue.sizes()).isEqualTo(new QueueSizes(200, 100, 1, 0));
-    assertThat(List.of("ready", "inFlight", "delayed", "dead"))
-        .map(field -> shown.path(field).asInt())
-        .containsExactly(200, 100, 1, 0);
-    assertThat(shown.at("/oldest/preview").asText())
-        .isEqualTo(TEXT.decode(queue.oldest().orElseThrow().payload()))
-        .isEqualTo(Objects.requireNonNull(queue.poll(Duration.ofSeconds(30))).value());
-  }
-
-  @Test
   void service_showsTheInstancesThatDiscoveryFinds() throws InterruptedException {
     Quorate app = connect("app");
     for (String host : List.of("a", "b")) {
@@ -428,24 +399,5 @@ class RecipesTest extends ConsoleFixture {
     assertThat(get("recipes?kind=ELECTION").at("/timeline/rows")).hasSize(1);
     assertThat(get("znode?path=/services/pay").path("recipe").asText()).isEqualTo("SERVICE");
     assertThat(get("recipes?q=pay").path("locks")).isEmpty();
-  }
-
-  @Test
-  void deadLetter_canBeRequeued() throws InterruptedException {
-    WorkQueue<String> queue = connect("app").queue("/q", TEXT).maxAttempts(1);
-    queue.put("poison");
-    Objects.requireNonNull(queue.poll(Duration.ofSeconds(30))).retry("no address");
-    queue.withPriority(1).put("oldest");
-    queue.withPriority(1).put("newer");
-    JsonNode shown = get("recipe?path=/q").at("/queues/0");
-    assertThat(shown.path("ready").asInt()).isEqualTo(2);
-    assertThat(shown.at("/oldest/preview").asText()).isEqualTo("oldest");
-    assertThat(shown.at("/deadLetters/0/reason").asText()).contains("no address");
-
-    assertThat(edit("REQUEUE", shown.at("/deadLetters/0/path").asText(), "")).isEmpty();
-
-    assertThat(queue.deadLetters()).isEmpty();
-    assertThat(Objects.requireNonNull(queue.poll(Duration.ofSeconds(30))).value())
-        .isEqualTo("poison");
   }
 }

@@ -9,6 +9,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Rollout;
+import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.Use;
@@ -183,7 +185,7 @@ class RolloutsTest extends ConsoleFixture {
       assertThat(each(get("summary").path("findings"), "/view")).containsExactly("rollouts");
       assertThat(decide("approve", id, stage)).isEqualTo(200);
     }
-    await("ended?", "/0/rollout/outcome", "released");
+    await("rollout?id=" + id, "/outcome", "released");
     assertThat(each(view("rollout?id=" + id).path("processes"), "/state")).containsOnly("applied");
     assertThat(decide("approve", id, 2)).isEqualTo(404);
     assertThat(outcome(Map.of("root", ROOT, "undo", 2))).isEqualTo("released");
@@ -194,35 +196,37 @@ class RolloutsTest extends ConsoleFixture {
    * #13474, and during a stage in argoproj/argo-rollouts#1669.
    */
   @Test
-  void rolloutOfAnotherWriter_canBeAborted_andItsEndStaysVisible() throws InterruptedException {
+  void rolloutOfAnotherWriter_canBeAborted_andEndsWithItsWriter() throws InterruptedException {
     startFleet();
     Quorate writer = connect(QuorateClient.builder(addressOf(1) + "/team"));
-    for (String end : List.of("rolled-back", "unknown")) {
-      String id =
+    for (boolean writerStops : List.of(false, true)) {
+      Rollout rollout =
           writer
               .releases("/config")
               .draft()
               .put("pool", bytes("20"))
               .rollout()
               .stages(APPROVED.observe(Duration.ofHours(1)))
-              .start()
-              .id();
+              .start();
+      String id = rollout.id();
       await("rollouts?", "/running/0/phase", "observing");
       assertThat(each(view("rollout?id=" + id).path("processes"), "/state"))
           .containsExactlyInAnyOrder("chosen", "accepted", "accepted");
       assertThat(each(view("proposed?id=" + id).at("/0/difference"), "")).contains("-10", "+20");
-      if (end.equals("unknown")) {
+      if (writerStops) {
         writer.client().close();
       } else {
         assertThat(
                 request("v1/config/rollouts/abort", Map.of("path", ROOT, "rollout", id)).problem())
             .contains("not enabled");
         assertThat(decide("abort", id, 0)).isEqualTo(200);
+        assertThat(rollout.await().outcome()).isEqualTo(RolloutStatus.Outcome.ROLLED_BACK);
       }
-      await("ended?", "/0/rollout/id", id);
-      assertThat(view("rollout?id=" + id).path("outcome").asText()).isEqualTo(end);
+      Await.until("its end", () -> view("rollouts?").path("running").isEmpty());
+      Reply ended = request("rollout?id=" + id + "&root=" + ROOT, null);
+      assertThat(ended.status()).isEqualTo(404);
+      assertThat(ended.problem()).contains("The releases show whether it was stored");
       Await.until("the old value", () -> fleet.stream().allMatch(it -> it.get().equals("10")));
     }
-    assertThat(get("ended?root=/other")).isEmpty();
   }
 }

@@ -13,13 +13,11 @@ import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.job.RecurringJob;
-import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ForkJoinPool;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -49,16 +47,13 @@ class SummaryTest extends ConsoleFixture {
     app.register("pay", Instance.at("a", 80)).start().await(TIMEOUT);
     app.config("/config/a", Codec.TEXT).set("{\"a\": 1}");
     app.config("/config/b", Codec.TEXT).set("{no: json}");
-    WorkQueue<String> queue = app.queue("/q", Codec.TEXT).maxAttempts(1);
-    queue.put("done");
-    Objects.requireNonNull(queue.poll(TIMEOUT)).ack();
     Await.until("a candidate", () -> get("recipe?path=/e").at("/locks/0/waiters").asInt() == 1);
 
     assertThat(findings()).isEmpty();
     assertThat(get("summary").path("gaps")).isEmpty();
-    assertThat(List.of("LOCK", "ELECTION", "SERVICE", "CONFIG", "QUEUE"))
+    assertThat(List.of("LOCK", "ELECTION", "SERVICE", "CONFIG"))
         .map(kind -> get("summary").at("/tallies/" + kind + "/recipes").asInt())
-        .containsExactly(1, 1, 1, 2, 1);
+        .containsExactly(1, 1, 1, 2);
 
     var unused = connect("waiter").lock("/l").acquireAsync();
     Await.until("a waiter", () -> get("recipe?path=/l").at("/locks/0/blocks").asBoolean());
@@ -66,9 +61,6 @@ class SummaryTest extends ConsoleFixture {
     app.register("mail", Instance.at("c", 80).health(Health.DOWN)).start().await(TIMEOUT);
     app.client().create("/services/gone", null);
     app.client().set("/config/a", bytes("{\"a\": 1,"));
-    queue.put("poison");
-    Objects.requireNonNull(queue.poll(TIMEOUT)).retry("no address");
-    queue.put("forgotten");
     app.client().create("/e/x-7-", null, CreateMode.EPHEMERAL_SEQUENTIAL);
 
     assertThat(findings())
@@ -77,9 +69,7 @@ class SummaryTest extends ConsoleFixture {
             "/l keeps a client waiting",
             "/services/pay has 1 unhealthy instance",
             "/services/mail has no available instance",
-            "/services/gone has no available instance",
-            "/q has 1 dead letter",
-            "/q keeps an item waiting");
+            "/services/gone has no available instance");
   }
 
   @Test

@@ -126,7 +126,7 @@ abstract class ServerFixture {
       }
 
       @Override
-      public void stored(Effect.Storage effect, @Nullable Input completion, long nanos) {
+      public void stored(Effect.Storage effect, @Nullable Input completion) {
         if (completion instanceof Input.SnapshotChunkRead read && read.bytes() != null) {
           pieces.add(new Piece(read.offset(), read.bytes().length));
         }

@@ -9,6 +9,7 @@ import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.embedded.CertificateChain.KeyType;
 import io.quorate.server.transport.Await;
 import io.quorate.tls.ExampleFiles;
 import io.quorate.tls.TlsFiles;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each mistake with TLS has a helpful message, and a bystander keeps working. */
@@ -176,6 +178,72 @@ class TlsTest extends SecurityFixture {
             "");
     assertRefused(builder().tls(own.load().get().context()), "requires a valid certificate");
     log.await("the certificate CN=rsa is self-signed and not trusted");
+  }
+
+  @Test
+  void keyThatBoringSslDoesNotAccept_isExplained() throws Exception {
+    startWithBystander("client.tls.auth", "required");
+
+    assertRefused(builder().tls(withEd25519Key()), "requires a valid certificate");
+    log.await("PEER_DID_NOT_RETURN_A_CERTIFICATE. A client needs");
+  }
+
+  @Test
+  void configuredCiphers_letTheJdkReadEveryKey() throws Exception {
+    startWithBystander("client.tls.auth", "required", "tls.ciphers", "TLS_AES_128_GCM_SHA256");
+
+    assertRefused(builder().tls(withEd25519Key()), "requires a valid certificate");
+    log.await("the certificate CN=ed25519 ");
+  }
+
+  private SSLContext withEd25519Key() throws IOException {
+    Path certificate = ExampleFiles.copy("ed25519.crt", directory);
+    Path key = ExampleFiles.copy("ed25519.key", directory);
+    return new TlsFiles(certificate, key, "", trustOnly(), "").load().get().context();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ED25519", "P521"})
+  void authorityWithAKeyThatBoringSslDoesNotAccept_selectsTheJdk(KeyType type) throws Exception {
+    CertificateChain root = CertificateChain.root(type);
+    startWithAuthority(root);
+    log.await("The client port uses the TLS of the JDK");
+
+    Path files = root.leaf("CN=client", type).write(directory.resolve("client"));
+    ensemble.client(builder().tls(files)).sync();
+  }
+
+  /**
+   * Netty verifies only the first ten certificates. Both chains end with the root, so the first ten
+   * are valid, and only the limit of the server can refuse the longer chain.
+   */
+  @Test
+  void chainOfMoreThanTenCertificates_isRefused() throws Exception {
+    CertificateChain root = CertificateChain.root(KeyType.P256);
+    startWithAuthority(root);
+    log.await("The client port uses BoringSSL");
+
+    ensemble.client(builder().tls(clientWithChain(root, 10))).sync();
+
+    try (QuorateClient refused = builder().tls(clientWithChain(root, 11)).build()) {
+      log.await("expected at most 10 certificates, found 11");
+      assertThat(refused.sessionId()).isZero();
+    }
+  }
+
+  /** Starts a server that has a P-256 key and requires client certificates. */
+  private void startWithAuthority(CertificateChain root) throws Exception {
+    Path files = root.leaf("CN=server", KeyType.P256).write(directory.resolve("server"));
+    start(1, tls(files, "client.tls.auth", "required"));
+  }
+
+  /** Returns the files of a client. The length includes its own certificate and the root. */
+  private Path clientWithChain(CertificateChain root, int length) throws Exception {
+    CertificateChain issuer = root;
+    for (int i = 0; i < length - 2; i++) {
+      issuer = issuer.intermediate("CN=Intermediate CA " + i);
+    }
+    return issuer.leaf("CN=client", KeyType.P256).write(directory.resolve("client-" + length));
   }
 
   @Test

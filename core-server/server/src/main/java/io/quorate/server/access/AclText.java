@@ -33,7 +33,7 @@ public final class AclText {
   }
 
   /** Parses one entry; {@link IllegalArgumentException} if the text is invalid. */
-  public static Acl parseEntry(String entry) {
+  private static Acl parseEntry(String entry) {
     int first = entry.indexOf(':');
     int last = entry.lastIndexOf(':');
     if (first < 1 || last == first) {

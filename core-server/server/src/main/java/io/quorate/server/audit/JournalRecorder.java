@@ -244,7 +244,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       }
       isParent = applied.createsParent();
       JournalEntry.Change change = null;
-      if (hasConsole && isShown(applied.path(), ops.get(0))) {
+      if (hasConsole && isShown(applied.path())) {
         List<Acl> readers = lastReaders.of(applied.acl());
         boolean isEphemeral =
             !isParent && op instanceof WriteOp.Create create && create.mode().isEphemeral();
@@ -265,17 +265,12 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
 
   /**
    * Whether the console shows a change. Attachments would displace all other changes, and no purge
-   * could erase them. So it shows only rules, and an attachment that a writer names in a label.
-   *
-   * @param first the first operation of the transaction; null if no client has sent one
+   * could erase them. So it shows only rules.
    */
-  private static boolean isShown(String path, @Nullable WriteOp first) {
-    Attachments.Permission needed = Attachments.Permission.of(path);
-    boolean isLabelled = first instanceof WriteOp.Label && first.path().equals(path);
+  private static boolean isShown(String path) {
     return !Attachments.contains(path)
         || (Attachments.isEntry(path)
-            && (needed == Attachments.Permission.ADMIN
-                || (needed == Attachments.Permission.WRITE && isLabelled)));
+            && Attachments.Permission.of(path) == Attachments.Permission.ADMIN);
   }
 
   /** The reads and checks of a transaction have no changes, but keep their places in the log. */
@@ -325,7 +320,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     for (AppliedChange change : result.changes()) {
       if (change.type() == WatchEvent.Type.NODE_DELETED) {
         JournalEntry.Change deletion =
-            hasConsole && isShown(change.path(), null)
+            hasConsole && isShown(change.path())
                 ? new JournalEntry.Change(
                     change.type(), lastReaders.of(change.acl()), null, NO_DATA, false)
                 : null;

@@ -2,8 +2,6 @@ package io.quorate.server.backup;
 
 /** A saved state cannot be used. The message names the file, and says what to do. */
 public final class BackupException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   BackupException(String message) {
     super(message);
   }

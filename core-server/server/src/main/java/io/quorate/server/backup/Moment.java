@@ -1,7 +1,5 @@
 package io.quorate.server.backup;
 
-import io.quorate.data.internal.Zxid;
-import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 
@@ -36,12 +34,5 @@ public record Moment(long zxid, long timeMillis) {
 
   boolean includes(long entryZxid, long entryTimeMillis) {
     return entryZxid <= zxid && entryTimeMillis <= timeMillis;
-  }
-
-  @Override
-  public String toString() {
-    return timeMillis == Long.MAX_VALUE
-        ? Zxid.format(zxid)
-        : Instant.ofEpochMilli(timeMillis).toString();
   }
 }

@@ -4,7 +4,6 @@ import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.Progress;
 import io.quorate.server.base.XxHash64;
 import io.quorate.server.codec.SnapshotCodec;
-import io.quorate.server.codec.SnapshotMeter;
 import io.quorate.server.replication.ClusterId;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.EpochClock;
@@ -17,13 +16,11 @@ import io.quorate.server.statemachine.StateView;
 import io.quorate.server.storage.file.ImportedHistory;
 import io.quorate.server.storage.file.RealDisk;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.StreamSupport;
 
 /**
  * Creates the data directory of the server that founds a new ensemble with a saved state.
@@ -124,12 +121,8 @@ public final class NewEnsemble {
             state.digest());
     try (RealDisk disk = RealDisk.open(directory);
         StateView view = state.view()) {
-      SnapshotMeter meter = new SnapshotMeter(progress, "Writing " + directory);
-      Iterable<ByteBuffer> blocks = () -> SnapshotCodec.blocks(view);
-      ImportedHistory.write(
-          disk,
-          meta,
-          StreamSupport.stream(blocks.spliterator(), false).map(meter::count).iterator());
+      progress.begin("Writing " + directory);
+      ImportedHistory.write(disk, meta, SnapshotCodec.blocks(view));
     }
   }
 }

@@ -4,7 +4,6 @@ import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.Progress;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.codec.SnapshotLoader;
-import io.quorate.server.codec.SnapshotMeter;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.LogEntry;
@@ -12,7 +11,6 @@ import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
-import io.quorate.server.storage.file.ArchiveWriter;
 import io.quorate.server.storage.file.HistoryReader;
 import io.quorate.server.storage.file.OtherFormatException;
 import io.quorate.server.storage.file.SnapshotReader;
@@ -21,21 +19,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * A state outside a server: a backup or a snapshot in memory, to which logs can be applied. Not
  * thread-safe.
  */
 public final class SavedState {
-  private final long clusterId;
   private final StateMachine state;
 
   /** The newest entry that is applied completely. */
@@ -45,17 +39,11 @@ public final class SavedState {
   private Membership membership;
 
   /** Creates the state before the first entry of an ensemble. */
-  SavedState(long clusterId) {
-    this(
-        clusterId,
-        new StateMachine(),
-        new EpochBoundary(Zxid.NONE, 0),
-        new Membership(Zxid.NONE, List.of()));
+  SavedState() {
+    this(new StateMachine(), new EpochBoundary(Zxid.NONE, 0), new Membership(Zxid.NONE, List.of()));
   }
 
-  private SavedState(
-      long clusterId, StateMachine state, EpochBoundary last, Membership membership) {
-    this.clusterId = clusterId;
+  private SavedState(StateMachine state, EpochBoundary last, Membership membership) {
     this.state = state;
     this.last = last;
     this.membership = membership;
@@ -76,10 +64,7 @@ public final class SavedState {
       }
       SnapshotMeta meta = reader.meta();
       return new SavedState(
-          meta.clusterId(),
-          loader.finish(),
-          new EpochBoundary(meta.zxid(), meta.chainHash()),
-          meta.membership());
+          loader.finish(), new EpochBoundary(meta.zxid(), meta.chainHash()), meta.membership());
     } catch (IllegalArgumentException e) {
       throw unreadable(name, e);
     }
@@ -96,10 +81,10 @@ public final class SavedState {
       throws IOException {
     try {
       SnapshotReader reader = new SnapshotReader(in);
-      SnapshotMeter meter = new SnapshotMeter(progress, "Receiving " + name);
+      progress.begin("Receiving " + name);
       SnapshotWriter writer = new SnapshotWriter(out, reader.meta());
       for (ByteBuffer block = reader.next(); block != null; block = reader.next()) {
-        writer.write(meter.count(block));
+        writer.write(block);
       }
       writer.finish();
       return reader.meta();
@@ -127,68 +112,6 @@ public final class SavedState {
   }
 
   /**
-   * Applies the archived entries up to a moment. Call this once.
-   *
-   * @param archives values of {@code log.archive.dir}, or copies of these directories
-   * @throws BackupException if the moment is before this state, or the archives do not reach it
-   */
-  public void rollForward(List<Path> archives, Moment target, Progress progress)
-      throws IOException {
-    if (!target.includes(state.appliedZxid(), state.logTimeMillis())) {
-      throw new BackupException(
-          "%s is before the backup, which has the state at %s. Use an older backup."
-              .formatted(target, position()));
-    }
-    List<HistoryReader> logs = archivedLogs(archives);
-    if (!archives.isEmpty() && areEmpty(logs)) {
-      throw new BackupException(
-          "Expected log segments in %s, found none. Leave out --archive to restore the backup alone."
-              .formatted(archives));
-    }
-    if (replay(logs, target, archives.isEmpty() ? Progress.NONE : progress)) {
-      return;
-    }
-    if (isContinuedIn(logs)) {
-      throw new BackupException(
-          ("The archived entries after %s are missing or damaged, but the archive had later ones."
-                  + " Add the archive of another server, use a newer backup, or restore --at %s.")
-              .formatted(position(), Zxid.format(state.appliedZxid())));
-    }
-    if (!target.equals(Moment.END) && state.logTimeMillis() != target.timeMillis()) {
-      throw new BackupException(
-          ("The backup and the archived entries end at %s, before %s. Add the archive of another"
-                  + " server, or leave out --at to restore all of them.")
-              .formatted(position(), target));
-    }
-  }
-
-  private static boolean areEmpty(List<HistoryReader> logs) throws IOException {
-    for (HistoryReader log : logs) {
-      if (log.hasEntries()) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** Returns the logs that the servers of this state's ensemble have written to the archives. */
-  List<HistoryReader> archivedLogs(List<Path> archives) throws IOException {
-    List<HistoryReader> logs = new ArrayList<>();
-    for (Path archive : archives) {
-      Path ensemble = ArchiveWriter.directoryOf(archive, clusterId);
-      if (!Files.isDirectory(ensemble)) {
-        throw new BackupException(
-            "%s is not an archive of this ensemble: expected the directory %s in it, found none."
-                .formatted(archive, ensemble.getFileName()));
-      }
-      try (Stream<Path> servers = Files.list(ensemble)) {
-        servers.filter(Files::isDirectory).sorted().map(HistoryReader::new).forEach(logs::add);
-      }
-    }
-    return logs;
-  }
-
-  /**
    * Applies entries until it reaches the target, or no log has the next one. Each entry must
    * continue the hash of the previous one, so entries of another history are never applied.
    *
@@ -196,14 +119,13 @@ public final class SavedState {
    * @return whether the target was reached
    */
   boolean replay(List<HistoryReader> logs, Moment target, Progress progress) throws IOException {
-    Progress.Meter meter = progress.begin("Applying the log", "entries");
-    long applied = 0;
+    progress.begin("Applying the log");
     while (state.appliedZxid() != target.zxid()) {
       List<HistoryReader> logsWithGap = new ArrayList<>();
       List<LogEntry> entries = List.of();
       for (Iterator<HistoryReader> rest = logs.iterator(); entries.isEmpty() && rest.hasNext(); ) {
         HistoryReader log = rest.next();
-        entries = log.after(last, Long.MAX_VALUE);
+        entries = log.after(last);
         if (entries.isEmpty() && log.continuesAfter(last.lastZxid())) {
           logsWithGap.add(log);
         }
@@ -215,7 +137,6 @@ public final class SavedState {
         if (!apply(entry, target)) {
           return true;
         }
-        meter.update(++applied, Progress.UNKNOWN);
         if (state.appliedZxid() == target.zxid()) {
           return true; // the next entry may be one that cannot even be decoded
         }
@@ -229,7 +150,7 @@ public final class SavedState {
 
   private boolean hasNextEntry(List<HistoryReader> logs) throws IOException {
     for (HistoryReader log : logs) {
-      if (!log.after(last, Long.MAX_VALUE).isEmpty()) {
+      if (!log.after(last).isEmpty()) {
         return true;
       }
     }

@@ -7,11 +7,11 @@ import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.storage.file.CheckReport;
 import io.quorate.server.storage.file.HistoryReader;
-import io.quorate.server.storage.file.MeteredInput;
 import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.storage.file.StoreChecker;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,25 +45,18 @@ public final class Survivors {
   private final boolean endsAtTarget;
 
   /**
-   * Loads the newest snapshot and applies all entries after it. A server does not know which of its
-   * last entries were acknowledged, so all of them count.
+   * Loads the newest snapshot up to a moment, and applies the entries after it. A server does not
+   * know which of its last entries were acknowledged, so all of them count.
    *
    * @param directories at least one
-   * @param archives log archives of the ensemble, which may have later entries
+   * @param target later snapshots and entries are ignored
    * @throws BackupException if a directory is in use, has no data, or belongs to another ensemble
    */
-  public Survivors(List<Path> directories, List<Path> archives) throws IOException {
-    this(directories, archives, Moment.END, Progress.NONE);
+  public Survivors(List<Path> directories, Moment target, Progress progress) throws IOException {
+    this(directories.stream().map(Survivors::requireStopped), target, progress);
   }
 
-  /** Loads the state at a moment, and ignores later snapshots and entries. */
-  public Survivors(List<Path> directories, List<Path> archives, Moment target, Progress progress)
-      throws IOException {
-    this(directories.stream().map(Survivors::requireStopped), archives, target, progress);
-  }
-
-  private Survivors(Stream<Path> directories, List<Path> archives, Moment target, Progress progress)
-      throws IOException {
+  private Survivors(Stream<Path> directories, Moment target, Progress progress) throws IOException {
     servers =
         directories
             .map(directory -> inspect(directory, progress))
@@ -71,9 +64,7 @@ public final class Survivors {
             .toList();
     requireOneEnsemble(servers);
     saved = newestSnapshot(servers, target, progress);
-    // Archives come first, because their entries were certainly committed.
-    List<HistoryReader> logs = saved.archivedLogs(archives);
-    servers.forEach(server -> logs.add(server.history()));
+    List<HistoryReader> logs = servers.stream().map(Server::history).toList();
     endsAtTarget = saved.replay(logs, target, progress);
     if (saved.state().appliedZxid() == Zxid.NONE) {
       throw new BackupException(
@@ -90,7 +81,7 @@ public final class Survivors {
    * @throws BackupException if the directory has no data
    */
   public static ServerHistory historyIn(Path directory, Progress progress) throws IOException {
-    Survivors alone = new Survivors(Stream.of(directory), List.of(), Moment.END, progress);
+    Survivors alone = new Survivors(Stream.of(directory), Moment.END, progress);
     Server server = alone.servers.get(0);
     Membership logged = alone.saved.membership();
     Membership committed = server.hardState().membership();
@@ -110,7 +101,7 @@ public final class Survivors {
   }
 
   private static Server inspect(Path directory, Progress progress) {
-    var unused = progress.begin("Verifying the files in " + directory, Progress.BYTES);
+    progress.begin("Verifying the files in " + directory);
     CheckReport report = StoreChecker.check(directory);
     if (report.otherVersion().isPresent()) {
       throw new BackupException(directory + ": " + report.otherVersion().get() + ".");
@@ -151,14 +142,15 @@ public final class Survivors {
       }
     }
     for (Path file : files.headMap(target.zxid(), true).descendingMap().values()) {
-      try (InputStream in = MeteredInput.open(file, progress)) {
+      progress.begin("Reading " + file);
+      try (InputStream in = Files.newInputStream(file)) {
         SavedState saved = SavedState.read(in, file.toString());
         if (target.includes(saved.state().appliedZxid(), saved.state().logTimeMillis())) {
           return saved;
         }
       }
     }
-    return new SavedState(servers.get(0).hardState().clusterId());
+    return new SavedState();
   }
 
   public SavedState saved() {
@@ -171,7 +163,7 @@ public final class Survivors {
   }
 
   /** Whether the state lacks entries that the directories once had. */
-  public boolean isIncomplete() {
+  private boolean isIncomplete() {
     return endsAtGap
         || servers.stream()
             .flatMap(server -> server.report().findings().stream())

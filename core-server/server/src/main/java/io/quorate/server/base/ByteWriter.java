@@ -17,9 +17,6 @@ public final class ByteWriter {
   static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-  /** Longer strings are checked by decoding them, instead of by a loop. */
-  private static final int SCANNED_BYTES_MAX = 256;
-
   private byte[] bytes;
   private int length;
 
@@ -140,9 +137,10 @@ public final class ByteWriter {
   /** Returns the UTF-8 of a string, or null unless it {@linkplain #isWellFormed is well formed}. */
   public static byte @Nullable [] utf8OrNull(String value) {
     byte[] utf8 = value.getBytes(UTF_8);
-    for (int i = 0; i < utf8.length; i++) {
-      // The encoder replaces an unpaired surrogate by a question mark.
-      if (i == SCANNED_BYTES_MAX || utf8[i] == '?') {
+    // The compiler drops this loop for Latin-1 strings, which have no surrogates.
+    for (int i = 0; i < value.length(); i++) {
+      if (Character.isSurrogate(value.charAt(i))) {
+        // The encoder replaces an unpaired one by a question mark.
         return new String(utf8, UTF_8).equals(value) ? utf8 : null;
       }
     }

@@ -122,47 +122,9 @@ public record ClientConfig(
 
   private static final long SUSPEND_AFTER_NANOS_MAX = Duration.ofSeconds(20).toNanos();
 
-  /** Returns a copy with another port. */
-  public ClientConfig withPort(int newPort) {
-    return copy(newPort, connectionsMax, reserveMax, pendingBytesMax, pendingConnectionsMax);
-  }
-
   /** Returns how many connections beyond {@link #connectionsMax} may attach a session. */
   public int reservedConnections() {
     return Math.min(connectionsMax, reserveMax);
-  }
-
-  /** Returns a copy with other limits for the connections of clients and for pending ones. */
-  public ClientConfig withConnectionsMax(int connections, int reserve, int pendingConnections) {
-    return copy(port, connections, reserve, pendingBytesMax, pendingConnections);
-  }
-
-  /** Returns a copy with another limit for the size of the waiting requests. */
-  public ClientConfig withPendingBytesMax(long bytes) {
-    return copy(port, connectionsMax, reserveMax, bytes, pendingConnectionsMax);
-  }
-
-  private ClientConfig copy(
-      int newPort, int connections, int reserve, long pendingBytes, int pendingConnections) {
-    return new ClientConfig(
-        bind,
-        newPort,
-        http,
-        httpHosts,
-        sessionTimeoutMin,
-        sessionTimeoutMax,
-        connections,
-        connectionsPerAddressMax,
-        handshakeTimeout,
-        pendingRequestsMax,
-        writesInFlightMax,
-        outboundBytesMax,
-        pendingBytes,
-        socketBytesMax,
-        reserve,
-        pendingConnections,
-        idleTimeout,
-        lingerTimeout);
   }
 
   /** The timeout of a session whose client asks for this one. */

@@ -5,8 +5,6 @@ import java.util.List;
 
 /** A configuration with errors. The message contains them all, in the order of the file. */
 public final class ConfigException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final transient List<ConfigProblem> problems;
 
   public ConfigException(List<ConfigProblem> problems) {

@@ -20,8 +20,8 @@ public record EnsembleConfig(
             name = "ensemble.servers",
             example = "1@127.0.0.1:2888",
             doc =
-                "Ids and addresses of all servers. An :observer serves clients but does not vote."
-                    + " After the first start, change members with quorate member.")
+                "All servers, as 1@n1:2888,2@n2:2888. An :observer serves clients but does not"
+                    + " vote. After the first start, change members with quorate member.")
         List<PeerAddress> servers,
     @Setting(
             name = "peer.bind",

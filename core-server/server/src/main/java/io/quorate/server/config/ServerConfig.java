@@ -78,10 +78,9 @@ public record ServerConfig(
   }
 
   /**
-   * Returns a copy with other values, for tests and embedded servers, as in {@code
-   * with("client.port", 2182, "election.timeout", "500ms")}. A text is read as in a file. Any other
-   * value replaces the component as it is; no bounds are checked, so that tests can use small
-   * limits.
+   * Returns a copy with other values, as in {@code with("client.port", 2182, "election.timeout",
+   * "500ms")}. A text is read as in a file. Any other value replaces the component as it is; no
+   * bounds are checked, so that tests can use small limits.
    */
   public ServerConfig with(Object... namesAndValues) {
     Map<String, @Nullable Object> values = Settings.valuesOf(this);
@@ -96,38 +95,13 @@ public record ServerConfig(
     return Settings.create(ServerConfig.class, values);
   }
 
-  /** Returns a copy with other settings for clients. */
-  public ServerConfig withClient(ClientConfig newClient) {
-    return copy(newClient, watches);
-  }
-
   /** Returns a copy in which the waiting requests and the history of changes fit the budget. */
   public ServerConfig fittedToBudget() {
-    return copy(
-        client.withPendingBytesMax(withinBudget(client.pendingBytesMax())),
-        new WatchConfig(
-            watches.historyChangesMax(),
-            withinBudget(watches.historyBytesMax()),
-            watches.sliceWork(),
-            watches.turnSlices()));
-  }
-
-  private ServerConfig copy(ClientConfig newClient, WatchConfig newWatches) {
-    return new ServerConfig(
-        serverId,
-        dataDir,
-        memoryBudgetBytes,
-        ensemble,
-        newClient,
-        tls,
-        auth,
-        audit,
-        storage,
-        newWatches,
-        tree,
-        zooKeeper,
-        admin,
-        dns);
+    return with(
+        "client.pending.bytes.max",
+        withinBudget(client.pendingBytesMax()),
+        "watch.history.bytes.max",
+        withinBudget(watches.historyBytesMax()));
   }
 
   /** A limit of one part of the server, lowered to an eighth of the memory budget. */

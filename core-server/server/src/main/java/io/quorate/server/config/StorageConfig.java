@@ -1,9 +1,7 @@
 package io.quorate.server.config;
 
 import io.quorate.server.config.Setting.Form;
-import java.nio.file.Path;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sizes of the log and the snapshots, and how much of them is kept.
@@ -26,12 +24,6 @@ public record StorageConfig(
             max = "1024GiB",
             doc = "Extra log to keep, so that a returning server can catch up without a snapshot.")
         long logKeptBytes,
-    @Setting(
-            name = "log.archive.dir",
-            doc =
-                "Directory for a copy of all committed entries, for quorate restore --at. The"
-                    + " server never cleans it up.")
-        @Nullable Path archiveDir,
     @Setting(
             name = "snapshot.every.commands",
             value = "200_000",

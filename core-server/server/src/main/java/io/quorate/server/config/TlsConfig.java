@@ -38,7 +38,7 @@ public record TlsConfig(
             name = "tls.ciphers",
             doc =
                 "IANA names of cipher suites. Default: all with forward secrecy and authenticated"
-                    + " encryption.")
+                    + " encryption. Setting it turns BoringSSL off.")
         List<String> ciphers,
     @Setting(
             name = "client.tls",

@@ -51,8 +51,6 @@ public final class FlatJson {
 
   /** Text from a client must not begin a line of the audit log, or control a terminal. */
   private static final class ControlEscapes extends CharacterEscapes {
-    private static final long serialVersionUID = 1L;
-
     @Override
     public int[] getEscapeCodesForAscii() {
       return standardAsciiEscapesForJSON();

@@ -9,8 +9,7 @@ import java.util.concurrent.TimeUnit;
  * @param reads answered requests that are no writes
  * @param writes answered writes
  */
-public record Load(
-    long reads, long writes, Timing readLatency, Timing writeLatency, Timing syncs, Timing turns) {
+public record Load(long reads, long writes, Timing readLatency, Timing writeLatency, Timing syncs) {
 
   /** The number of timed events, and their total duration. */
   public record Timing(long count, double millis) {

@@ -1,7 +1,6 @@
 package io.quorate.server.metrics;
 
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.data.internal.ErrorCode;
@@ -41,7 +40,6 @@ public final class NodeMeters implements NodeObserver {
   private final Timer turnCpu;
   private final Timer apply;
   private final Timer election;
-  private final DistributionSummary turnEvents;
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
   /** Processor time of the node thread at the end of its last turn; negative if not known. */
@@ -50,12 +48,9 @@ public final class NodeMeters implements NodeObserver {
   private final Counter roleChanges;
   private final Counter leaderChanges;
   private final Counter electionsWon;
-  private final Counter electionsLost;
   private final Counter divergences;
   private final Counter proposals;
   private final Counter committed;
-  private final Counter applied;
-  private final Counter pings;
   private final Counter watchEvents;
   private final Counter sessionsOpened;
   private final Counter sessionsAttached;
@@ -63,11 +58,7 @@ public final class NodeMeters implements NodeObserver {
   private final Counter sessionsExpired;
 
   private volatile @Nullable NodeStatus status;
-  private volatile long viewBytes;
   private long committedZxid;
-
-  /** Whether this server is a candidate in an election that has no result yet. */
-  private boolean candidate;
 
   /** Whether this server serves with a leader. */
   private volatile boolean hasLeader;
@@ -92,9 +83,6 @@ public final class NodeMeters implements NodeObserver {
     turnCpu =
         meters.histogram(
             "quorate.server.turn.cpu", "CPU time of a turn and its sockets, without JVM pauses.");
-    turnEvents =
-        meters.summary(
-            "quorate.server.turn.events", "Messages, storage results and ticks per turn.");
     leaderChangedNanos = clock.monotonicNanos();
     election =
         meters.timer(
@@ -110,13 +98,9 @@ public final class NodeMeters implements NodeObserver {
         meters.counter(
             "quorate.server.divergences", "Rebuilds of a state that differed from the majority.");
     electionsWon = meters.counter("quorate.server.elections.won", "Elections won.");
-    electionsLost =
-        meters.counter("quorate.server.elections.lost", "Elections lost as a candidate.");
     proposals = meters.counter("quorate.server.proposals", "Commands proposed by this server.");
     committed =
         meters.counter("quorate.server.commands.committed", "Commands known to be committed.");
-    applied = meters.counter("quorate.server.commands.applied", "Commands applied to the state.");
-    pings = meters.counter("quorate.server.pings", "Answered pings, each after a quorum round.");
     watchEvents = meters.counter("quorate.server.watch.events", "Watch events sent.");
     sessionsOpened =
         meters.counter("quorate.server.sessions.opened", "Sessions opened in the whole ensemble.");
@@ -166,7 +150,7 @@ public final class NodeMeters implements NodeObserver {
 
   /** Returns the work of this node and its storage so far. Any thread. */
   public Load load(StorageMeters storage) {
-    return requests.load(storage.syncs(), Load.Timing.of(turn));
+    return requests.load(storage.syncs());
   }
 
   private Supplier<Number> of(ToDoubleFunction<NodeStatus> value) {
@@ -240,17 +224,9 @@ public final class NodeMeters implements NodeObserver {
         "1 while an operator must act. The status contains the reason.",
         of(s -> s.more().findings().isEmpty() ? 0 : 1));
     meters.size(
-        "quorate.server.tail.cache",
-        "Recent log entries in memory.",
-        of(s -> s.more().tailCacheBytes()));
-    meters.size(
         "quorate.server.state",
         "Estimated memory of the state; 0 while it is loaded.",
         of(s -> s.more().stateBytes()));
-    meters.size(
-        "quorate.server.views",
-        "Estimated memory of old data held by snapshots, backups and long listings.",
-        () -> viewBytes);
     meters.size(
         "quorate.server.disk.usable",
         "Free space for the data directory; -1 if unknown.",
@@ -318,14 +294,6 @@ public final class NodeMeters implements NodeObserver {
   // --- calls of the node -------------------------------------------------------------------------
 
   @Override
-  public void electionBegan(long epoch) {
-    if (candidate) {
-      electionsLost.increment();
-    }
-    candidate = true;
-  }
-
-  @Override
   public void roleChanged(ReplicaStatus now, String cause) {
     roleChanges.increment();
     if (now.serving() != hasLeader) {
@@ -342,10 +310,6 @@ public final class NodeMeters implements NodeObserver {
     }
     if (now.role() == ReplicaStatus.Role.LEADER && lastRole != ReplicaStatus.Role.LEADER) {
       electionsWon.increment();
-      candidate = false;
-    } else if (candidate && now.leaderId() != EnsembleMember.NOBODY) {
-      electionsLost.increment();
-      candidate = false;
     }
     lastRole = now.role();
   }
@@ -379,21 +343,14 @@ public final class NodeMeters implements NodeObserver {
   }
 
   @Override
-  public void applyRan(int entries, long nanos) {
+  public void applyRan(long nanos) {
     apply.record(nanos, TimeUnit.NANOSECONDS);
-    applied.increment(entries);
   }
 
   @Override
-  public void viewsRetain(long bytes) {
-    viewBytes = bytes;
-  }
-
-  @Override
-  public void turnTaken(int taken, long nanos) {
+  public void turnTaken(long nanos) {
     turn.record(nanos, TimeUnit.NANOSECONDS);
     noteProcessorTime();
-    turnEvents.record(taken);
   }
 
   /** Records the processor time since the last turn, which excludes pauses of the JVM. */
@@ -426,11 +383,6 @@ public final class NodeMeters implements NodeObserver {
   public void answered(
       Requester caller, ClientMessage request, OpResult result, long arrivedNanos) {
     requests.answered(request, result, arrivedNanos);
-  }
-
-  @Override
-  public void ponged() {
-    pings.increment();
   }
 
   @Override

@@ -84,14 +84,13 @@ final class RequestMeters {
     reads.record(nowNanos);
   }
 
-  Load load(Load.Timing syncs, Load.Timing turns) {
+  Load load(Load.Timing syncs) {
     return new Load(
         reads.answered.get(),
         writes.answered.get(),
         Load.Timing.of(reads.timer),
         Load.Timing.of(writes.timer),
-        syncs,
-        turns);
+        syncs);
   }
 
   private Counter counter(String kind, int outcome) {

@@ -1,7 +1,6 @@
 package io.quorate.server.metrics;
 
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -95,13 +94,6 @@ public final class ServerMeters {
             .tags(server)
             .register(registry),
         failureLogger);
-  }
-
-  DistributionSummary summary(String name, String description) {
-    return DistributionSummary.builder(name)
-        .description(description)
-        .tags(server)
-        .register(registry);
   }
 
   Timer timer(String name, String description) {

@@ -5,8 +5,6 @@ import io.quorate.server.replication.SnapshotMeta;
 
 /** The digest of a state in memory is wrong, so the memory was altered. */
 public final class AlteredStateException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final long digest;
 
   AlteredStateException(SnapshotMeta meta, long digest) {

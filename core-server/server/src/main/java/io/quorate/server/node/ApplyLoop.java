@@ -120,7 +120,7 @@ final class ApplyLoop {
     boolean more = applySome(applied.machine(), startNanos + extraNanos);
     if (appliedInTurn > 0) {
       long nanos = now() - startNanos;
-      ports.observers().forEach(each -> each.applyRan(appliedInTurn, nanos));
+      ports.observers().forEach(each -> each.applyRan(nanos));
     }
     return more;
   }

@@ -7,8 +7,6 @@ import io.quorate.server.divergence.Divergence;
  * storage must rebuild it, with the {@link #divergence}.
  */
 public final class DivergedException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final transient Divergence divergence;
 
   public DivergedException(Divergence divergence) {

@@ -4,8 +4,6 @@ package io.quorate.server.node;
  * The node stopped because it could lose data or cannot help. The message tells an operator why.
  */
 public final class NodeHaltedException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public NodeHaltedException(String message) {
     super(message);
   }

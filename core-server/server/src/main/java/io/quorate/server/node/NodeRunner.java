@@ -253,7 +253,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
         });
     runCalls();
     long turnNanos = clock.monotonicNanos() - turnStartNanos;
-    observers.forEach(each -> each.turnTaken(turnCalls, turnNanos));
+    observers.forEach(each -> each.turnTaken(turnNanos));
     turnCalls = 0;
   }
 

@@ -2,8 +2,6 @@ package io.quorate.server.node;
 
 /** The node stopped because an operator has removed this server from the ensemble. */
 public final class RemovedException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   RemovedException(String message) {
     super(message);
   }

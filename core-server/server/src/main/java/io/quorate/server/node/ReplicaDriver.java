@@ -7,7 +7,6 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.divergence.Divergence;
 import io.quorate.server.replication.Effect;
-import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.Input;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Message;
@@ -55,9 +54,6 @@ final class ReplicaDriver {
   /** What the replica was told last, see {@link Input.Backlog}. */
   private boolean backlogIsFull;
 
-  /** The newest epoch in which this server was a candidate. */
-  private long stoodForEpoch;
-
   ReplicaDriver(
       ServerConfig config,
       int stateMachineVersionMax,
@@ -104,8 +100,6 @@ final class ReplicaDriver {
   }
 
   void start(Recovered recovered) {
-    HardState kept = recovered.hardState();
-    stoodForEpoch = kept == null ? 0 : kept.epoch();
     step(new Input.Start(recovered));
   }
 
@@ -201,9 +195,6 @@ final class ReplicaDriver {
       outbox.send(send);
     } else if (effect instanceof Effect.Storage work) {
       storageWork.add(work);
-      if (work instanceof Effect.SaveHardState save) {
-        noteCandidacy(save.hardState());
-      }
     } else if (effect instanceof Effect.Deliver deliver) {
       applyLoop.deliver(deliver.entries());
     } else if (effect instanceof Effect.Confirmed confirmed) {
@@ -233,17 +224,6 @@ final class ReplicaDriver {
 
   private void notice(String text, boolean urgent) {
     ports.observers().forEach(each -> each.notice(text, urgent));
-  }
-
-  /**
-   * Tells the observers about a new candidacy. A candidate first votes for itself; the same vote
-   * can be saved again.
-   */
-  private void noteCandidacy(HardState hardState) {
-    if (hardState.votedFor() == nodeId && hardState.epoch() > stoodForEpoch) {
-      stoodForEpoch = hardState.epoch();
-      ports.observers().forEach(each -> each.electionBegan(hardState.epoch()));
-    }
   }
 
   private void roleChanged(ReplicaStatus changed, String cause) {

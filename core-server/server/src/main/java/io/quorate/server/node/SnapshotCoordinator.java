@@ -69,9 +69,6 @@ final class SnapshotCoordinator {
 
   private long gaveUpNanos;
 
-  /** The memory of the open views that the observers know. */
-  private long viewBytes;
-
   /** The history was replaced while a snapshot of the old one was being written. */
   private boolean outdated;
 
@@ -156,10 +153,6 @@ final class SnapshotCoordinator {
                + " disk or a larger heap")
               .formatted(bytesMax);
       observers.forEach(each -> each.notice(text, true));
-    }
-    if (viewBytes != views.retainedBytes()) {
-      viewBytes = views.retainedBytes();
-      observers.forEach(each -> each.viewsRetain(viewBytes));
     }
   }
 

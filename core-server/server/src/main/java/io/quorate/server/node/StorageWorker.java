@@ -93,8 +93,8 @@ public final class StorageWorker {
       syncAppended(done);
       begin();
       Input completion = executeAlone(effect);
-      long nanos = end();
-      observers.forEach(each -> each.stored(effect, completion, nanos));
+      end();
+      observers.forEach(each -> each.stored(effect, completion));
       if (completion != null) {
         done.add(completion);
       }

@@ -8,6 +8,20 @@
  *
  * <p>Starting points: {@link io.quorate.server.node.Node} for a turn, {@code ReplicaDriver} for the
  * effects, {@link io.quorate.server.node.StorageWorker} for the log.
+ *
+ * <h2>A planned stop</h2>
+ *
+ * <ol>
+ *   <li>The server accepts no new sessions, and {@code /ready} returns 503.
+ *   <li>If it leads, it commits its entries, steps down, votes for a successor, and waits until
+ *       that one serves.
+ *   <li>It accepts no more requests, and answers those that it has accepted.
+ *   <li>It closes each connection after the last answer, and exits.
+ * </ol>
+ *
+ * <p>The server skips the second step if the other reachable voters are not a majority. Without a
+ * leader, it closes at once. If another server or a disk hangs, it gives up the handover after 2
+ * seconds.
  */
 @NullMarked
 package io.quorate.server.node;

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node knows of its log, without doing any I/O. docs/log-pointers.md draws it.
+ * What this node knows of its log, without doing any I/O. The package comment defines the
+ * positions.
  *
  * <pre>
  *   base &lt;= snapshot &lt;= delivered &lt;= committed &lt;= last

@@ -548,11 +548,6 @@ public final class Replica {
     return snapshot == null ? 0 : snapshot.timeMillis();
   }
 
-  /** Entries held in memory for followers that are not far behind, in bytes. */
-  public long tailCacheBytes() {
-    return node.log.cache().bytes();
-  }
-
   /** The other servers in the order of their ids. */
   public List<PeerStatus> peers() {
     Membership membership = node.committed();

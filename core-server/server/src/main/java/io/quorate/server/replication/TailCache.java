@@ -26,11 +26,6 @@ final class TailCache {
     this.bytesMax = bytesMax;
   }
 
-  /** Memory for all entries, about. */
-  long bytes() {
-    return bytes;
-  }
-
   /** Empty, at the end of a log whose last entry is {@code lastZxid}. */
   void clear(long lastZxid) {
     entries.clear();

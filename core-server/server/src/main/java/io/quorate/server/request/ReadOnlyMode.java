@@ -84,7 +84,7 @@ final class ReadOnlyMode {
     connections.send(
         connection,
         new ServerMessage.SessionOpened(
-            id, secret, timeoutMillis, applied.zxid(), writesMax(), nodeId));
+            id, secret, timeoutMillis, applied.zxid(), writesMax(), nodeId, 0));
   }
 
   private long localId() {

@@ -230,7 +230,6 @@ public final class Replies {
     connections.send(
         connection,
         new ServerMessage.Pong(pingId, applied.zxid(), applied.machine().logTimeMillis()));
-    observers.forEach(each -> each.ponged());
   }
 
   /** Sends the queued messages of some connections; returns whether there are more. */

@@ -179,11 +179,6 @@ public final class ServerView {
         connection.traffic());
   }
 
-  /** Returns up to {@code max} sessions of this server that watch a path. */
-  public List<Long> watchersOf(String path, int max) {
-    return sessionsOf(watches.watchersOf(path, max));
-  }
-
   private List<Long> sessionsOf(Collection<Long> connectionIds) {
     return connectionIds.stream()
         .map(connections::withId)

@@ -108,7 +108,7 @@ final class SessionGate {
       connections.send(
           connection,
           new ServerMessage.SessionOpened(
-              id, secret, timeoutMillis, applied.zxid(), limits.writesInFlightMax(), nodeId));
+              id, secret, timeoutMillis, applied.zxid(), limits.writesInFlightMax(), nodeId, 0));
       return;
     }
     long tag = ++lastTag;

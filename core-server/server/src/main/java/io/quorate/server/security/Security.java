@@ -86,10 +86,17 @@ public final class Security implements AutoCloseable {
     // Without tls.trust, every public authority could give identities to clients.
     boolean trusts = tls.trust() != null;
     Need ofClients = trusts ? tls.clientCertificates() : Need.OFF;
-    clientTls = port("client", tls.clientMode(), tls.files(), ofClients, () -> "");
+    clientTls =
+        port(
+            "client",
+            tls.clientMode(),
+            tls.files(),
+            ofClients,
+            () -> "",
+            new BoringSsl(tls, ofClients != Need.OFF));
     Need ofAdmins = trusts ? Need.OPTIONAL : Need.OFF;
-    adminTls = port("admin", tls.adminMode(), tls.files(), ofAdmins, () -> "");
-    peerTls = port("peer", tls.peerMode(), tls.peerFiles(), Need.REQUIRED, this::peerHazard);
+    adminTls = port("admin", tls.adminMode(), tls.files(), ofAdmins, () -> "", null);
+    peerTls = port("peer", tls.peerMode(), tls.peerFiles(), Need.REQUIRED, this::peerHazard, null);
     // The peer port of a single server admits nobody until a member is added.
     boolean isAlone =
         config.ensemble().servers().size() == 1 && HostPort.isLoopback(config.ensemble().bind());
@@ -109,10 +116,15 @@ public final class Security implements AutoCloseable {
   }
 
   private TlsPort port(
-      String name, Need mode, TlsFiles files, Need remoteCertificate, Supplier<String> hazard) {
+      String name,
+      Need mode,
+      TlsFiles files,
+      Need remoteCertificate,
+      Supplier<String> hazard,
+      @Nullable BoringSsl boringSsl) {
     String thread = "quorate-" + config.serverId() + "-" + name + "-tls";
     return new TlsPort(
-        mode, load(files), remoteCertificate, config.tls(), revocations, hazard, thread);
+        mode, load(files), remoteCertificate, config.tls(), revocations, hazard, boringSsl, thread);
   }
 
   private @Nullable Reloadable<Certificates> load(TlsFiles files) {
@@ -163,6 +175,7 @@ public final class Security implements AutoCloseable {
 
   private void reload() {
     files().forEach(Reloadable::refresh);
+    clientTls.prepare();
     revocations.sweep();
     problemListener.accept(
         Stream.concat(

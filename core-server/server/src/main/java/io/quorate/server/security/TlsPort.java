@@ -1,6 +1,7 @@
 package io.quorate.server.security;
 
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslContext;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.TlsConfig;
@@ -26,10 +27,14 @@ import org.jspecify.annotations.Nullable;
  * when the certificate of the other side expires or loses its authority. Thread-safe.
  */
 public final class TlsPort {
+  /** The longest chain that JDK 17 accepts. BoringSSL has no such limit. */
+  private static final int CHAIN_MAX = 10;
+
   private final Need mode;
   private final @Nullable Reloadable<Certificates> certificates;
   private final Need remoteCertificate;
   private final TlsConfig config;
+  private final @Nullable BoringSsl boringSsl;
   private final Revocations revocations;
   private final Supplier<String> hazard;
 
@@ -40,6 +45,7 @@ public final class TlsPort {
    * @param certificates null if the server has none
    * @param remoteCertificate whether the side that connects must present a certificate
    * @param hazard returns why no handshake may succeed at present; empty if they may
+   * @param boringSsl null if the JDK does all handshakes
    * @throws IllegalArgumentException if the JVM supports none of the configured cipher suites
    */
   TlsPort(
@@ -49,6 +55,7 @@ public final class TlsPort {
       TlsConfig config,
       Revocations revocations,
       Supplier<String> hazard,
+      @Nullable BoringSsl boringSsl,
       String threadName) {
     this.revocations = revocations;
     this.hazard = hazard;
@@ -56,10 +63,20 @@ public final class TlsPort {
     this.certificates = certificates;
     this.remoteCertificate = remoteCertificate;
     this.config = config;
+    this.boringSsl = boringSsl;
     cryptography = new AddressQueues(threadName, 1, AddressQueues.Order.NEWEST_FIRST);
     if (certificates != null && engine(certificates.get()).getEnabledCipherSuites().length == 0) {
       throw new IllegalArgumentException(
           "tls.ciphers: expected cipher suites that this JVM enables, found " + config.ciphers());
+    }
+    prepare();
+  }
+
+  /** Loads the newest certificates into BoringSSL. Until then, the JDK serves with them. */
+  void prepare() {
+    boolean isUsed = mode != Need.OFF || config.clientPort() >= 0;
+    if (boringSsl != null && certificates != null && isUsed) {
+      boringSsl.prepare(certificates.get());
     }
   }
 
@@ -88,7 +105,8 @@ public final class TlsPort {
     Reloadable<Certificates> files =
         Invariant.present(certificates, "a port with TLS has a certificate");
     Certificates current = files.get();
-    SSLEngine engine = engine(current);
+    SslContext fast = boringSsl == null ? null : boringSsl.contextFor(current);
+    SSLEngine engine = fast == null ? engine(current) : fast.newEngine(channel.alloc());
     engine.setUseClientMode(clientMode);
     if (remoteCertificate == Need.REQUIRED) {
       engine.setNeedClientAuth(true);
@@ -114,6 +132,10 @@ public final class TlsPort {
             if (!refusal.isEmpty()) {
               throw new CertificateException(refusal);
             }
+            if (chain.size() > CHAIN_MAX) {
+              throw new CertificateException(
+                  "expected at most %d certificates, found %d".formatted(CHAIN_MAX, chain.size()));
+            }
             if (!chain.isEmpty()) {
               RemoteChain remote = new RemoteChain(files, chain, clientMode);
               remote.check();
@@ -125,7 +147,7 @@ public final class TlsPort {
 
           @Override
           public void failed(String reason) {
-            failed.accept(reason);
+            failed.accept(BoringSsl.explain(reason));
           }
         };
     channel.pipeline().addLast(TlsHandshake.handlers(engine, steps, outcome));

@@ -317,7 +317,6 @@ public final class ServerState {
                 shown == null ? 0 : shown.logTimeMillis(),
                 replica.snapshotTimeMillis(),
                 shown == null ? 0 : shown.version(),
-                replica.tailCacheBytes(),
                 whyNotServing(),
                 sendsClientsAway,
                 availability.alarmZxid(),

@@ -38,7 +38,7 @@ record HistoryReads(TreeView values, TreeView history, Reads.Permissions request
   private static final int DEPTH_MAX = 32;
 
   private static final OpResult NO_VALUE =
-      new OpResult.Data(null, new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
+      new OpResult.Data(null, new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
 
   /** Whether a path can have a history. */
   static boolean isPossible(String path) {

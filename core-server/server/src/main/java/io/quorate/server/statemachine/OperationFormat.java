@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     6 Multi         list of operations other than Multi
  *     7 SetAcl        path string, acl, aversion int
  *     8 SetExpiry     path string, expire after long
- *     9 Read          kind byte, then 1 Get, 2 Exists, 4 GetAcl: path string;
- *                     5 SubtreeCount: path string, at most long;
+ *     9 Read          kind byte, then 1 Get, 2 Exists, 4 GetAcl, 5 SubtreeCount: path string;
  *                     3 Children, 6 Ephemerals: path string, after string, limit int; 7 WhoAmI
  *    10 KeepHistory   path string, levels int, after long, restores long
  *    11 PurgeHistory  path string
@@ -169,7 +168,7 @@ public final class OperationFormat {
     } else if (op instanceof ReadOp.GetAcl get) {
       out.putByte(4).putString(get.path());
     } else if (op instanceof ReadOp.SubtreeCount count) {
-      out.putByte(5).putString(count.path()).putLong(count.atMost());
+      out.putByte(5).putString(count.path());
     } else if (op instanceof ReadOp.Ephemerals ephemerals) {
       out.putByte(6).putString(ephemerals.path()).putString(ephemerals.afterPath());
       out.putInt(ephemerals.limit());
@@ -185,7 +184,7 @@ public final class OperationFormat {
       case 2 -> new ReadOp.Exists(in.readString());
       case 3 -> new ReadOp.Children(in.readString(), in.readString(), in.readInt());
       case 4 -> new ReadOp.GetAcl(in.readString());
-      case 5 -> new ReadOp.SubtreeCount(in.readString(), in.readLong());
+      case 5 -> new ReadOp.SubtreeCount(in.readString());
       case 6 -> new ReadOp.Ephemerals(in.readString(), in.readString(), in.readInt());
       case 7 -> new ReadOp.WhoAmI();
       default -> throw in.malformed("kind of a read expected, found " + kind);

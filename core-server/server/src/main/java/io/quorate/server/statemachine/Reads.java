@@ -122,11 +122,9 @@ final class Reads {
       OpResult.ChildNames page = found.children(children.afterName(), children.limit());
       return new OpResult.ChildNames(page.names(), page.more(), stat);
     }
-    if (op instanceof ReadOp.SubtreeCount count) {
+    if (op instanceof ReadOp.SubtreeCount) {
       long below = found.descendants() - AttachmentRules.sizeBelow(tree, op.path()).znodes();
-      return below > count.atMost()
-          ? new OpResult.Failure(ErrorCode.QUOTA_EXCEEDED, 0, count.atMost(), below)
-          : new OpResult.Count(below);
+      return new OpResult.Count(below);
     }
     List<Acl> acl = found.acl();
     return new OpResult.AclRead(

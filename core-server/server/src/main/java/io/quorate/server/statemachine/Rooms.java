@@ -64,7 +64,7 @@ final class Rooms {
     boolean isOwn = Stream.of(Permission.values()).anyMatch(it -> it.usageOf(own).equals(path));
     byte[] text = used.getOrDefault(path, 0L).toString().getBytes(UTF_8);
     return isOwn || requester.may(Acl.ADMIN, Acl.CLOSED)
-        ? new OpResult.Data(text, new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, text.length, 0))
+        ? new OpResult.Data(text, new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, text.length, 0, 0))
         : OpResult.Failure.of(ErrorCode.NO_AUTH);
   }
 }

@@ -67,8 +67,9 @@ public final class StateBuilder {
 
   /** Adds a znode to the indexes. */
   private void index(String path, FoundZnode znode) {
-    check(!znode.hasLifetime() || !SystemPaths.isBuiltIn(path), "%s is built in, but ends", path);
     long owner = znode.owner();
+    boolean ends = znode.hasLifetime() || owner != 0;
+    check(!ends || !SystemPaths.isBuiltIn(path), "%s is built in, but ends", path);
     if (owner != 0) {
       check(
           state.sessions.isOpen(owner), "%s belongs to session %d, which is not open", path, owner);

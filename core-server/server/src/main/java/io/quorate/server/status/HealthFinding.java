@@ -44,7 +44,6 @@ public record HealthFinding(Kind kind, int serverId, String text, String advice)
     DISAGREEMENT(Severity.PROBLEM),
     /** The leader hears a member that gives no status. */
     NO_STATUS(Severity.WARNING),
-    OVERLOADED(Severity.WARNING),
     CERTIFICATE_EXPIRES(Severity.WARNING),
     AUDIT_LINES_LOST(Severity.WARNING);
 

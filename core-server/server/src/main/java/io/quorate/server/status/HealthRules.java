@@ -4,11 +4,9 @@ import io.quorate.data.internal.ServerStatus;
 import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.status.HealthFinding.Kind;
-import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -29,13 +27,7 @@ public final class HealthRules {
   /** A member has had this time to answer the question for its status. */
   private static final long SILENCE_MILLIS = 1_000;
 
-  private static final long PAUSE_MILLIS = 1_000;
-  private static final long SLOW_DISK_MILLIS = 100;
-  private static final double BUSY = 0.9;
   private static final long CERTIFICATE_DAYS = 7;
-
-  /** A cause of lag counts if it shows in the samples of the last half minute. */
-  private static final int RECENT_SAMPLES = 15;
 
   private static final String CHECK_PAUSES =
       "Check its machine for swapping, a CPU limit and long garbage collections.";
@@ -43,6 +35,8 @@ public final class HealthRules {
       "Check that its process runs, and that the other servers can reach its peer port.";
   private static final String CHECK_DISK =
       "Give its data directory a faster disk, or one that no other program uses.";
+  private static final String CHECK_LOAD =
+      "Check its charts in the console for pauses and a slow disk. Then check its CPU and network.";
   private static final String READ_LOG = "If this lasts for more than a minute, read its log.";
   private static final String READ_RUNBOOK =
       "Look up this message in the runbook (docs/operations/runbook.md).";
@@ -52,9 +46,6 @@ public final class HealthRules {
 
   /** A set, because one server can answer under several names. */
   private final Set<HealthFinding> findings = new LinkedHashSet<>();
-
-  /** A reason for lag, as the end of a sentence. */
-  private record LagCause(String text, String advice) {}
 
   private HealthRules(List<Observation> observations) {
     statuses = observations.stream().map(Observation::status).filter(Objects::nonNull).toList();
@@ -132,62 +123,11 @@ public final class HealthRules {
     int id = status.serverId();
     ServerStatus leader = Objects.requireNonNullElse(leaderOf(status), status);
     Lag lag = Lag.of(id, status, vitals, leader);
-    LagCause cause = vitals == null ? null : causeOfLag(vitals, lag.exceedsLimit());
     if (lag.exceedsLimit()) {
       Kind kind = status.lagMillis() > Lag.MILLIS_MAX ? Kind.LAGS : Kind.ACKNOWLEDGES_LATE;
       String text = "has lagged behind the leader for " + lag.millis() + " ms";
-      if (cause == null) {
-        add(kind, id, text, "The console of this server shows the cause.");
-      } else {
-        String because = " and lacks " + lag.writes() + " writes, because " + cause.text();
-        add(kind, id, text + because, cause.advice());
-      }
-    } else if (cause != null) {
-      add(Kind.OVERLOADED, id, "keeps up now, but " + cause.text(), cause.advice());
+      add(kind, id, text, CHECK_LOAD);
     }
-  }
-
-  /**
-   * Returns null if the server does not lag and shows no reason to.
-   *
-   * @param lags whether it lags now. Then one slow sync is enough; otherwise the mean counts
-   */
-  private static @Nullable LagCause causeOfLag(Vitals vitals, boolean lags) {
-    List<Vitals.Sample> all = vitals.samples();
-    List<Vitals.Sample> recent = all.subList(Math.max(0, all.size() - RECENT_SAMPLES), all.size());
-    LongSummaryStatistics pauses =
-        recent.stream()
-            .mapToLong(Vitals.Sample::pauseMillis)
-            .filter(millis -> millis >= PAUSE_MILLIS)
-            .summaryStatistics();
-    if (pauses.getCount() > 0) {
-      String often =
-          pauses.getCount() == 1 ? "" : ". It had " + pauses.getCount() + " such pauses recently";
-      return new LagCause(
-          "its process was paused for " + pauses.getMax() + " ms" + often, CHECK_PAUSES);
-    }
-    DoubleSummaryStatistics syncs =
-        recent.stream()
-            .map(Vitals.Sample::syncMillis)
-            .filter(Objects::nonNull)
-            .mapToDouble(Float::doubleValue)
-            .summaryStatistics();
-    long sync =
-        Math.round(
-            lags ? Math.max(syncs.getMax(), (double) vitals.diskWaitMillis()) : syncs.getAverage());
-    if (sync >= SLOW_DISK_MILLIS) {
-      return new LagCause("its disk needs " + sync + " ms for a write", CHECK_DISK);
-    }
-    if (recent.stream().mapToDouble(Vitals.Sample::busy).average().orElse(0) >= BUSY) {
-      return new LagCause(
-          "it has no CPU time to spare",
-          "Give it more CPU, or find the busiest clients under Clients in the console.");
-    }
-    return lags
-        ? new LagCause(
-            "the writes reach it too slowly. Its disk and its CPU look normal",
-            "Check the network between this server and the leader.")
-        : null;
   }
 
   // --- the ensemble ------------------------------------------------------------------------------

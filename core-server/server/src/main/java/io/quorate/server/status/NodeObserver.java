@@ -31,9 +31,6 @@ public interface NodeObserver {
    */
   default void roleChanged(ReplicaStatus status, String cause) {}
 
-  /** This server is a candidate for that epoch. */
-  default void electionBegan(long epoch) {}
-
   /** At the leader: this way was chosen to synchronize that peer. */
   default void synced(int peer, SyncPlan plan) {}
 
@@ -52,10 +49,7 @@ public interface NodeObserver {
   default void applied(LogEntry entry, long digest) {}
 
   /** A slice of the committed entries was applied, and took that long. */
-  default void applyRan(int entries, long nanos) {}
-
-  /** The open views of the state now keep so many bytes of old data alive. */
-  default void viewsRetain(long bytes) {}
+  default void applyRan(long nanos) {}
 
   /** The state was replaced by a snapshot. */
   default void stateLoaded(long zxid, long digest) {}
@@ -76,9 +70,6 @@ public interface NodeObserver {
   default void answered(
       Requester caller, ClientMessage request, OpResult result, long arrivedNanos) {}
 
-  /** A ping was answered: it was confirmed by a quorum round. */
-  default void ponged() {}
-
   /** So many watches of one connection fired by one entry. */
   default void fired(int watches) {}
 
@@ -92,7 +83,7 @@ public interface NodeObserver {
    *
    * @param completion what the node gets for it; null if nothing
    */
-  default void stored(Effect.Storage effect, @Nullable Input completion, long nanos) {}
+  default void stored(Effect.Storage effect, @Nullable Input completion) {}
 
   /** The log thread has synced the entries appended since the last time. */
   default void logSynced(int entries, long bytes, long nanos) {}
@@ -108,10 +99,9 @@ public interface NodeObserver {
   /**
    * A turn is over, in real time.
    *
-   * @param calls of the node in this turn
-   * @param nanos from the first call to the end of the turn
+   * @param nanos from the first call of the node to the end of the turn
    */
-  default void turnTaken(int calls, long nanos) {}
+  default void turnTaken(long nanos) {}
 
   /**
    * A turn is over.

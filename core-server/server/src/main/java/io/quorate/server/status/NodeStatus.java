@@ -66,7 +66,6 @@ public record NodeStatus(
       long logTimeMillis,
       long snapshotTimeMillis,
       int stateVersion,
-      long tailCacheBytes,
       String reason,
       boolean sendsClientsAway,
       long alarmZxid,

@@ -32,7 +32,6 @@ public record Vitals(
    * @param reads per second, of this server's clients
    * @param writes per second, of this server's clients
    * @param syncMillis of the log
-   * @param busy the share of the time in which the node thread worked, from 0 to 1
    * @param pauseMillis how long this sample was overdue, because the process did not run
    */
   public record Sample(
@@ -42,6 +41,5 @@ public record Vitals(
       @Nullable Float readMillis,
       @Nullable Float writeMillis,
       @Nullable Float syncMillis,
-      float busy,
       long pauseMillis) {}
 }

@@ -2,8 +2,6 @@ package io.quorate.server.storage;
 
 /** Storage has failed, and the process ends. The message says which file is wrong, and how. */
 public final class StorageException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public StorageException(String message) {
     super(message);
   }

@@ -36,11 +36,6 @@ public record AppliedChange(
     this(type, path, zxid, acl, null, null);
   }
 
-  /** Creates a change without an operation, for a znode with the open access control list. */
-  public AppliedChange(WatchEvent.Type type, String path, long zxid) {
-    this(type, path, zxid, Acl.OPEN);
-  }
-
   /** Whether the operation has created this znode as a missing parent of its own znode. */
   public boolean createsParent() {
     return op != null && path.length() < op.path().length();

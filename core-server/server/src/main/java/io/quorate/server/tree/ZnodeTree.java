@@ -28,7 +28,7 @@ public final class ZnodeTree extends TreeView {
   /** Approximate memory of an {@link InnerZnode} and its first page. */
   private static final long OBJECT_BYTES = 224;
 
-  private static final ZnodeStat ZERO = new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+  private static final ZnodeStat ZERO = new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
   private static final byte[] EMPTY = {};
 
   private final Generations generations;
@@ -121,7 +121,8 @@ public final class ZnodeTree extends TreeView {
       long zxid,
       long timeMillis) {
     byte[] bytes = path.getBytes(UTF_8);
-    ZnodeStat stat = new ZnodeStat(zxid, zxid, zxid, timeMillis, timeMillis, 0, 0, 0, owner, 0, 0);
+    ZnodeStat stat =
+        new ZnodeStat(zxid, zxid, zxid, timeMillis, timeMillis, 0, 0, 0, owner, 0, 0, 0);
     byte[] record = ZnodeRecord.pack(name(bytes), stat, terms, data);
     int slash = lastSlash(bytes);
     long parentHash = pathHash(bytes, slash);

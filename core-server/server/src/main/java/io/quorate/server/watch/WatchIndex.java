@@ -5,8 +5,6 @@ import io.quorate.data.internal.WatchKind;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.tree.PathTrie;
 import io.quorate.server.tree.TreeLimits;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -151,14 +149,6 @@ final class WatchIndex {
     return Attachments.contains(path)
         ? found.subList(Math.min(2, found.size()), found.size())
         : found;
-  }
-
-  /** Returns the watches of a path, and then the recursive ones from there up to the root. */
-  Stream<Watch> along(String path) {
-    List<@Nullable WatchList> found = new ArrayList<>(recursiveAlong(path));
-    found.add(at(path));
-    Collections.reverse(found);
-    return found.stream().filter(Objects::nonNull).flatMap(WatchList::stream);
   }
 
   Stream<Watch> all() {

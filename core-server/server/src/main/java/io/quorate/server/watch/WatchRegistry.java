@@ -421,17 +421,12 @@ public final class WatchRegistry {
     return index.pathCount();
   }
 
-  /** Returns the paths of up to {@code max} watches of a connection, the oldest first. */
-  public List<String> pathsOf(long connectionId, int max) {
+  /** Returns the paths of the watches of a connection, the oldest first. */
+  public List<String> pathsOf(long connectionId) {
     WatchHolder holder = holders.get(connectionId);
     return holder == null
         ? List.of()
-        : holder.watches.values().stream().limit(max).map(watch -> watch.path).toList();
-  }
-
-  /** Returns up to {@code max} connections that watch a path, directly or from an ancestor. */
-  public List<Long> watchersOf(String path, int max) {
-    return index.along(path).limit(max).map(watch -> watch.holder.connectionId).distinct().toList();
+        : holder.watches.values().stream().map(watch -> watch.path).toList();
   }
 
   /** Returns the kind of a watch; null if it is removed or has been used up. */

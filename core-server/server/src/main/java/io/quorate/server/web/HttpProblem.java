@@ -12,7 +12,6 @@ import org.slf4j.LoggerFactory;
 
 /** A request has failed. The client gets the problem details of RFC 9457. */
 public final class HttpProblem extends RuntimeException {
-  private static final long serialVersionUID = 1L;
   private static final Logger LOG = LoggerFactory.getLogger(HttpProblem.class);
 
   /** A detail can quote the request, which can be large. */

@@ -70,7 +70,6 @@ final class Pictures {
             1_000,
             0,
             1,
-            0,
             reason,
             false,
             0,

@@ -2,7 +2,7 @@ package io.quorate.server.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.fuzz.Damage;
+import io.quorate.server.fuzz.FuzzInput;
 import io.quorate.server.fuzz.FuzzTarget;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
@@ -18,24 +18,23 @@ public final class CommandTarget implements FuzzTarget {
   private static final int COMMANDS = 80;
 
   private final List<Command> commands = SnapshotCodecTest.commands(5, COMMANDS);
-  private final List<byte[]> valid = new ArrayList<>();
 
-  public CommandTarget() {
-    commands.forEach(command -> valid.add(CommandCodec.encode(command)));
+  @Override
+  public List<byte[]> seeds() {
+    List<byte[]> seeds = new ArrayList<>();
+    for (int i = 0; i < COMMANDS; i++) {
+      seeds.add(FuzzInput.seed(CommandCodec.encode(commands.get(i)), i));
+    }
     CommandCodecTest.golden()
-        .forEach(arguments -> valid.add(CommandCodec.encode((Command) arguments.get()[0])));
+        .map(arguments -> CommandCodec.encode((Command) arguments.get()[0]))
+        .forEach(bytes -> seeds.add(FuzzInput.seed(bytes, COMMANDS - 1)));
+    return seeds;
   }
 
   @Override
-  public String name() {
-    return "command";
-  }
-
-  @Override
-  public boolean run(Damage damage) {
-    int before = damage.random().nextInt(COMMANDS);
-    boolean next = damage.random().nextBoolean();
-    byte[] bytes = next ? damage.of(valid.get(before), valid) : damage.of(valid);
+  public boolean run(FuzzInput input) {
+    int before = input.below(COMMANDS);
+    byte[] bytes = input.rest();
     List<Command> decoded;
     try {
       decoded = CommandCodec.decode(bytes);
@@ -52,10 +51,5 @@ public final class CommandTarget implements FuzzTarget {
           .isEqualTo(state.digest());
     }
     return true;
-  }
-
-  @Override
-  public String toString() {
-    return name();
   }
 }

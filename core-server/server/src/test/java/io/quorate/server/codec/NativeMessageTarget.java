@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.protocol.ExampleMessages;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;
-import io.quorate.server.fuzz.Damage;
+import io.quorate.server.fuzz.FuzzInput;
 import io.quorate.server.fuzz.FuzzTarget;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -20,12 +20,11 @@ public final class NativeMessageTarget implements FuzzTarget {
     byte[] again(ByteBuffer body) throws ProtocolException;
   }
 
-  private final String name;
   private final List<byte[]> valid;
   private final Codec codec;
 
-  private NativeMessageTarget(String name, List<byte[]> valid, Codec codec) {
-    this.name = name;
+  private NativeMessageTarget(List<byte[]> valid, Codec codec) {
+
     this.valid = valid;
     this.codec = codec;
   }
@@ -33,7 +32,6 @@ public final class NativeMessageTarget implements FuzzTarget {
   /** Fuzzes the messages that a server reads. */
   public static NativeMessageTarget ofClients() {
     return new NativeMessageTarget(
-        "client-message",
         ExampleMessages.ofClients().map(NativeCodec::encode).toList(),
         body -> NativeCodec.encode(NativeCodec.decodeClient(body)));
   }
@@ -41,30 +39,24 @@ public final class NativeMessageTarget implements FuzzTarget {
   /** Fuzzes the messages that a client reads. */
   public static NativeMessageTarget ofServers() {
     return new NativeMessageTarget(
-        "server-message",
         ExampleMessages.ofServers().map(NativeCodec::encode).toList(),
         body -> NativeCodec.encode(NativeCodec.decodeServer(body)));
   }
 
   @Override
-  public String name() {
-    return name;
+  public List<byte[]> seeds() {
+    return valid;
   }
 
   @Override
-  public boolean run(Damage damage) throws ProtocolException {
+  public boolean run(FuzzInput input) throws ProtocolException {
     byte[] once;
     try {
-      once = codec.again(ByteBuffer.wrap(damage.of(valid)));
+      once = codec.again(ByteBuffer.wrap(input.rest()));
     } catch (ProtocolException e) {
       return false;
     }
     assertThat(codec.again(ByteBuffer.wrap(once))).isEqualTo(once);
     return true;
-  }
-
-  @Override
-  public String toString() {
-    return name;
   }
 }

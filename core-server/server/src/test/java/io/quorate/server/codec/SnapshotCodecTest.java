@@ -23,7 +23,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** A snapshot from any point loads into an equal state, and a damaged snapshot is rejected. */
-class SnapshotCodecTest {
+public class SnapshotCodecTest {
   private static final byte[] SECRET = new byte[32];
 
   /**
@@ -74,7 +74,7 @@ class SnapshotCodecTest {
     return machine.apply(zxid, 10_000 + zxid, command);
   }
 
-  static List<ByteBuffer> snapshot(StateMachine machine) {
+  public static List<ByteBuffer> snapshot(StateMachine machine) {
     List<ByteBuffer> blocks = new ArrayList<>();
     try (StateView view = machine.view()) {
       SnapshotCodec.blocks(view).forEachRemaining(blocks::add);
@@ -82,7 +82,7 @@ class SnapshotCodecTest {
     return blocks;
   }
 
-  static StateMachine load(List<ByteBuffer> blocks) {
+  public static StateMachine load(List<ByteBuffer> blocks) {
     SnapshotLoader loader = new SnapshotLoader();
     blocks.forEach(block -> loader.accept(block.duplicate()));
     return loader.finish();

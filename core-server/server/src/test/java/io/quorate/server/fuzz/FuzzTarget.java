@@ -1,31 +1,28 @@
 package io.quorate.server.fuzz;
 
-/** A decoder of untrusted input that the fuzzer can test. Confined to one thread. */
+import java.util.List;
+
+/** A reader of untrusted input that the fuzzer can test. Confined to one thread. */
 public interface FuzzTarget {
   /**
    * The allocation limit for one case of a codec. It is far more than any of these inputs needs.
    */
   long SMALL_BYTES = 16 << 20;
 
-  /** The name of the target on the command line. */
-  String name();
-
-  /** The number of cases in each build. They should take a fraction of a second. */
-  default int casesInBuild() {
-    return 3_000;
-  }
+  /** Returns the inputs from which the fuzzer starts. At least one of them must be accepted. */
+  List<byte[]> seeds() throws Exception;
 
   /**
-   * The maximum number of bytes that one case may allocate, including the creation of its input.
+   * Returns the number of bytes that one case may allocate, including the creation of its input.
    */
   default long allocatedBytesMax() {
     return SMALL_BYTES;
   }
 
   /**
-   * Runs one case: corrupts a valid input and decodes it. Throws on any undocumented behaviour.
+   * Runs one case, and throws on any undocumented behaviour.
    *
    * @return true if the input was accepted, false if it was rejected in the documented way
    */
-  boolean run(Damage damage) throws Exception;
+  boolean run(FuzzInput input) throws Exception;
 }

@@ -1,8 +1,7 @@
 /**
- * Feeds corrupted input to all decoders of files, peer messages and client messages. Each {@link
- * io.quorate.server.fuzz.FuzzTarget} is in the package of the code that it tests.
- *
- * <p>Start with {@link io.quorate.server.fuzz.Fuzzer} and {@link io.quorate.server.fuzz.Damage}.
+ * The interface between the fuzzer and the readers of files and messages. A {@link
+ * io.quorate.server.fuzz.FuzzTarget} is in the package of the code that it tests. The module {@code
+ * system-tests} runs all of them with Jazzer.
  */
 @NullMarked
 package io.quorate.server.fuzz;

@@ -25,27 +25,15 @@ class NodeMetersTest {
     return new ReplicaStatus(1, role, leader, 7, false, 0, 0, 0);
   }
 
-  private double count(String name) {
-    return registry.get("quorate.server.elections." + name).counter().count();
-  }
-
   @Test
-  void elections_areWonOrLostOnceEach() {
-    meters.electionBegan(1);
+  void elections_areWonOnceEach() {
     meters.roleChanged(status(Role.LOOKING, -1), "");
-    assertThat(count("lost")).as("not decided yet").isZero();
-    meters.electionBegan(2);
-    assertThat(count("lost")).as("it stands anew").isEqualTo(1);
     meters.roleChanged(status(Role.LEADER, 1), "");
-    assertThat(count("won")).isEqualTo(1);
-
+    meters.roleChanged(status(Role.LEADER, 1), "");
     meters.roleChanged(status(Role.LOOKING, -1), "");
-    meters.electionBegan(3);
     meters.roleChanged(status(Role.FOLLOWER, 2), "");
-    meters.roleChanged(status(Role.FOLLOWER, 3), "");
 
-    assertThat(count("lost")).isEqualTo(2);
-    assertThat(count("won")).isEqualTo(1);
+    assertThat(registry.get("quorate.server.elections.won").counter().count()).isEqualTo(1);
   }
 
   @Test

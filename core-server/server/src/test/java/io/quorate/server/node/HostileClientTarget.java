@@ -9,10 +9,11 @@ import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.fuzz.Damage;
+import io.quorate.server.fuzz.FuzzInput;
 import io.quorate.server.fuzz.FuzzTarget;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +33,14 @@ public final class HostileClientTarget implements FuzzTarget {
           new WriteOp.Delete("/a", WriteOp.ANY_VERSION));
 
   @Override
-  public String name() {
-    return "hostile-client";
-  }
+  public List<byte[]> seeds() {
 
-  @Override
-  public int casesInBuild() {
-    return 100;
+    return Stream.concat(
+            FuzzInput.randomSeeds(30, 40).stream(),
+            valid.stream()
+                .filter(body -> body.length < 256)
+                .map(body -> FuzzInput.seed(body, 0, 2, body.length)))
+        .toList();
   }
 
   @Override
@@ -47,23 +49,23 @@ public final class HostileClientTarget implements FuzzTarget {
   }
 
   @Override
-  public boolean run(Damage damage) {
+  public boolean run(FuzzInput input) {
     TestEnsemble ensemble = TestEnsemble.serving(1);
     TestServer server = ensemble.server(1);
     TestClient other = TestClient.open(ensemble, server);
-    boolean session = damage.random().nextInt(4) > 0;
+    boolean session = !input.oneIn(4);
     TestClient hostile =
         session ? TestClient.open(ensemble, server) : new TestClient(ensemble, server);
     int sent = 0;
     long number = 1;
     for (int i = 0; i < MESSAGES_MAX && !hostile.isClosed(); i++) {
-      ClientMessage message = message(damage, number);
+      ClientMessage message = message(input, number);
       if (message != null) {
         hostile.post(message);
         sent += message instanceof ClientMessage.EndLostSession ? 0 : 1; // it has no answer
         number += message instanceof ClientMessage.Write ? 1 : 0;
       }
-      if (damage.random().nextBoolean()) {
+      if (input.oneIn(2)) {
         ensemble.settle();
       }
     }
@@ -82,29 +84,22 @@ public final class HostileClientTarget implements FuzzTarget {
   }
 
   /**
-   * Returns the next valid write, an example message or a damaged one. Returns null if the damaged
-   * one does not decode.
+   * Returns the next valid write, an example message or the fuzzer's own. Returns null if that does
+   * not decode.
    */
-  private @Nullable ClientMessage message(Damage damage, long nextNumber) {
+  private @Nullable ClientMessage message(FuzzInput input, long nextNumber) {
     try {
-      byte[] usual =
-          NativeCodec.encode(
-              new ClientMessage.Write(nextNumber, nextNumber, 0, damage.pick(writes)));
       byte[] body =
-          switch (damage.random().nextInt(4)) {
-            case 0 -> usual;
-            case 1 -> damage.pick(valid);
-            case 2 -> damage.of(usual, valid);
-            default -> damage.of(valid);
+          switch (input.below(3)) {
+            case 0 ->
+                NativeCodec.encode(
+                    new ClientMessage.Write(nextNumber, nextNumber, 0, input.pick(writes)));
+            case 1 -> input.pick(valid);
+            default -> input.take(input.below(256));
           };
       return NativeCodec.decodeClient(ByteBuffer.wrap(body));
     } catch (ProtocolException e) {
       return null;
     }
-  }
-
-  @Override
-  public String toString() {
-    return name();
   }
 }

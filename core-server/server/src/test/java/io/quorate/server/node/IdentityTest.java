@@ -10,6 +10,7 @@ import io.quorate.protocol.ExampleMessages;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 /** Checks what a node allows each identity to do, with a clock that the test controls. */
@@ -51,7 +52,7 @@ class IdentityTest {
 
   @Test
   void status_needsTheRoleViewer_unlessTheServerIsInsecure() {
-    ClientMessage query = new ClientMessage.StatusQuery(1);
+    ClientMessage query = new ClientMessage.StatusQuery(1, OptionalInt.empty());
     start("auth.viewers", "user:ann");
     connect("", query).assertRefused(ErrorCode.NO_AUTH);
     connect("bob", query).assertRefused(ErrorCode.NO_AUTH);

@@ -21,6 +21,7 @@ import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.storage.file.StorageOptions;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -205,7 +206,7 @@ class NodeRunnerTest {
       client.send(new ClientMessage.OpenSession(60_000, "runner test"));
       client.next(ServerMessage.SessionOpened.class);
       withoutSession = new Client(server);
-      withoutSession.send(new ClientMessage.StatusQuery(1));
+      withoutSession.send(new ClientMessage.StatusQuery(1, OptionalInt.empty()));
       withoutSession.next(ServerMessage.Status.class);
     }
 
@@ -226,7 +227,7 @@ class NodeRunnerTest {
               throw new IllegalStateException("a transport must not throw");
             }
           };
-      broken.send(new ClientMessage.StatusQuery(1));
+      broken.send(new ClientMessage.StatusQuery(1, OptionalInt.empty()));
 
       assertThat(fault.get(30, TimeUnit.SECONDS)).hasMessage("a transport must not throw");
     }

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -510,7 +511,7 @@ class SingleNodeTest {
   void statusQuery_isAnsweredWithoutASession() {
     TestClient client = new TestClient(ensemble, server);
 
-    client.send(new ClientMessage.StatusQuery(5));
+    client.send(new ClientMessage.StatusQuery(5, OptionalInt.empty()));
 
     ServerMessage.Status answer = client.only(ServerMessage.Status.class);
     ServerStatus status = answer.status();

@@ -35,9 +35,6 @@ final class TestServer {
   /** The plans that this server chose to synchronize other servers. */
   final List<SyncPlan> plans = new ArrayList<>();
 
-  /** Epochs in which it stood for leader. */
-  final List<Long> stoodFor = new ArrayList<>();
-
   private final TestEnsemble ensemble;
   private final RandomSource random;
   private final List<Runnable> snapshotWork = new ArrayList<>();
@@ -310,11 +307,6 @@ final class TestServer {
     @Override
     public void commandApplied(long zxid, long timeMillis, Command command, ApplyResult result) {
       afterCommand.accept(command);
-    }
-
-    @Override
-    public void electionBegan(long epoch) {
-      stoodFor.add(epoch);
     }
   }
 }

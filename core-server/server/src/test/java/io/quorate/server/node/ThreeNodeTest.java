@@ -18,6 +18,7 @@ import io.quorate.server.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -214,21 +215,6 @@ class ThreeNodeTest {
 
     refused.assertRefused(ErrorCode.SERVER_BEHIND);
     assertThat(client.isClosed()).isFalse();
-  }
-
-  // --- elections ---------------------------------------------------------------------------------
-
-  @Test
-  void candidacies_areToldOnceEach_andAreThoseOfLeaders() {
-    TestServer first = ensemble.leader();
-    long epoch = first.status().replica().epoch();
-    assertThat(first.stoodFor).contains(epoch).doesNotHaveDuplicates();
-
-    first.crash();
-    int away = first.id;
-    ensemble.await("another leader", () -> leaderAmong(away % 3 + 1, (away + 1) % 3 + 1));
-    TestServer next = ensemble.leader();
-    assertThat(next.stoodFor).contains(next.status().replica().epoch()).doesNotHaveDuplicates();
   }
 
   // --- losing the leader -------------------------------------------------------------------------
@@ -433,7 +419,7 @@ class ThreeNodeTest {
   private record TestClientProbe(TestEnsemble ensemble, TestServer server) {
     void assertRefusesOpenings() {
       TestClient client = new TestClient(ensemble, server);
-      client.send(new ClientMessage.StatusQuery(1));
+      client.send(new ClientMessage.StatusQuery(1, OptionalInt.empty()));
       client.send(new ClientMessage.OpenSession(5_000, "late"));
       assertThat(client.only(ServerMessage.Status.class).status().serving()).isFalse();
       client.assertRefused(ErrorCode.NOT_SERVING);

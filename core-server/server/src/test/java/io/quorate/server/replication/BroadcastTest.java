@@ -138,6 +138,42 @@ class BroadcastTest {
   }
 
   @Test
+  void leader_givesNoVote() {
+    TestEnsemble ensemble = started(3);
+    int first = leader(ensemble);
+    long epoch = ensemble.node(first).replica().status().epoch();
+
+    ensemble.step(
+        first,
+        new Input.Receive(
+            first % 3 + 1, new Message.VoteRequest(epoch + 1, Zxid.of(epoch, 99), false)));
+
+    assertThat(leader(ensemble)).isEqualTo(first);
+  }
+
+  @Test
+  void leader_stepsDownAtOnce_whenAMajorityHasPromisedAHigherEpoch() {
+    TestEnsemble ensemble = started(3);
+    ensemble.run(200);
+    int first = leader(ensemble);
+    ReplicaStatus status = ensemble.node(first).replica().status();
+
+    for (TestNode other : ensemble.nodes()) {
+      if (other.id() != first) {
+        assertThat(leader(ensemble)).isEqualTo(first);
+        ensemble.step(
+            first,
+            new Input.Receive(
+                other.id(),
+                new Message.EpochRefused(
+                    status.epoch(), status.epoch() + 1, other.disk().hardState().incarnation())));
+      }
+    }
+
+    assertThat(leader(ensemble)).isZero();
+  }
+
+  @Test
   void leaderIsDeposed_confirmationsOfItAreLost() {
     TestEnsemble ensemble = started(3);
     int first = leader(ensemble);

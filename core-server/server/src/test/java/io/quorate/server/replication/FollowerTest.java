@@ -129,6 +129,32 @@ class FollowerTest {
     assertThat(effects.get(1)).isEqualTo(ack(position, Zxid.of(1, 1), Zxid.of(1, 1)));
   }
 
+  /** Otherwise this server would count votes by members that no other log has. */
+  @Test
+  void cut_removesOnlyTheMembershipsAfterIt() {
+    Message.Position position = following();
+    synchronize(position, SyncPlan.Kind.DIFF, last());
+    LogEntry first = membershipAfter(last(), 34);
+    LogEntry second = membershipAfter(first, 35);
+    receive(append(position, last(), 0, first, second));
+    step(new Input.Appended(second.zxid()));
+    Message.Position again =
+        (Message.Position) ((Effect.Send) receive(new Message.NewLeader(2)).get(0)).message();
+
+    synchronize(again, SyncPlan.Kind.TRUNC, first);
+
+    assertThat(replica.membership().zxid()).isEqualTo(first.zxid());
+  }
+
+  private static LogEntry membershipAfter(LogEntry previous, long incarnation) {
+    long zxid = previous.zxid() + 1;
+    return entry(
+        previous.chainHash(),
+        zxid,
+        EntryKind.MEMBERSHIP,
+        MEMBERSHIP.withIncarnation(3, incarnation).at(zxid).encode());
+  }
+
   @Test
   void cutWithAnotherHash_halts() {
     Message.Position position = following();
@@ -184,6 +210,16 @@ class FollowerTest {
     assertThat(receive(append(position, last(), 0, missed))).isEmpty();
   }
 
+  /** The old plan was made for another position, so it could cut the wrong entries. */
+  @Test
+  void planOfAnEarlierSynchronization_isIgnored() {
+    Message.Position first = following();
+    synchronize(first, SyncPlan.Kind.DIFF, last());
+    receive(new Message.NewLeader(2));
+
+    assertThat(synchronize(first, SyncPlan.Kind.TRUNC_DIFF, history.get(1))).isEmpty();
+  }
+
   @Test
   void ownWritesUnderWay_positionWaitsForThem() {
     Message.Position position = following();
@@ -229,6 +265,27 @@ class FollowerTest {
     following();
     assertThat(receive(new Message.NewLeader(1)))
         .containsExactly(new Effect.Send(LEADER, new Message.EpochRefused(1, 2, INCARNATION)));
+  }
+
+  /** Two votes in one epoch could elect two leaders. */
+  @Test
+  void vote_goesToOneCandidateOfAnEpoch_asOftenAsItAsks() {
+    following();
+    step(new Input.PeerUp(3));
+    step(new Input.Receive(3, new Message.Hello(CLUSTER, 33, List.of(), true, 2, MEMBERSHIP)));
+    Message request = new Message.VoteRequest(9, Zxid.of(1, 9), false);
+    Effect granted = new Effect.Send(LEADER, new Message.VoteReply(9, true, 9, INCARNATION));
+    receive(request);
+    assertThat(step(new Input.HardStateSaved())).contains(granted);
+    step(new Input.PeerDown(LEADER, "lost"));
+
+    assertThat(step(new Input.Receive(3, request)))
+        .contains(new Effect.Send(3, new Message.VoteReply(9, false, 9, INCARNATION)));
+
+    step(new Input.PeerUp(LEADER));
+    receive(new Message.Hello(CLUSTER, 11, List.of(), true, 2, MEMBERSHIP));
+    receive(request);
+    assertThat(step(new Input.HardStateSaved())).contains(granted);
   }
 
   @Test

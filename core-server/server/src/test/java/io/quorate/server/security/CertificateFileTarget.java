@@ -3,7 +3,7 @@ package io.quorate.server.security;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.fuzz.Damage;
+import io.quorate.server.fuzz.FuzzInput;
 import io.quorate.server.fuzz.FuzzTarget;
 import io.quorate.tls.Certificates;
 import io.quorate.tls.ExampleFiles;
@@ -11,6 +11,7 @@ import io.quorate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
@@ -29,13 +30,19 @@ public final class CertificateFileTarget implements FuzzTarget {
           List.of("ec.jks", "ec.key"));
 
   @Override
-  public String name() {
-    return "certificate-file";
-  }
-
-  @Override
-  public int casesInBuild() {
-    return 200;
+  public List<byte[]> seeds() {
+    List<byte[]> seeds = new ArrayList<>();
+    for (int pair = 0; pair < PAIRS.size(); pair++) {
+      for (int file = 0; file < 2; file++) {
+        byte[] content = ExampleFiles.read(PAIRS.get(pair).get(file));
+        seeds.add(FuzzInput.seed(content, pair, file, 0));
+        String[] parts = partsOf(content);
+        if (parts.length > 1) {
+          seeds.add(FuzzInput.seed(Base64.getMimeDecoder().decode(parts[1]), pair, file, 1));
+        }
+      }
+    }
+    return seeds;
   }
 
   /** A damaged file can ask for many rounds of key derivation. */
@@ -45,15 +52,14 @@ public final class CertificateFileTarget implements FuzzTarget {
   }
 
   @Override
-  public boolean run(Damage damage) throws IOException {
-    List<byte[]> contents = damage.pick(PAIRS).stream().map(ExampleFiles::read).toList();
+  public boolean run(FuzzInput input) throws IOException {
+    List<byte[]> contents = input.pick(PAIRS).stream().map(ExampleFiles::read).toList();
     Path certificate = Files.createTempFile("fuzz", ".crt");
     Path key = Files.createTempFile("fuzz", ".key");
     try {
-      boolean first = damage.random().nextBoolean();
-      Files.write(
-          certificate, first ? damaged(contents.get(0), contents, damage) : contents.get(0));
-      Files.write(key, first ? contents.get(1) : damaged(contents.get(1), contents, damage));
+      boolean isKey = input.oneIn(2);
+      Files.write(certificate, isKey ? contents.get(0) : replace(contents.get(0), input));
+      Files.write(key, isKey ? replace(contents.get(1), input) : contents.get(1));
       Certificates.read(new TlsFiles(certificate, key, ExampleFiles.PASSWORD, certificate, ""))
           .firstToExpire();
       return true;
@@ -66,20 +72,17 @@ public final class CertificateFileTarget implements FuzzTarget {
     }
   }
 
-  /** Damages the text, or the bytes that its Base64 stands for. */
-  private static byte[] damaged(byte[] file, List<byte[]> others, Damage damage) {
-    String[] parts = new String(file, ISO_8859_1).split("(?<=-----)\n|\n(?=-----)", -1);
-    if (!parts[0].startsWith("-----") || damage.random().nextBoolean()) {
-      return damage.of(file, others);
+  /** Replaces the text, or the bytes that its Base64 stands for. */
+  private static byte[] replace(byte[] file, FuzzInput input) {
+    String[] parts = partsOf(file);
+    if (!input.oneIn(2) || parts.length == 1) {
+      return input.rest();
     }
-    parts[1] =
-        Base64.getEncoder()
-            .encodeToString(damage.of(Base64.getMimeDecoder().decode(parts[1]), others));
+    parts[1] = Base64.getEncoder().encodeToString(input.rest());
     return String.join("\n", parts).getBytes(ISO_8859_1);
   }
 
-  @Override
-  public String toString() {
-    return name();
+  private static String[] partsOf(byte[] file) {
+    return new String(file, ISO_8859_1).split("(?<=-----)\n|\n(?=-----)", -1);
   }
 }

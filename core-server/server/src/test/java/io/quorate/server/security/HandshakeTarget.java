@@ -10,7 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.concurrent.ImmediateExecutor;
-import io.quorate.server.fuzz.Damage;
+import io.quorate.server.fuzz.FuzzInput;
 import io.quorate.server.fuzz.FuzzTarget;
 import io.quorate.tls.Certificates;
 import io.quorate.tls.ExampleFiles;
@@ -30,7 +30,7 @@ import javax.net.ssl.SSLEngine;
  * A TLS handshake in which one flight of the client is damaged. The server reports at most one
  * outcome, passes on no data of a failed handshake, and frees its buffers.
  *
- * <p>TLS draws its own random numbers, so a seed repeats the damage but not the bytes.
+ * <p>TLS draws its own random numbers, so an input repeats the damage but not the bytes.
  */
 public final class HandshakeTarget implements FuzzTarget {
   private final SSLContext context;
@@ -105,13 +105,8 @@ public final class HandshakeTarget implements FuzzTarget {
   }
 
   @Override
-  public String name() {
-    return "tls-handshake";
-  }
-
-  @Override
-  public int casesInBuild() {
-    return 60;
+  public List<byte[]> seeds() {
+    return FuzzInput.randomSeeds(60, 60);
   }
 
   @Override
@@ -120,15 +115,15 @@ public final class HandshakeTarget implements FuzzTarget {
   }
 
   @Override
-  public boolean run(Damage damage) {
-    String protocol = damage.pick(TlsHandshake.PROTOCOLS);
+  public boolean run(FuzzInput input) {
+    String protocol = input.pick(TlsHandshake.PROTOCOLS);
     Side client = new Side(true, protocol);
     Side server = new Side(false, protocol);
     var unused = client.channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[100]));
-    int damaged = damage.random().nextInt(3);
+    int damaged = input.below(3);
     for (int flight = 0; flight < 3; flight++) {
       byte[] bytes = client.sent();
-      server.receive(flight == damaged && bytes.length > 0 ? damage.of(List.of(bytes)) : bytes);
+      server.receive(flight == damaged && bytes.length > 0 ? input.damage(bytes) : bytes);
       client.receive(server.sent());
     }
     client.channel.finishAndReleaseAll();
@@ -139,10 +134,5 @@ public final class HandshakeTarget implements FuzzTarget {
     assertThat(server.memory.metric().usedHeapMemory() + server.memory.metric().usedDirectMemory())
         .isZero();
     return server.outcomes.get(0).isEmpty();
-  }
-
-  @Override
-  public String toString() {
-    return name();
   }
 }

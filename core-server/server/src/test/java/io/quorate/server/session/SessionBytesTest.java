@@ -19,4 +19,23 @@ class SessionBytesTest {
 
     assertThat(sessions.bytes()).isEqualTo(before);
   }
+
+  /** A leak in this count would make a server refuse writes after some weeks. */
+  @Test
+  void sessionThatHasEnded_leavesNoBytes() {
+    SessionTable sessions = new SessionTable(new Generations(), SessionLimits.STANDARD);
+    long empty = sessions.bytes();
+    sessions.open(7, 10_000, new byte[SessionLimits.SECRET_HASH_BYTES], "client");
+    sessions.admit(7, 7, 1, 0, 1_000);
+    sessions.settle(new byte[1_000]);
+    long withoutZnode = sessions.bytes();
+    sessions.ephemerals().add(7, "/a/b");
+    assertThat(sessions.bytes()).isGreaterThan(withoutZnode);
+
+    sessions.ephemerals().remove(7, "/a/b");
+    sessions.remove(7);
+
+    assertThat(sessions.bytes()).isEqualTo(empty);
+    assertThat(sessions.ephemerals().total()).isZero();
+  }
 }

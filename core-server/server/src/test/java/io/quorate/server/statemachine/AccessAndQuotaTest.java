@@ -136,6 +136,7 @@ class AccessAndQuotaTest {
                     1,
                     0,
                     3,
+                    0,
                     0)));
     assertThat(subject.write(List.of(ANN), new WriteOp.SetAcl("/a", Acl.OPEN, 0)))
         .isEqualTo(new OpResult.Failure(ErrorCode.BAD_VERSION, 0, 0, 1));
@@ -413,29 +414,5 @@ class AccessAndQuotaTest {
             "/q holds 3 znodes, its soft quota is 2", "/q holds 7 bytes, its soft quota is 5");
     create("/q/c", Acl.OPEN);
     assertThat(subject.machine.takeQuotaWarnings()).isEmpty();
-  }
-
-  @Test
-  void countWithABound_refusesTheMultiThatExceedsIt() {
-    subject.write(new WriteOp.Create("/room", null, CreateMode.PERSISTENT));
-    WriteOp.Read atMostTwo = new WriteOp.Read(new ReadOp.SubtreeCount("/room", 2));
-    for (String name : List.of("a", "b")) {
-      assertThat(
-              subject.write(
-                  new WriteOp.Multi(
-                      List.of(
-                          new WriteOp.Create("/room/" + name, null, CreateMode.PERSISTENT),
-                          atMostTwo))))
-          .isInstanceOf(OpResult.MultiDone.class);
-    }
-
-    OpResult third =
-        subject.write(
-            new WriteOp.Multi(
-                List.of(new WriteOp.Create("/room/c", null, CreateMode.PERSISTENT), atMostTwo)));
-
-    assertThat(third).isEqualTo(new OpResult.Failure(ErrorCode.QUOTA_EXCEEDED, 1, 2, 3));
-    assertThat(subject.machine.read(new ReadOp.Exists("/room/c")))
-        .isEqualTo(new OpResult.Existence(null));
   }
 }

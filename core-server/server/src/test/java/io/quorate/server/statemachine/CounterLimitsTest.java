@@ -19,8 +19,8 @@ class CounterLimitsTest {
   private static Subject near(int version, int counter) {
     StateBuilder builder = new StateBuilder();
     byte[] none = new byte[0];
-    ZnodeStat zero = new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
-    ZnodeStat stat = new ZnodeStat(5, 6, 7, 1, 2, version, 0, 0, 0, 0, 0);
+    ZnodeStat zero = new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    ZnodeStat stat = new ZnodeStat(5, 6, 7, 1, 2, version, 0, 0, 0, 0, 0, 0);
     builder.tree().add("/", zero, ZnodeTerms.USUAL, 1, 0, none);
     builder.tree().add("/near", stat, ZnodeTerms.USUAL, counter, counter, none);
     for (String path : List.of("/zookeeper", "/zookeeper/config", "/zookeeper/quota")) {

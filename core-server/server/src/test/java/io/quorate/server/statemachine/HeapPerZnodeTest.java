@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.WriteOp;
+import io.quorate.server.transport.LiveHeap;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,11 +38,11 @@ class HeapPerZnodeTest {
     for (int warm = 0; warm < 3; warm++) {
       build(parents);
     }
-    long before = usedBytes();
+    long before = LiveHeap.bytes();
     long start = cpuNanos();
     Subject subject = build(parents);
     long nanos = cpuNanos() - start;
-    long used = usedBytes() - before;
+    long used = LiveHeap.bytes() - before;
     int perParent = ZNODES / parents;
     List<StateView> views = new ArrayList<>();
     views.add(subject.machine.view());
@@ -83,12 +84,5 @@ class HeapPerZnodeTest {
   /** Returns this thread's processor time, which a busy machine does not affect. */
   private static long cpuNanos() {
     return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-  }
-
-  private static long usedBytes() {
-    for (int i = 0; i < 3; i++) {
-      System.gc();
-    }
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 }

@@ -96,8 +96,8 @@ class LifetimeTest {
     long zxid = subject.zxid();
     assertThat(changes)
         .containsExactly(
-            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/p/x", zxid),
-            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid));
+            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/p/x", zxid, Acl.OPEN),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid, Acl.OPEN));
     assertThat(subject.stat("/p").cversion()).isEqualTo(2);
     assertThat(subject.stat("/p").pzxid()).isEqualTo(zxid);
     assertThat(subject.machine.sessions.ephemerals().paths(subject.session)).isEmpty();

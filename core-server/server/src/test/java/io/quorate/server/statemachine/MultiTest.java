@@ -5,6 +5,7 @@ import static io.quorate.data.CreateMode.PERSISTENT;
 import static io.quorate.data.CreateMode.PERSISTENT_SEQUENTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.data.Acl;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
@@ -44,7 +45,7 @@ class MultiTest {
     assertThat(subject.stat("/a").cversion()).isEqualTo(3);
     assertThat(subject.events()).hasSize(9).allMatch(change -> change.zxid() == zxid);
     assertThat(subject.events().get(6))
-        .isEqualTo(new AppliedChange(WatchEvent.Type.NODE_DATA_CHANGED, "/a", zxid));
+        .isEqualTo(new AppliedChange(WatchEvent.Type.NODE_DATA_CHANGED, "/a", zxid, Acl.OPEN));
   }
 
   /**

@@ -14,6 +14,7 @@ import static io.quorate.data.internal.ErrorCode.NO_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.DataLimits;
@@ -156,8 +157,9 @@ class OperationTableTest {
     assertThat(fresh.machine.znodeCount()).isEqualTo(4);
     assertThat(fresh.children("/")).containsExactly("zookeeper");
     assertThat(fresh.children("/zookeeper")).containsExactly("config", "quota");
-    assertThat(fresh.stat("/")).isEqualTo(new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1));
-    assertThat(fresh.stat("/zookeeper")).isEqualTo(new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2));
+    assertThat(fresh.stat("/")).isEqualTo(new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0));
+    assertThat(fresh.stat("/zookeeper"))
+        .isEqualTo(new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0));
   }
 
   @Test
@@ -166,7 +168,8 @@ class OperationTableTest {
     OpResult created = subject.create("/p/new", EPHEMERAL);
     long zxid = subject.zxid();
     long time = Subject.time(zxid);
-    ZnodeStat wanted = new ZnodeStat(zxid, zxid, zxid, time, time, 0, 0, 0, subject.session, 1, 0);
+    ZnodeStat wanted =
+        new ZnodeStat(zxid, zxid, zxid, time, time, 0, 0, 0, subject.session, 1, 0, 0);
     assertThat(created).isEqualTo(new OpResult.Created("/p/new", wanted));
     assertThat(subject.stat("/p/new")).isEqualTo(wanted);
     assertThat(subject.stat("/p"))
@@ -182,11 +185,12 @@ class OperationTableTest {
                 0,
                 0,
                 2,
-                2));
+                2,
+                0));
     assertThat(subject.events())
         .containsExactly(
-            new AppliedChange(WatchEvent.Type.NODE_CREATED, "/p/new", zxid),
-            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid));
+            new AppliedChange(WatchEvent.Type.NODE_CREATED, "/p/new", zxid, Acl.OPEN),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid, Acl.OPEN));
   }
 
   @Test
@@ -200,8 +204,8 @@ class OperationTableTest {
     assertThat(subject.stat("/p").mzxid()).isLessThan(zxid);
     assertThat(subject.events())
         .containsExactly(
-            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/p/kid", zxid),
-            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid));
+            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/p/kid", zxid, Acl.OPEN),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid, Acl.OPEN));
   }
 
   @Test
@@ -222,12 +226,14 @@ class OperationTableTest {
             0,
             0,
             5,
+            0,
             0);
     assertThat(set).isEqualTo(new OpResult.Changed(wanted));
     assertThat(subject.stat("/leaf")).isEqualTo(wanted);
     assertThat(subject.stat("/")).isEqualTo(root);
     assertThat(subject.events())
-        .containsExactly(new AppliedChange(WatchEvent.Type.NODE_DATA_CHANGED, "/leaf", zxid));
+        .containsExactly(
+            new AppliedChange(WatchEvent.Type.NODE_DATA_CHANGED, "/leaf", zxid, Acl.OPEN));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.quorate.server.statemachine;
 import static io.quorate.data.CreateMode.EPHEMERAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.data.Acl;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WatchEvent;
@@ -39,12 +40,12 @@ class SessionEndTest {
     assertThat(subject.last.answer()).isEqualTo(new OpResult.Done());
     assertThat(subject.events())
         .containsExactly(
-            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/dir/a", zxid),
-            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/dir", zxid),
-            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/dir/b", zxid),
-            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/dir", zxid),
-            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/z", zxid),
-            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/", zxid));
+            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/dir/a", zxid, Acl.OPEN),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/dir", zxid, Acl.OPEN),
+            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/dir/b", zxid, Acl.OPEN),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/dir", zxid, Acl.OPEN),
+            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/z", zxid, Acl.OPEN),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/", zxid, Acl.OPEN));
     assertThat(subject.children("/dir")).containsExactly("theirs");
     assertThat(subject.stat("/dir").cversion()).isEqualTo(5);
     assertThat(subject.stat("/dir").pzxid()).isEqualTo(zxid);

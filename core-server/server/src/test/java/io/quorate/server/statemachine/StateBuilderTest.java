@@ -24,7 +24,7 @@ class StateBuilderTest {
   private final StateBuilder builder = new StateBuilder();
 
   private static ZnodeStat stat(long owner) {
-    return new ZnodeStat(5, 6, 5, 100, 200, 1, 0, 0, owner, 0, 0);
+    return new ZnodeStat(5, 6, 5, 100, 200, 1, 0, 0, owner, 0, 0, 0);
   }
 
   private static ZnodeTerms terms(List<Acl> acl, long ttl, long expiresAt, boolean container) {

@@ -89,25 +89,6 @@ class HealthRulesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0, 900, 0.1, its disk needs 900 ms",
-    "4000, 900, 0.1, its process was paused for 4000 ms",
-    "0, 2, 0.99, it has no CPU time",
-    "0, 2, 0.1, the writes reach it too slowly"
-  })
-  void lag_hasACause(long pauseMillis, float syncMillis, float busy, String cause) {
-    Vitals.Sample sample = new Vitals.Sample(0, 0, 0, null, null, syncMillis, busy, pauseMillis);
-    Vitals vitals = new Vitals(0, 0, false, null, 0, List.of(sample));
-
-    assertThat(texts(Severity.WARNING, leader(IN_SYNC), follower(2_500, vitals)))
-        .singleElement()
-        .asString()
-        .startsWith(
-            "server 2 has lagged behind the leader for 2500 ms and lacks 85 writes, because "
-                + cause);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
     "snapshot, true, has not caught up with the leader",
     "stream, false, does not vote yet"
   })

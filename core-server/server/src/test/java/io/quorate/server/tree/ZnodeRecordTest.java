@@ -62,7 +62,7 @@ class ZnodeRecordTest {
     byte[] name = "worker-0000012345".getBytes(UTF_8);
     long zxid = 7L << 32 | 1_000_000;
     long time = 1_700_000_000_000L;
-    ZnodeStat stat = new ZnodeStat(zxid, zxid, zxid, time, time, 0, 0, 0, 0, 0, 0);
+    ZnodeStat stat = new ZnodeStat(zxid, zxid, zxid, time, time, 0, 0, 0, 0, 0, 0, 0);
     byte[] record = ZnodeRecord.pack(name, stat, ZnodeTerms.USUAL, new byte[100]);
     assertThat(record).hasSize(1 + 17 + 1 + 4 + 6 + 100);
   }

@@ -15,7 +15,7 @@ class ChangeHistoryTest {
   private static List<AppliedChange> changes(long zxid, int count) {
     List<AppliedChange> changes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      changes.add(new AppliedChange(WatchEvent.Type.NODE_DATA_CHANGED, "/a" + i, zxid));
+      changes.add(new AppliedChange(WatchEvent.Type.NODE_DATA_CHANGED, "/a" + i, zxid, Acl.OPEN));
     }
     return changes;
   }
@@ -80,7 +80,7 @@ class ChangeHistoryTest {
     List<AppliedChange> changes =
         List.of(
             new AppliedChange(WatchEvent.Type.NODE_DELETED, "/größe", 10, Acl.READ_ONLY),
-            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/", 10));
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/", 10, Acl.OPEN));
 
     history.add(10, changes);
 

@@ -5,6 +5,7 @@ import static io.quorate.data.internal.WatchEvent.Type.NODE_DATA_CHANGED;
 import static io.quorate.data.internal.WatchEvent.Type.NODE_DELETED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.data.Acl;
 import io.quorate.data.internal.WatchKind;
 import io.quorate.protocol.message.ClientMessage.Registration;
 import io.quorate.protocol.message.ServerMessage.Events;
@@ -68,7 +69,8 @@ class WatchFiringTest {
           new AppliedChange(
               List.of(NODE_CREATED, NODE_DATA_CHANGED, NODE_DELETED).get(random.nextInt(3)),
               PATHS.get(random.nextInt(PATHS.size())),
-              9));
+              9,
+              Acl.OPEN));
     }
     TreeMap<Long, List<String>> wanted = new TreeMap<>();
     Firings.of(twin, changes)
@@ -123,7 +125,7 @@ class WatchFiringTest {
     WatchRegistry registry = registry();
     registry.add(1, 1, "/a", WatchKind.DATA);
     registry.add(2, 1, "/a", WatchKind.DATA);
-    registry.begin(List.of(new AppliedChange(NODE_DELETED, "/a", 9)));
+    registry.begin(List.of(new AppliedChange(NODE_DELETED, "/a", 9, Acl.OPEN)));
     assertThat(registry.fireSome(100)).isFalse();
     registry.dropConnection(1);
     assertThat(taken(registry)).containsOnlyKeys(2L);
@@ -140,14 +142,15 @@ class WatchFiringTest {
       }
       List<AppliedChange> changes = new ArrayList<>();
       for (int change = 0; change < 4; change++) {
-        changes.add(new AppliedChange(NODE_CREATED, "/a/" + change, 9));
+        changes.add(new AppliedChange(NODE_CREATED, "/a/" + change, 9, Acl.OPEN));
       }
       List<Firing> firings = Firings.of(registry, changes);
       assertThat(firings).extracting(Firing::cut).containsExactly(false, false, true);
       assertThat(firings).extracting(each -> each.fired().size()).containsExactly(4, 4, 0);
     }
     registry.dropConnection(3);
-    List<Firing> fit = Firings.of(registry, List.of(new AppliedChange(NODE_CREATED, "/a/b", 10)));
+    List<Firing> fit =
+        Firings.of(registry, List.of(new AppliedChange(NODE_CREATED, "/a/b", 10, Acl.OPEN)));
     assertThat(fit).extracting(Firing::cut).containsExactly(false, false);
   }
 
@@ -161,7 +164,8 @@ class WatchFiringTest {
 
     List<Firing> firings =
         Firings.of(
-            registry, Collections.nCopies(1_000, new AppliedChange(NODE_DATA_CHANGED, "/a", 9)));
+            registry,
+            Collections.nCopies(1_000, new AppliedChange(NODE_DATA_CHANGED, "/a", 9, Acl.OPEN)));
 
     assertThat(registry.overhead()).isLessThan(2 * WatchRegistry.OVERHEAD_MAX);
     assertThat(firings).extracting(Firing::cut).containsExactly(true, false);
@@ -173,7 +177,8 @@ class WatchFiringTest {
   void connectionThatHearsMoreThanIsKeptAlone_isCutAndHeldToNothing() {
     WatchRegistry registry = new WatchRegistry(3, (connection, acl) -> true);
     registry.add(1, 7, "/", WatchKind.PERSISTENT_RECURSIVE);
-    List<AppliedChange> four = Collections.nCopies(4, new AppliedChange(NODE_CREATED, "/a", 9));
+    List<AppliedChange> four =
+        Collections.nCopies(4, new AppliedChange(NODE_CREATED, "/a", 9, Acl.OPEN));
     registry.begin(four);
     assertThat(registry.fireSome(100)).isFalse();
     registry.remove(1, 7);
@@ -189,7 +194,8 @@ class WatchFiringTest {
     }
     registry.dropConnection(1);
     assertThat(registry.count()).isZero();
-    assertThat(Firings.of(registry, List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", 9))))
+    assertThat(
+            Firings.of(registry, List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", 9, Acl.OPEN))))
         .isEmpty();
     registry.add(1, 5, "/a", WatchKind.PERSISTENT); // of another incarnation
     int slices = 1;
@@ -197,7 +203,8 @@ class WatchFiringTest {
       slices++;
     }
     assertThat(slices).isEqualTo(10);
-    assertThat(Firings.of(registry, List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", 10))))
+    assertThat(
+            Firings.of(registry, List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", 10, Acl.OPEN))))
         .hasSize(1);
     registry.dropConnection(1);
     assertThat(registry.count() + registry.pathCount() + registry.holderCount()).isZero();
@@ -209,7 +216,7 @@ class WatchFiringTest {
   void replayOfTooManyFirings_isAResync(int changes, boolean known) {
     ChangeHistory history = new ChangeHistory(100_000, 1 << 30);
     for (int zxid = 1; zxid <= changes; zxid++) {
-      history.add(zxid, List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", zxid)));
+      history.add(zxid, List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", zxid, Acl.OPEN)));
     }
     WatchReplay replay =
         new WatchReplay(
@@ -235,7 +242,8 @@ class WatchFiringTest {
     ChangeHistory history = new ChangeHistory(100_000, 1 << 30);
     for (int zxid = 1; zxid <= 5; zxid++) {
       history.add(
-          zxid, Collections.nCopies(4_096, new AppliedChange(NODE_DATA_CHANGED, "/a/b", zxid)));
+          zxid,
+          Collections.nCopies(4_096, new AppliedChange(NODE_DATA_CHANGED, "/a/b", zxid, Acl.OPEN)));
     }
     WatchReplay all = replayOfRoot(history, 0);
     assertThat(all.isKnown()).isFalse();

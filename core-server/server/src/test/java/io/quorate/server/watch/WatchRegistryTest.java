@@ -29,7 +29,7 @@ class WatchRegistryTest {
   private final WatchRegistry registry = new WatchRegistry(1_000, (connection, acl) -> true);
 
   private List<Firing> fire(WatchEvent.Type type, String path) {
-    return Firings.of(registry, List.of(new AppliedChange(type, path, 9)));
+    return Firings.of(registry, List.of(new AppliedChange(type, path, 9, Acl.OPEN)));
   }
 
   @ParameterizedTest
@@ -81,10 +81,10 @@ class WatchRegistryTest {
             Firings.of(
                 registry,
                 List.of(
-                    new AppliedChange(NODE_CHILDREN_CHANGED, "/", 9),
-                    new AppliedChange(NODE_DATA_CHANGED, "/a", 9),
-                    new AppliedChange(NODE_DELETED, "/a", 9),
-                    new AppliedChange(NODE_CHILDREN_CHANGED, "/", 9))))
+                    new AppliedChange(NODE_CHILDREN_CHANGED, "/", 9, Acl.OPEN),
+                    new AppliedChange(NODE_DATA_CHANGED, "/a", 9, Acl.OPEN),
+                    new AppliedChange(NODE_DELETED, "/a", 9, Acl.OPEN),
+                    new AppliedChange(NODE_CHILDREN_CHANGED, "/", 9, Acl.OPEN))))
         .containsExactly(
             new Firing(
                 2,
@@ -200,7 +200,7 @@ class WatchRegistryTest {
         for (int id = 0; id < watches; id++) {
           registry.add(1, id, "/a", WatchKind.PERSISTENT);
         }
-        registry.begin(List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", 9)));
+        registry.begin(List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", 9, Acl.OPEN)));
         registry.fireSome(done);
         List<Long> kept = new ArrayList<>();
         for (long id = 0; id < watches; id++) {
@@ -287,7 +287,8 @@ class WatchRegistryTest {
           }
           List<Firing> firings = new ArrayList<>();
           wanted.forEach((key, fired) -> firings.add(new Firing(key, fired, false)));
-          assertThat(Firings.of(subject, List.of(new AppliedChange(NODE_DELETED, path, i))))
+          assertThat(
+                  Firings.of(subject, List.of(new AppliedChange(NODE_DELETED, path, i, Acl.OPEN))))
               .isEqualTo(firings);
         }
       }

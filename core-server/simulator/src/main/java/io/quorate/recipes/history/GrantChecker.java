@@ -9,8 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that concurrent grants never exceed the capacity, that tokens grow, and that nobody passes
- * a held barrier.
+ * Checks that concurrent grants never exceed the capacity, and that tokens grow.
  *
  * <p>A grant is counted from the moment its holder recorded it. It ends when the holder starts to
  * release it or at its safe deadline, whichever comes first. Grants that overlap by this measure
@@ -60,31 +59,11 @@ final class GrantChecker implements HistoryChecker {
   @Override
   public List<HistoryViolation> check(List<Entry> history) {
     List<HistoryViolation> found = new ArrayList<>();
-    Map<String, List<Hold>> all = holds(history);
-    for (List<Hold> holds : all.values()) {
+    for (List<Hold> holds : holds(history).values()) {
       overlaps(holds, found);
       order(holds, found);
     }
-    for (Entry entry : history) {
-      if (entry.kind() == Kind.PASSED) {
-        passes(entry, all.getOrDefault(entry.subject(), List.of()), found);
-      }
-    }
     return found;
-  }
-
-  /** Checks that no client passed a barrier that was held during its whole wait. */
-  private static void passes(Entry passed, List<Hold> holds, List<HistoryViolation> found) {
-    for (Hold hold : holds) {
-      if (hold.granted.nanos() < passed.value() && hold.certainEndNanos() > passed.nanos()) {
-        found.add(
-            HistoryViolation.of(
-                passed.subject() + " let somebody pass while it was closed",
-                hold.granted,
-                hold.proof(),
-                passed));
-      }
-    }
   }
 
   private static Map<String, List<Hold>> holds(List<Entry> history) {

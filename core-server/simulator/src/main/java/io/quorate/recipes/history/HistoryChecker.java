@@ -15,11 +15,9 @@ public interface HistoryChecker {
         new GrantChecker(),
         new FenceChecker(),
         new TermChecker(),
-        new ItemChecker(),
         new ConfigChecker(),
         new InstanceChecker(),
         new PartitionChecker(),
-        new CountChecker(),
         new UnexpectedErrorChecker());
   }
 }

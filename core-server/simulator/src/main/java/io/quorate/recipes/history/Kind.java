@@ -2,7 +2,7 @@ package io.quorate.recipes.history;
 
 /** The meaning of an entry. Unless stated otherwise, {@code token} is the fencing token. */
 public enum Kind {
-  // ---- locks, permits, titles and items: whatever is granted
+  // ---- locks, permits, leadership and partitioned items
 
   /** The client has received a grant; value: the time of the request, text: {@link GrantWeight}. */
   GRANTED,
@@ -41,27 +41,6 @@ public enum Kind {
   /** A participant was told that it no longer leads. */
   DEPOSED,
 
-  // ---- work; subject: the item
-
-  /** A producer is about to put the item. */
-  PUTTING,
-  /** The item was put. */
-  PUT,
-  /** The item was definitely not put. */
-  PUT_REFUSED,
-  /** A consumer has taken the item; value: the attempt. */
-  TAKEN,
-  /** A consumer is about to acknowledge the item. If no result follows, the outcome is unknown. */
-  ACKING,
-  /** The item was acknowledged. */
-  ACKED,
-  /** The item was definitely not acknowledged. */
-  ACK_REFUSED,
-  /** The item is a dead letter at the end. */
-  DEAD,
-  /** The item is still in the queue at the end, although consumers could have taken it. */
-  LEFT,
-
   // ---- configuration; subject: the path
 
   /** A client is about to increment the configuration value. */
@@ -99,24 +78,6 @@ public enum Kind {
   TO_DIVIDE,
   /** The items that a member owns at the end; text: sorted names, separated by spaces. */
   OWNING,
-
-  // ---- numbers; subject: the counter
-
-  /** A client is about to increment the counter. */
-  COUNTING,
-  /** The increment succeeded; value: the sum. */
-  COUNTED,
-  /** The increment definitely failed. */
-  COUNT_REFUSED,
-  /** The sum at the end; value: the sum. */
-  TOTAL,
-  /** A client received an id; value: the id. */
-  ID_TAKEN,
-
-  // ---- barriers, which are kept closed by grants
-
-  /** A client has passed the barrier; value: when it began to wait. */
-  PASSED,
 
   // ---- the rest
 

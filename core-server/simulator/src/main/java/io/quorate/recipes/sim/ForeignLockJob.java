@@ -67,8 +67,7 @@ final class ForeignLockJob implements Job {
 
   private void queued(Ephemeral znode, long wished) {
     RecipeMeters meters = new RecipeMeters(client.spi().meters(), "lock");
-    ZnodeGrant request =
-        new ZnodeGrant(client, TurnJob.LOCK, znode, znode.czxid(), null, List.of(), meters);
+    ZnodeGrant request = new ZnodeGrant(client, TurnJob.LOCK, znode, null, List.of(), meters);
     request.begin();
     CompletableFuture<?> first = untilFirst(znode.name());
     request.onLost(loss -> first.cancel(false));

@@ -8,7 +8,6 @@ import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
 import io.quorate.recipes.lock.MultiGrant;
-import io.quorate.recipes.lock.WriteGrant;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -128,39 +127,7 @@ final class LockJob implements Job {
   }
 
   private void write(Duration timeout) {
-    long wished = context.monitor().nowNanos();
-    when(
-        catalog.writeLock().acquireAsync(timeout),
-        writer -> {
-          RecordedGrant held =
-              new RecordedGrant(context, CATALOG, GrantWeight.WRITER, writer, wished);
-          work(
-              List.of(held),
-              () -> random.oneIn(2) ? downgrade(held, writer, wished) : held.release());
-        });
-  }
-
-  private CompletableFuture<?> downgrade(RecordedGrant held, WriteGrant writer, long wished) {
-    // From now on readers may be let in.
-    held.releasing();
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    context.then(
-        writer.downgradeAsync(),
-        reader -> {
-          RecordedGrant shared =
-              new RecordedGrant(context, CATALOG, GrantWeight.READER, reader, wished);
-          shared.store();
-          context.after(
-              random.between(0, 100) * RandomStream.MILLI,
-              () -> context.afterwards(shared.release(), () -> over.complete(null)));
-        },
-        failure -> {
-          if (!(failure instanceof GrantLostException)) {
-            context.failed("downgrade", failure);
-          }
-          context.afterwards(writer.releaseAsync(), () -> over.complete(null));
-        });
-    return over;
+    ask(CATALOG, GrantWeight.WRITER, catalog.writeLock().acquireAsync(timeout));
   }
 
   /** Works under a lock that is released automatically. */

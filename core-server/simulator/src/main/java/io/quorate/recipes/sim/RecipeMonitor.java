@@ -32,7 +32,6 @@ final class RecipeMonitor {
   /** The external store, which refuses a token once it has seen a higher one. */
   private final Map<String, Long> fences = new HashMap<>();
 
-  private int redeliveries;
   private int lostWithSession;
   private @Nullable RuntimeException violation;
 
@@ -60,9 +59,6 @@ final class RecipeMonitor {
       int program, String who, Kind kind, String subject, long token, long value, String text) {
     history.add(new Entry(environment.nowNanos(), who, kind, subject, token, value, text));
     counts.merge(kind, 1, Integer::sum);
-    if (kind == Kind.TAKEN && value > 1) {
-      redeliveries++;
-    }
     environment.trace(program, token, kind + " " + subject + " " + value + " " + text);
   }
 
@@ -77,11 +73,6 @@ final class RecipeMonitor {
   /** The number of grants whose holder was alive and learned that it lost them with its session. */
   int lostWithSession() {
     return lostWithSession;
-  }
-
-  /** Items that were taken for a second time or more. */
-  int redeliveries() {
-    return redeliveries;
   }
 
   int count(Kind kind) {

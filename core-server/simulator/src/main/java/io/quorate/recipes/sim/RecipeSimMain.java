@@ -155,7 +155,6 @@ public final class RecipeSimMain {
     private long runs;
     private long failed;
     private long steps;
-    private long redeliveries;
     private long lostWithSession;
 
     /** Runs a seed and counts what happened in it. */
@@ -187,7 +186,6 @@ public final class RecipeSimMain {
       runs++;
       failed += outcome.rule() == null ? 0 : 1;
       steps += outcome.steps();
-      redeliveries += monitor.redeliveries();
       for (Mark mark : Mark.values()) {
         marks.merge(mark, (long) monitor.reached(mark), Long::sum);
       }
@@ -220,24 +218,19 @@ public final class RecipeSimMain {
       return marks.getOrDefault(mark, 0L);
     }
 
-    synchronized long redeliveries() {
-      return redeliveries;
-    }
-
     synchronized String text(double seconds) {
       EnumMap<Kind, Long> happened = new EnumMap<>(counts);
       happened.values().removeIf(count -> count == 0);
       marks.values().removeIf(count -> count == 0);
       return String.format(
           Locale.ROOT,
-          "%d seeds, %d failed, %d events in %.1f s%njoins and losses=%d, redeliveries=%d, lost"
+          "%d seeds, %d failed, %d events in %.1f s%njoins and losses=%d, lost"
               + " with their session=%d, %s%nreached %s",
           runs,
           failed,
           steps,
           seconds,
           joinsAndLosses(),
-          redeliveries,
           lostWithSession,
           happened,
           marks);

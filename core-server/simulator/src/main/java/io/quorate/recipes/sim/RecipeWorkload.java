@@ -91,15 +91,12 @@ final class RecipeWorkload implements Application {
   }
 
   /**
-   * @param job the only job to run; null for locks, a cached lock, leadership and queues together
+   * @param job the only job to run; null for locks, a cached lock and leadership together
    */
   static RecipeWorkload of(SimEnvironment environment, @Nullable String job) {
     if (job == null) {
-      QueueJob.Crew crew = new QueueJob.Crew();
       return new RecipeWorkload(
-          environment,
-          List.of(
-              LockJob::new, CachedLockJob::new, LeaderJob::new, one -> new QueueJob(one, crew)));
+          environment, List.of(LockJob::new, CachedLockJob::new, LeaderJob::new));
     }
     if (job.equals(PARTITION)) {
       PartitionJob.Table table = new PartitionJob.Table();

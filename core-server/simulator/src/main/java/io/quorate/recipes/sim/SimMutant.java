@@ -49,15 +49,6 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               0),
           new SimMutant(
               new Mutant(
-                  "acknowledged-without-the-claim",
-                  RECIPES + "queue/Item.java",
-                  "    ops.add(guard());\n    ops.add(Op.delete(path()));\n",
-                  ""),
-              null,
-              "calm",
-              0),
-          new SimMutant(
-              new Mutant(
                   "place-of-one-who-gave-up",
                   KERNEL + "Acquisition.java",
                   "    if (over) {\n      remove(znode, List.of());\n      return;\n",

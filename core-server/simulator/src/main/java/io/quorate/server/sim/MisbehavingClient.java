@@ -10,6 +10,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * A client that violates the protocol: it sends messages out of order, with wrong numbers or with
@@ -107,7 +108,7 @@ final class MisbehavingClient implements ClientNetwork.Listener {
               xid,
               oddNumber(),
               List.of(new ClientMessage.Registration(oddNumber(), PATH, WatchKind.DATA)));
-      default -> new ClientMessage.StatusQuery(xid);
+      default -> new ClientMessage.StatusQuery(xid, OptionalInt.empty());
     };
   }
 

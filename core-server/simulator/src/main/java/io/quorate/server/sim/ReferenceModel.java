@@ -1034,14 +1034,12 @@ final class ReferenceModel {
       return new OpResult.Data(znode.data(), znode.stat());
     } else if (op instanceof ReadOp.GetAcl) {
       return new OpResult.AclRead(shown(znode.terms().acl(), asker, znode), znode.stat());
-    } else if (op instanceof ReadOp.SubtreeCount bounded) {
+    } else if (op instanceof ReadOp.SubtreeCount) {
       long below = 0;
       for (String path : in.keySet()) {
         below += path.startsWith(op.path() + "/") ? 1 : 0;
       }
-      return below > bounded.atMost()
-          ? new OpResult.Failure(ErrorCode.QUOTA_EXCEEDED, 0, bounded.atMost(), below)
-          : new OpResult.Count(below);
+      return new OpResult.Count(below);
     }
     ReadOp.Children children = (ReadOp.Children) op;
     List<String> names = new ArrayList<>();

@@ -172,60 +172,6 @@ class CheckersTest {
             "deposed without an election");
   }
 
-  // ---- items
-
-  private CheckersTest item(String name, Kind... kinds) {
-    long nanos = history.size();
-    long token = 0;
-    for (Kind kind : kinds) {
-      token += kind == Kind.TAKEN ? 1 : 0;
-      at(nanos++, "a", kind, name, token, 0, "");
-    }
-    return this;
-  }
-
-  @Test
-  void items_ofAllRightFates_passAll() {
-    item("once", Kind.PUTTING, Kind.PUT, Kind.TAKEN, Kind.ACKING, Kind.ACKED);
-    item("unknown, not put", Kind.PUTTING);
-    item("unknown, put", Kind.PUTTING, Kind.TAKEN, Kind.ACKING, Kind.ACKED);
-    item("refused", Kind.PUTTING, Kind.PUT_REFUSED);
-    item("dead", Kind.PUTTING, Kind.PUT, Kind.TAKEN, Kind.DEAD);
-    item("acknowledged by one who died", Kind.PUTTING, Kind.PUT, Kind.TAKEN, Kind.ACKING);
-
-    assertThat(violations()).isEmpty();
-  }
-
-  @Test
-  void items_ofEachWrongFate_areFound() {
-    item("lost", Kind.PUTTING, Kind.PUT, Kind.TAKEN);
-    item("lost2", Kind.PUTTING, Kind.PUT, Kind.TAKEN, Kind.ACKING, Kind.ACK_REFUSED);
-    item("left", Kind.PUTTING, Kind.PUT, Kind.LEFT);
-    item("twice", Kind.PUTTING, Kind.PUT, Kind.ACKING, Kind.ACKED, Kind.ACKING, Kind.ACKED);
-    item("both", Kind.PUTTING, Kind.PUT, Kind.ACKING, Kind.ACKED, Kind.DEAD);
-    item("ghost", Kind.PUTTING, Kind.PUT_REFUSED, Kind.TAKEN);
-    item("again", Kind.PUTTING, Kind.PUT, Kind.ACKING, Kind.ACKED, Kind.TAKEN);
-
-    assertThat(violations())
-        .containsExactlyInAnyOrder(
-            "item lost is lost",
-            "item lost2 is lost",
-            "item left was left behind",
-            "item twice was acknowledged 2 times",
-            "item both was acknowledged and is still there",
-            "item ghost appeared, but was not put",
-            "item again came again after it was acknowledged");
-  }
-
-  @Test
-  void items_deliveredTwiceWithOneToken_areFound() {
-    at(1, "a", Kind.PUTTING, "i", 0, 0, "").at(2, "a", Kind.PUT, "i", 0, 0, "");
-    at(3, "a", Kind.TAKEN, "i", 7, 1, "").at(4, "b", Kind.TAKEN, "i", 7, 1, "");
-    at(5, "a", Kind.ACKING, "i", 7, 0, "");
-
-    assertThat(violations()).containsExactly("item i was delivered twice at once");
-  }
-
   // ---- config
 
   @Test
@@ -299,28 +245,6 @@ class CheckersTest {
     at(4, "b", Kind.OWNING, "/p", 0, 0, "j");
     assertThat(violations())
         .contains("item j has two owners at the end", "item k has no owner at the end");
-  }
-
-  @Test
-  void sums_thatAreGivenTwice_orAreNotWhatWasCounted_areFound() {
-    at(1, "a", Kind.COUNTING, "/s", 0, 0, "").at(2, "a", Kind.COUNTED, "/s", 0, 1, "");
-    at(3, "b", Kind.COUNTING, "/s", 0, 0, ""); // died
-    at(9, "run", Kind.TOTAL, "/s", 0, 2, "");
-    assertThat(violations()).isEmpty();
-
-    at(4, "c", Kind.COUNTING, "/s", 0, 0, "").at(5, "c", Kind.COUNTED, "/s", 0, 1, "");
-    at(6, "c", Kind.COUNTING, "/s", 0, 0, "").at(7, "c", Kind.COUNTED, "/s", 0, 2, "");
-    assertThat(violations()).containsExactly("/s gave 1 twice", "/s is 2, expected 3 to 4");
-  }
-
-  @Test
-  void passingABarrierThatIsHeldAllTheTime_isFound() {
-    hold("a", "/b", 1, 0, 10, 100, 50, "1/9");
-    at(60, "b", Kind.PASSED, "/b", 0, 20, "");
-    assertThat(violations()).isEmpty();
-
-    at(49, "c", Kind.PASSED, "/b", 0, 11, "");
-    assertThat(violations()).containsExactly("/b let somebody pass while it was closed");
   }
 
   @Test

@@ -80,15 +80,10 @@ class RecipeSimTest {
             Kind.STORE_REFUSED,
             Kind.GUARD_REFUSED,
             Kind.ELECTED,
-            Kind.DEPOSED,
-            Kind.ACKED,
-            Kind.ACK_REFUSED)) {
+            Kind.DEPOSED)) {
       if (totals.count(kind) == 0) {
         missing.add(kind.name());
       }
-    }
-    if (totals.redeliveries() == 0) {
-      missing.add("redeliveries");
     }
     if (totals.lostWithSession() == 0) {
       missing.add("grants lost with their session");

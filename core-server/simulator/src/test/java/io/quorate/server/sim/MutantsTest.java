@@ -2,6 +2,7 @@ package io.quorate.server.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.recipes.threads.RaceMutant;
 import io.quorate.server.mutant.Mutant;
 import io.quorate.server.replication.ScriptMain;
 import java.io.IOException;
@@ -106,6 +107,11 @@ class MutantsTest {
   @Tag("smoke")
   @Test
   void allMistakes_canStillBeMade(@TempDir Path work) throws IOException {
-    Mutant.compileAll(ServerMutant.ALL.stream().map(ServerMutant::mutant).toList(), work);
+    Mutant.compileAll(
+        Stream.concat(
+                ServerMutant.ALL.stream().map(ServerMutant::mutant),
+                RaceMutant.ALL.stream().map(RaceMutant::mutant))
+            .toList(),
+        work);
   }
 }

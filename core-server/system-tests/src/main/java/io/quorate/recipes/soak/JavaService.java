@@ -12,10 +12,10 @@ import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Pick;
+import io.quorate.server.transport.LiveHeap;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.lang.management.ManagementFactory;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -110,11 +110,7 @@ public final class JavaService {
                     + limit.get()
                     + " "
                     + billing.instances().preferred().size());
-        case "heap" -> {
-          System.gc();
-          System.out.println(
-              "ANSWER " + ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
-        }
+        case "heap" -> System.out.println("ANSWER " + LiveHeap.bytes());
         case "leak" -> leak();
         default -> threads.shutdownNow();
       }

@@ -128,9 +128,7 @@ public final class ClientProcess {
         new LockJob(context),
         new LeaderJob(context),
         new ConfigJob(context),
-        new QueueJob(context),
         new DiscoveryJob(context),
-        new GroupJob(context),
-        new CounterJob(context));
+        new PartitionJob(context));
   }
 }

@@ -1,6 +1,8 @@
 package io.quorate.recipes.torture;
 
+import io.quorate.client.UnavailableException;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
 import io.quorate.recipes.config.Releases;
@@ -9,9 +11,13 @@ import io.quorate.recipes.history.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 
-/** Increments one value, writes and rolls back two keys atomically, and watches both. */
+/**
+ * Increments one value, writes and rolls back two keys atomically, and watches both. It also keeps
+ * them in a tree cache.
+ */
 final class ConfigJob implements Job {
   static final String COUNT = "/config/count";
   private static final String PAIR = "/config/pair";
@@ -39,6 +45,7 @@ final class ConfigJob implements Job {
   private final SplittableRandom dice;
   private final Config<Count> count;
   private final ConfigTree pair;
+  private final TreeCache cache;
   private final Loop loop;
   private int updates;
 
@@ -56,6 +63,7 @@ final class ConfigJob implements Job {
                 now.zxid(),
                 0,
                 now.get("a").orElse("none") + "=" + now.get("b").orElse("none")));
+    this.cache = context.recipes().treeCache("/config").start();
     this.loop = new Loop(context, "config", this::step);
   }
 
@@ -93,6 +101,21 @@ final class ConfigJob implements Job {
 
   @Override
   public List<Entry> report() {
-    return List.of(context.entry(Kind.SETTLED, COUNT, count.get().number(), ""));
+    return List.of(
+        context.entry(Kind.SETTLED, COUNT, count.get().number(), ""),
+        context.entry(Kind.SETTLED, COUNT, cachedCount(), "tree cache"));
+  }
+
+  /** Returns the count in the tree cache, or -1 if it is not cached yet. */
+  private long cachedCount() {
+    try {
+      return cache
+          .get(COUNT)
+          .map(znode -> Objects.requireNonNull(znode.data(), "data"))
+          .map(data -> Count.CODEC.decode(data).number())
+          .orElse(-1L);
+    } catch (UnavailableException e) {
+      return -1;
+    }
   }
 }

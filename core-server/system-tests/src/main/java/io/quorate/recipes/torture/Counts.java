@@ -15,9 +15,6 @@ import java.util.function.Predicate;
  * nothing about it. Immutable.
  */
 record Counts(Map<String, Long> all) {
-  /** This needs a consumer that is slightly late, so it may not happen in a short run. */
-  private static final String LUCK = "acknowledgements refused";
-
   static Counts of(List<Entry> everything) {
     // The events of the rivals must not make up for events that the Java clients lack.
     List<Entry> history = new ArrayList<>(everything);
@@ -26,7 +23,7 @@ record Counts(Map<String, Long> all) {
     }
     Map<String, Long> all = new LinkedHashMap<>();
     all.put("grants", count(history, is(Kind.GRANTED)));
-    for (String what : List.of("locks", "leaders", "items", "shards", "barriers")) {
+    for (String what : List.of("locks", "leaders", "shards")) {
       all.put("  of " + what, count(history, is(Kind.GRANTED).and(about("/" + what))));
     }
     all.put("  passed on within a turn", count(history, is(Kind.PASSED_ON)));
@@ -42,15 +39,8 @@ record Counts(Map<String, Long> all) {
     all.put("  refused by the store", count(history, is(Kind.STORE_REFUSED)));
     all.put("  refused by a guard", count(history, is(Kind.GUARD_REFUSED)));
     all.put("writes with a guard done", count(history, is(Kind.GUARDED)));
-    all.put("items put", count(history, is(Kind.PUT)));
-    all.put("items acknowledged", count(history, is(Kind.ACKED)));
-    all.put("redeliveries", count(history, is(Kind.TAKEN).and(entry -> entry.value() > 1)));
-    all.put(LUCK, count(history, is(Kind.ACK_REFUSED)));
     all.put("config updates", count(history, is(Kind.UPDATED)));
     all.put("config values seen", count(history, is(Kind.APPLIED).or(is(Kind.PICTURE))));
-    all.put("numbers counted", count(history, is(Kind.COUNTED)));
-    all.put("ids given", count(history, is(Kind.ID_TAKEN)));
-    all.put("barriers passed", count(history, is(Kind.PASSED)));
     for (RivalKind rival : RivalKind.values()) {
       List<Entry> own = everything.stream().filter(rival::recorded).toList();
       for (String root : rival.roots) {
@@ -90,7 +80,7 @@ record Counts(Map<String, Long> all) {
     List<String> missing = new ArrayList<>();
     all.forEach(
         (what, count) -> {
-          if (count == 0 && !what.equals(LUCK)) {
+          if (count == 0) {
             missing.add(what.strip());
           }
         });

@@ -22,9 +22,6 @@ final class Held {
   /** The parent of the znodes for guarded writes, one for each subject. */
   static final String GUARDED = "/guarded";
 
-  /** The prefix of the subjects for queue items, which share one znode. */
-  static final String ITEMS = "/items/";
-
   private final ClientContext context;
   private final String subject;
   private final GrantWeight share;
@@ -132,11 +129,8 @@ final class Held {
   }
 
   static String guarded(String subject) {
-    if (subject.startsWith(ITEMS)) {
-      return ZnodePath.child(GUARDED, "items");
-    }
-    if (subject.startsWith(GroupJob.PATH + "/")) {
-      return GUARDED + GroupJob.PATH;
+    if (subject.startsWith(PartitionJob.PATH + "/")) {
+      return GUARDED + PartitionJob.PATH;
     }
     return ZnodePath.child(GUARDED, subject.substring(1).replace('/', '-'));
   }

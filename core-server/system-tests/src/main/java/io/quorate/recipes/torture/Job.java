@@ -3,7 +3,7 @@ package io.quorate.recipes.torture;
 import io.quorate.recipes.history.Entry;
 import java.util.List;
 
-/** One of the seven jobs of a client. It starts in its constructor. */
+/** One of the jobs of a client. It starts in its constructor. */
 interface Job {
   /** Stops starting new work, and waits until the current work has finished. */
   void settle() throws InterruptedException;

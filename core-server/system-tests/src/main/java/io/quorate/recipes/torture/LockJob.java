@@ -1,10 +1,8 @@
 package io.quorate.recipes.torture;
 
 import io.quorate.Quorate;
-import io.quorate.client.GrantLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.Grant;
-import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.lock.DistributedLock;
@@ -12,13 +10,10 @@ import io.quorate.recipes.lock.DistributedReadWriteLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
 import io.quorate.recipes.lock.MultiGrant;
 import io.quorate.recipes.lock.MultiLock;
-import io.quorate.recipes.lock.WriteGrant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Acquires locks, read-write locks and permits, works for a moment, and releases them. */
@@ -63,7 +58,12 @@ final class LockJob implements Job {
     long wished = System.nanoTime();
     try {
       switch (dice.nextInt(11)) {
-        case 0 -> write(wished);
+        case 0 ->
+            work(
+                CATALOG,
+                GrantWeight.WRITER,
+                acquire(CATALOG, () -> catalog.writeLock().acquire(TIMEOUT)),
+                wished);
         case 1, 2 ->
             work(
                 CATALOG,
@@ -164,35 +164,6 @@ final class LockJob implements Job {
       overstayed.store();
       context.client().join(overstayed.guard());
     }
-  }
-
-  private void write(long wished) throws InterruptedException {
-    WriteGrant writer = acquire(CATALOG, () -> catalog.writeLock().acquire(TIMEOUT));
-    if (dice.nextBoolean()) {
-      work(CATALOG, GrantWeight.WRITER, writer, wished);
-      return;
-    }
-    Held held = new Held(context, CATALOG, GrantWeight.WRITER, writer, wished);
-    held.store();
-    held.releasing();
-    Grant reader;
-    try {
-      reader = writer.downgrade();
-    } catch (GrantLostException e) {
-      // The safe time can end while the servers are slow. The holder must then hear of it.
-      CountDownLatch announced = new CountDownLatch(1);
-      writer.onLost(
-          loss -> {
-            if (loss.cause() == GrantLoss.Cause.SESSION_LOST) {
-              announced.countDown();
-            }
-          });
-      if (announced.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        return;
-      }
-      throw e;
-    }
-    work(CATALOG, GrantWeight.READER, reader, wished);
   }
 
   @Override

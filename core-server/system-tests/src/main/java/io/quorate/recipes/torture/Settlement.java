@@ -1,19 +1,13 @@
 package io.quorate.recipes.torture;
 
-import io.quorate.Quorate;
 import io.quorate.client.Consistency;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.recipes.history.Entry;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.queue.DeadLetter;
-import io.quorate.recipes.queue.Item;
-import io.quorate.recipes.queue.QueueSizes;
-import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.process.ServerProcesses;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +22,6 @@ import java.util.stream.Collectors;
 final class Settlement {
   private static final String WHO = "run";
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final ServerProcesses servers;
@@ -50,7 +43,6 @@ final class Settlement {
             .requestTimeout(TIMEOUT)
             .build()) {
       requireFreeLocks(client);
-      emptyQueue(client);
       compare(client);
     }
     List<Long> digests = servers.equalDigests();
@@ -94,40 +86,6 @@ final class Settlement {
     }
   }
 
-  /** The consumers are still running and must receive every item that was put. */
-  private void emptyQueue(QuorateClient client) throws IOException, InterruptedException {
-    WorkQueue<String> queue = QueueJob.open(Quorate.on(client));
-    if (!empties(queue)) {
-      note(Kind.UNEXPECTED, QueueJob.PATH, 0, "never empty: " + queue.sizes());
-      for (Item<String> item = queue.poll(DRAIN_TIMEOUT);
-          item != null;
-          item = queue.poll(DRAIN_TIMEOUT)) {
-        note(Kind.LEFT, item.value(), item.attempt(), "");
-        item.ack();
-      }
-    }
-    for (DeadLetter<String> dead : queue.deadLetters()) {
-      String item = new String(dead.payload(), StandardCharsets.UTF_8);
-      note(Kind.DEAD, item, dead.attempts(), dead.reason());
-    }
-  }
-
-  /** Waits until the queue is empty. Returns false if it makes no progress for too long. */
-  private static boolean empties(WorkQueue<String> queue) throws IOException, InterruptedException {
-    for (long there = waiting(queue); there > 0; there = waiting(queue)) {
-      long before = there;
-      if (!soon(() -> waiting(queue) < before)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static long waiting(WorkQueue<String> queue) throws InterruptedException {
-    QueueSizes sizes = queue.sizes();
-    return sizes.ready() + sizes.inFlight() + sizes.delayed();
-  }
-
   /**
    * Waits until all clients report the same state. Records their last reports even if they differ.
    */
@@ -137,10 +95,8 @@ final class Settlement {
     long committed = ConfigJob.Count.CODEC.decode(data).number();
     String live = live();
     note(Kind.COMMITTED, ConfigJob.COUNT, committed, "");
-    note(Kind.TOTAL, CounterJob.SUM, Quorate.on(client).atomicLong(CounterJob.SUM).get(), "");
     note(Kind.LIVE, DiscoveryJob.SERVICE, 0, live);
-    note(Kind.LIVE, GroupJob.MEMBERS, 0, live);
-    note(Kind.TO_DIVIDE, GroupJob.PATH, 0, GroupJob.ITEMS);
+    note(Kind.TO_DIVIDE, PartitionJob.PATH, 0, PartitionJob.ITEMS);
     List<Entry> reports = new ArrayList<>();
     soon(
         () -> {
@@ -148,7 +104,7 @@ final class Settlement {
           for (String line : tellAll(ClientProcess.REPORT)) {
             reports.add(Objects.requireNonNull(Entry.parse(line), line));
           }
-          return GroupJob.isDivided(reports)
+          return PartitionJob.isDivided(reports)
               && reports.stream()
                   .allMatch(
                       report ->

@@ -148,8 +148,7 @@ final class Torture {
     try (QuorateClient client = QuorateClient.builder(servers.connectString()).build()) {
       client.create(Held.GUARDED, null);
       client.create(Held.guarded(LeaderJob.PATH), null);
-      client.create(Held.guarded(Held.ITEMS), null);
-      client.create(Held.guarded(GroupJob.PATH + "/"), null);
+      client.create(Held.guarded(PartitionJob.PATH + "/"), null);
       for (String lock : LockJob.LOCKS) {
         client.create(Held.guarded(lock), null);
       }

@@ -70,8 +70,6 @@ final class HttpAttacks {
         attack("each operation on a room full of small proposals", it -> it.fullOfProposals(0)),
         attack("each operation on a room full of policies", HttpAttacks::fullOfPolicies),
         attack("each operation on a full history", HttpAttacks::fullHistory),
-        attack("a lease with long paths", it -> it.hoard(i -> LONG + i, "")),
-        attack("a lease with large znodes", it -> it.hoard(i -> "n" + i, "a".repeat(1_000_000))),
         attack("slow and huge bodies", HttpAttacks::bodies),
         attack("many small bodies and tiny chunks", HttpAttacks::smallBodies),
         attack("slow and huge headers", HttpAttacks::headers),
@@ -212,19 +210,7 @@ final class HttpAttacks {
     return "{\"address\":\"h\",\"port\":1,\"zone\":\"%s\"}".formatted(zone).getBytes(UTF_8);
   }
 
-  /** Lets the lease own half of the memory. */
-  private void hoard(IntFunction<String> name, String value) {
-    create(TARGET, null);
-    long bytes = value.length() + 4L * name.apply(0).length();
-    for (int i = 0; i < arena.budgetBytes / 2 / bytes; i++) {
-      // A history would refuse long paths.
-      String path = ROOT + "/" + name.apply(i);
-      var unused = crowd.ask(call("createZnode", "path", path, "value", value)).text("path");
-    }
-    eachOperation(size(20, 2), "POST");
-  }
-
-  /** Sends each operation from many connections that read nothing, also as a stream. */
+  /** Sends each operation from many connections that read nothing. */
   private void eachOperation(int connections, String methods) {
     for (Operation operation : OPERATIONS) {
       if (operation.method().matches(methods) && !operation.id().equals("revokeLease")) {
@@ -233,8 +219,7 @@ final class HttpAttacks {
             operation.takes("lease")
                 ? call(operation.id(), "lease", newLease())
                 : call(operation.id());
-        Call streamed = call(operation.id()).streamed();
-        crowd.send(connections, i -> bytesOf(i % 2 == 0 ? call : streamed));
+        crowd.send(connections, i -> bytesOf(call));
         crowd.linger(2, size(200, 0));
         owner.send(List.of()); // keeps its session
       }
@@ -412,7 +397,7 @@ final class HttpAttacks {
     for (int round = 0; round < size(10, 1); round++) {
       for (Operation operation : OPERATIONS) {
         usual.put("lease", newLease());
-        byte[] request = bytesOf(call(operation.id()).streamed());
+        byte[] request = bytesOf(call(operation.id()));
         for (int i = 0; i < size(20, 4); i++) {
           int length = i % 2 == 0 ? request.length : i * request.length / size(20, 4);
           crowd.send(1, any -> Arrays.copyOf(request, length));
@@ -475,10 +460,9 @@ final class HttpAttacks {
     crowd.send(
         size(8_000, 100),
         i -> {
-          String id = followable.get(i / 4 % followable.size()).id();
+          String id = followable.get(i / 2 % followable.size()).id();
           String name = i % 2 == 0 ? "t" : "t" + i;
-          Call call = call(id, "path", ROOT + "/" + name, "service", name, "after", "0");
-          return bytesOf(i % 4 < 2 ? call.streamed() : call);
+          return bytesOf(call(id, "path", ROOT + "/" + name, "service", name, "after", "0"));
         });
     Attacker writer = arena.connect(Attacker.Protocol.NATIVE); // the owner may have expired
     for (int i = 0; i < size(100, 5); i++) {

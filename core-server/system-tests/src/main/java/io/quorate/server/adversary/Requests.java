@@ -122,7 +122,7 @@ final class Requests {
       case "long" ->
           switch (name) {
             case "ttlMillis" -> code == OpCode.CREATE_TTL ? 3_600_000L : 0L;
-            case "expireAfterMillis", "atMost" -> 3_600_000L;
+            case "expireAfterMillis" -> 3_600_000L;
             case "confirmedUpTo", "sinceZxid", "lastZxid" -> 0L;
             default -> 1L;
           };

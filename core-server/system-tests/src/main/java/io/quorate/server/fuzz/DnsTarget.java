@@ -10,6 +10,7 @@ import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Sends damaged queries to the DNS port, over UDP and TCP. Each query with a complete header must
@@ -18,6 +19,7 @@ import java.util.List;
 final class DnsTarget implements FuzzTarget {
   private static final String NAME = LiveServer.SERVICE + ".quorate.internal";
   private static final int HEADER_BYTES = 12;
+  private static final int MESSAGE_BYTES_MAX = 1_232;
 
   private final LiveServer server;
   private final List<byte[]> valid = new ArrayList<>();
@@ -34,27 +36,25 @@ final class DnsTarget implements FuzzTarget {
   }
 
   @Override
-  public String name() {
-    return "dns";
+  public List<byte[]> seeds() {
+    return valid.stream()
+        .flatMap(query -> Stream.of(FuzzInput.seed(query, 0), FuzzInput.seed(query, 1)))
+        .toList();
   }
 
   @Override
-  public int casesInBuild() {
-    return 500;
-  }
-
-  @Override
-  public boolean run(Damage damage) throws IOException, InterruptedException {
+  public boolean run(FuzzInput input) throws IOException, InterruptedException {
     if (resolver == null) {
       resolver = new Resolver(server.dnsAddress());
       Quorate.on(server.client()).register(LiveServer.SERVICE, Instance.at("10.0.0.1", 80)).start();
       Await.until("the instance", () -> !resolver.ask(NAME, DnsRecordType.A).answers().isEmpty());
     }
-    byte[] message = damage.of(valid);
+    boolean overTcp = input.oneIn(8);
+    byte[] message = input.take(MESSAGE_BYTES_MAX);
     boolean isQuery = message.length >= HEADER_BYTES && (message[2] & 0x80) == 0;
     Resolver.Response response;
     if (isQuery) {
-      response = damage.random().nextInt(8) == 0 ? resolver.tcp(message) : resolver.udp(message);
+      response = overTcp ? resolver.tcp(message) : resolver.udp(message);
       assertThat(response.id()).isEqualTo((message[0] & 0xff) << 8 | (message[1] & 0xff));
       assertThat(response.code()).isNotEqualTo("SERVFAIL");
     } else {

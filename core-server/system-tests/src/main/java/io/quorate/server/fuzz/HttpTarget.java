@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.Quorate;
-import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.Codec;
-import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.http.Call;
 import io.quorate.server.http.Contract;
 import io.quorate.server.http.Operation;
@@ -19,7 +15,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +40,7 @@ final class HttpTarget implements FuzzTarget {
           "lease", List.of("lease"),
           "fencingToken", List.of("fencingToken"),
           "znode", List.of("znode", "path"),
-          "revision", List.of("after", "ifRevision", "Last-Event-ID"));
+          "revision", List.of("after", "ifRevision"));
 
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d{3}) [\\w ]+\r\n");
 
@@ -61,13 +56,8 @@ final class HttpTarget implements FuzzTarget {
   }
 
   @Override
-  public String name() {
-    return "http";
-  }
-
-  @Override
-  public int casesInBuild() {
-    return 80;
+  public List<byte[]> seeds() {
+    return FuzzInput.randomSeeds(80, 3_000);
   }
 
   /** This thread only builds and validates requests. The adversary checks the server's memory. */
@@ -83,28 +73,25 @@ final class HttpTarget implements FuzzTarget {
 
   /** Returns whether most requests of the case have succeeded. */
   @Override
-  public boolean run(Damage damage) throws IOException, InterruptedException {
+  public boolean run(FuzzInput input) throws IOException, InterruptedException {
     String root = "/fuzz-%09d".formatted(cases++);
     Map<String, List<String>> known = knownBelow(root);
-    int oddOneIn = damage.pick(List.of(3, 10, 100));
+    int oddOneIn = input.pick(List.of(3, 10, 100));
     int successes = 0;
     try {
       learn(known, ask(createLease.with(Map.of())));
       for (int i = 0; i < REQUESTS_PER_CASE; i++) {
-        Operation operation = damage.pick(operations);
-        if (operation.id().equals("requeue") && damage.random().nextBoolean()) {
-          known.get("path").add(deadLetter(root + "-queue-" + i));
-        }
+        Operation operation = input.pick(operations);
         boolean prepares =
             (Stream.of("lease", "fencingToken", "id", "release").anyMatch(operation::takes)
                     || operation.id().equals("purgeHistory"))
-                && damage.random().nextBoolean();
+                && input.oneIn(2);
         Map<String, List<String>> fitting = prepares ? withLeaseFor(operation, known) : known;
         if (Stream.of("reader", "ticket", "rollout").anyMatch(operation::takes)) {
           fitting = withRolloutFor(operation, root + "-rollout-" + i);
         }
-        SchemaValues values = new SchemaValues(damage, fitting, oddOneIn);
-        successes += attempt(operation, damage, values, known) ? 1 : 0;
+        SchemaValues values = new SchemaValues(input, fitting, oddOneIn);
+        successes += attempt(operation, input, values, known) ? 1 : 0;
         if (fitting.containsKey("rollout")) {
           ask(
               "abortRollout",
@@ -131,8 +118,7 @@ final class HttpTarget implements FuzzTarget {
             "lease", List.<String>of(),
             "fencingToken", List.of("1"),
             "ifRevision", List.of("0"),
-            "after", List.of("0"),
-            "Last-Event-ID", List.of("0"))
+            "after", List.of("0"))
         .forEach((name, texts) -> known.put(name, new ArrayList<>(texts)));
     known.put("paths", List.of(root + "-read"));
     return known;
@@ -231,17 +217,8 @@ final class HttpTarget implements FuzzTarget {
         operations.stream().filter(it -> it.id().equals(id)).findAny().orElseThrow().with(fields));
   }
 
-  /** No request of the API makes a dead letter. */
-  private String deadLetter(String path) throws IOException, InterruptedException {
-    QuorateClient client = server.client();
-    WorkQueue<String> queue = Quorate.on(client).queue(path, Codec.TEXT).maxAttempts(1);
-    queue.put("item");
-    queue.poll(Duration.ofMinutes(1)).retry("failed");
-    return path + "/dead/" + queue.deadLetters().get(0).id();
-  }
-
   private boolean attempt(
-      Operation operation, Damage damage, SchemaValues values, Map<String, List<String>> known)
+      Operation operation, FuzzInput input, SchemaValues values, Map<String, List<String>> known)
       throws IOException {
     JsonNode fields = values.of("", operation.schema());
     shortenWait(operation, fields);
@@ -249,20 +226,9 @@ final class HttpTarget implements FuzzTarget {
       object.put("root", known.get("root").get(0)); // the default is shared with other cases
     }
     Call call = operation.with(fields);
-    List<String> wrong =
-        new ArrayList<>(Contract.ofRequest(call.method(), call.target(), call.body()));
-    for (Map.Entry<String, JsonNode> header : operation.headers().entrySet()) {
-      if (damage.random().nextInt(3) == 0) {
-        String text = values.text(header.getKey(), header.getValue()).replaceAll("[^!-~]", "_");
-        call = call.header(header.getKey(), text);
-        wrong.addAll(Contract.ofHeader(call.method(), operation.path(), header.getKey(), text));
-      }
-    }
-    if (damage.random().nextInt(operation.isFollowable() ? 3 : 30) == 0) {
-      call = call.streamed();
-    }
-    if (damage.random().nextInt(8) == 0) {
-      sendDamaged(damage, call);
+    List<String> wrong = Contract.ofRequest(call.method(), call.target(), call.body());
+    if (input.oneIn(8)) {
+      sendDamaged(input, call);
       return false;
     }
     Answer answer = ask(call);
@@ -292,25 +258,23 @@ final class HttpTarget implements FuzzTarget {
     }
   }
 
-  /** An empty event is a comment, with which a stream says that nothing has changed. */
   private Answer ask(Call call) throws IOException {
     RawConnection connection = new RawConnection(server.clientPort());
     try {
       connection.send(call.bytes());
-      Answer answer = connection.read();
-      return answer.isEvent() && answer.body().isEmpty() ? answer : answer.checkedFor(call);
+      return connection.read().checkedFor(call);
     } finally {
       connection.abort(); // a long run would use up the local ports otherwise
     }
   }
 
   /** The damage can leave a valid request that waits, or an incomplete one. So this leaves. */
-  private void sendDamaged(Damage damage, Call call) throws IOException {
-    boolean inBody = !call.body().isEmpty() && damage.random().nextBoolean();
+  private void sendDamaged(FuzzInput input, Call call) throws IOException {
+    boolean inBody = !call.body().isEmpty() && input.oneIn(2);
     byte[] bytes =
         inBody
-            ? call.body(new String(damage.of(List.of(call.body().getBytes(UTF_8))), UTF_8)).bytes()
-            : damage.of(List.of(call.bytes()));
+            ? call.body(new String(input.damage(call.body().getBytes(UTF_8)), UTF_8)).bytes()
+            : input.damage(call.bytes());
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.clientPort())) {
       socket.getOutputStream().write(bytes);
       socket.shutdownOutput();

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
@@ -34,7 +33,7 @@ final class LiveServer implements AutoCloseable {
       new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
-          // The other targets provoke errors on the threads of the fuzzer.
+          // Other targets provoke errors on the thread of the test.
           Level least = event.getLoggerName().startsWith("io.netty") ? Level.WARN : Level.ERROR;
           if (event.getLevel().isGreaterOrEqual(least)
               && event.getThreadName().startsWith("quorate-")) {
@@ -48,10 +47,6 @@ final class LiveServer implements AutoCloseable {
   private Path directory;
   private QuorateServer server;
   private QuorateClient client;
-
-  List<FuzzTarget> targets() {
-    return List.of(new HttpTarget(this), new DnsTarget(this));
-  }
 
   private void start() throws IOException {
     if (server != null) {

@@ -62,7 +62,7 @@ final class SchemaValues {
           "-2147483648",
           "-2147483647");
 
-  private final Damage damage;
+  private final FuzzInput input;
   private final Map<String, List<String>> known;
 
   /** One value in so many is odd. */
@@ -71,33 +71,31 @@ final class SchemaValues {
   /**
    * @param known the texts that make sense for a field, such as the id of an open lease
    */
-  SchemaValues(Damage damage, Map<String, List<String>> known, int oddOneIn) {
-    this.damage = damage;
+  SchemaValues(FuzzInput input, Map<String, List<String>> known, int oddOneIn) {
+    this.input = input;
     this.known = known;
     this.oddOneIn = oddOneIn;
   }
 
-  private boolean oneIn(int count) {
-    return damage.random().nextInt(count) == 0;
-  }
-
   JsonNode of(String name, JsonNode schema) {
-    if (oneIn(4 * oddOneIn)) {
+    if (input.oneIn(4 * oddOneIn)) {
       return ofAnyType();
     }
     return switch (schema.path("type").asText()) {
       case "object" -> object(schema);
       case "string" -> JSON.textNode(text(name, schema));
       case "array" ->
-          oneIn(oddOneIn) ? JSON.arrayNode() : JSON.arrayNode().add(of(name, schema.path("items")));
+          input.oneIn(oddOneIn)
+              ? JSON.arrayNode()
+              : JSON.arrayNode().add(of(name, schema.path("items")));
       case "integer" -> integer(schema);
-      case "boolean" -> JSON.booleanNode(oneIn(2));
+      case "boolean" -> JSON.booleanNode(input.oneIn(2));
       default -> throw new IllegalArgumentException("Expected a known type, found " + schema);
     };
   }
 
   private JsonNode ofAnyType() {
-    return damage.pick(
+    return input.pick(
         List.of(
             JSON.nullNode(),
             JSON.booleanNode(true),
@@ -118,16 +116,16 @@ final class SchemaValues {
     for (Map.Entry<String, JsonNode> field : schema.path("properties").properties()) {
       boolean isUsual = required.contains(field.getKey()) || field.getKey().equals("value");
       if (isUsual
-          ? !oneIn(4 * oddOneIn)
-          : oneIn(Math.max(4, schema.path("properties").size() / 2))) {
+          ? !input.oneIn(4 * oddOneIn)
+          : input.oneIn(Math.max(4, schema.path("properties").size() / 2))) {
         object.set(field.getKey(), of(field.getKey(), field.getValue()));
       }
     }
     JsonNode further = schema.path("additionalProperties");
-    while (further.isObject() && oneIn(2)) {
+    while (further.isObject() && input.oneIn(2)) {
       object.set(text("", further), of("", further));
     }
-    if (oneIn(4 * oddOneIn)) {
+    if (input.oneIn(4 * oddOneIn)) {
       object.set("unknown", ofAnyType());
     }
     return object;
@@ -137,30 +135,30 @@ final class SchemaValues {
     long min = schema.path("minimum").asLong();
     long max = schema.path("maximum").asLong();
     return JSON.numberNode(
-        oneIn(oddOneIn)
-            ? damage.pick(List.of(min - 1, max + 1, min + (1L << 32), Long.MIN_VALUE))
-            : damage.pick(List.of(min, min, min + 1, min + 2, max)));
+        input.oneIn(oddOneIn)
+            ? input.pick(List.of(min - 1, max + 1, min + (1L << 32), Long.MIN_VALUE))
+            : input.pick(List.of(min, min, min + 1, min + 2, max)));
   }
 
-  String text(String name, JsonNode schema) {
+  private String text(String name, JsonNode schema) {
     String usual = usualText(name, schema);
-    if (!oneIn(oddOneIn)) {
+    if (!input.oneIn(oddOneIn)) {
       return usual;
     }
-    int cut = damage.random().nextInt(usual.length() + 1);
-    int length = schema.path("maxLength").asInt(70_000) + damage.random().nextInt(-1, 2);
-    return switch (damage.random().nextInt(6)) {
-      case 0 -> damage.pick(ODD_PARTS);
+    int cut = input.below(usual.length() + 1);
+    int length = schema.path("maxLength").asInt(70_000) + input.below(3) - 1;
+    return switch (input.below(6)) {
+      case 0 -> input.pick(ODD_PARTS);
       case 1 -> usual.substring(0, cut);
-      case 2 -> usual.substring(0, cut) + damage.pick(ODD_PARTS) + usual.substring(cut);
-      case 3 -> (usual + damage.pick(List.of("a", "/a")).repeat(length)).substring(0, length);
-      default -> usual + damage.pick(ODD_PARTS);
+      case 2 -> usual.substring(0, cut) + input.pick(ODD_PARTS) + usual.substring(cut);
+      case 3 -> (usual + input.pick(List.of("a", "/a")).repeat(length)).substring(0, length);
+      default -> usual + input.pick(ODD_PARTS);
     };
   }
 
   private String usualText(String name, JsonNode schema) {
     if (known.containsKey(name)) {
-      return damage.pick(known.get(name));
+      return input.pick(known.get(name));
     }
     List<String> described =
         Stream.concat(
@@ -172,6 +170,6 @@ final class SchemaValues {
     if (described.isEmpty() && schema.has("pattern")) {
       throw new IllegalArgumentException("Expected an example or a known value for " + name);
     }
-    return described.isEmpty() ? "text" : damage.pick(described);
+    return described.isEmpty() ? "text" : input.pick(described);
   }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * one {@link Wire}.
  *
  * <p>Each server has its own loopback address, on which this proxy listens and forwards. The proxy
- * reads the dialler's id from the first bytes. See {@code docs/protocol-peer.md}.
+ * reads the dialler's id from the first bytes. The package {@code transport.peer} describes them.
  */
 public final class Network implements Links {
   /**

@@ -30,8 +30,25 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Measures the figures of docs/operations/internals/sizing.md on three server processes. Rates are
- * per second of processor time, so other work on the machine affects them little. Needs Linux.
+ * Measures the figures of docs/operations/sizing.md on three server processes. Run it with {@code
+ * samples/bin/dev sizing}. It takes about four minutes, and needs Linux and 10,500 open files.
+ *
+ * <p>The published figures come from one run, with Java 17 on an idle machine with two cores:
+ *
+ * <ul>
+ *   <li>Rates are per second of processor time of the busiest server, so other work on the machine
+ *       affects them little. Fifteen clients sent 100 bytes of data without TLS. The page has the
+ *       last of three rounds, and the last two differed by up to 48 %.
+ *   <li>The default heap of 512 MiB held 1,366,816 znodes or 367,647 watches before the server
+ *       refused a request. The page doubles these counts for 1 GiB. With a heap of 64 MiB, a server
+ *       once crashed before it refused a write.
+ *   <li>To imitate the CPU limit of a container, the servers run for only a part of every 100 ms.
+ *       At 3 % and 1,000 writes per second, the median latency was 246 ms, without a failed write
+ *       or an election.
+ *   <li>The disk space is calculated from the default settings. A server keeps three snapshots, and
+ *       the log since the oldest one. Between two snapshots, the log grows by at most 256 MiB or
+ *       the size of the state, whichever is larger.
+ * </ul>
  *
  * <p>Argument of {@link #main}: heap of each server in MiB (default 512, as in bin/quorate).
  */

@@ -14,6 +14,7 @@ import io.quorate.server.statemachine.Command;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.transport.Await;
+import io.quorate.server.transport.LiveHeap;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
@@ -99,7 +100,7 @@ class AdversaryTest {
                   new RealClock(),
                   false));
       Await.until("the server to serve", server::serves);
-      heapAtFirst = liveHeap();
+      heapAtFirst = LiveHeap.bytes();
     }
 
     @Override
@@ -148,17 +149,17 @@ class AdversaryTest {
     }
 
     private void compareHeap(String name, long counted) {
-      long retained = liveHeap() - heapAtFirst;
-      if (retained > counted + counted / 4 + CACHE_BYTES) {
+      long allowed = counted + counted / 4 + CACHE_BYTES;
+      long retained = LiveHeap.bytes() - heapAtFirst;
+      if (retained
+          > allowed) { // A buffer that another thread is using takes a whole region of 4 MiB.
+        retained = LiveHeap.bytes() - heapAtFirst;
+      }
+      if (retained > allowed) {
         problems.add(
             "%s: %d KiB are counted, %d KiB retained"
                 .formatted(name, counted >> 10, retained >> 10));
       }
-    }
-
-    private static long liveHeap() {
-      System.gc();
-      return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
     @Override

@@ -86,7 +86,7 @@ class HistoryJudgeTest {
   }
 
   private void told(Watch watch, WatchEvent.Type type, long zxid) {
-    history.add(new Heard.Told(watch, new WatchEvent(type, REGISTER, zxid)));
+    history.add(new Heard.Told(watch, new WatchEvent(type, REGISTER, zxid, null, null)));
   }
 
   private void write(WriteOp op) {
@@ -207,7 +207,8 @@ class HistoryJudgeTest {
   @Test
   void oneShotWatchThatFiresTwice_isFound() {
     history.add(
-        new Heard.Told(once, new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, REGISTER, last())));
+        new Heard.Told(
+            once, new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, REGISTER, last(), null, null)));
     assertFound("W4");
   }
 }

@@ -64,7 +64,6 @@ class BrowserTest {
       check(
           browser,
           "All 3 servers agree\\. Server \\d has led for \\d+ (s|min)\\.",
-          "/queues/orders has \\d+ dead letter",
           "Configuration\\s+7",
           "Writes per second");
       if (Boolean.getBoolean("quorate.rewrite")) {
@@ -150,8 +149,7 @@ class BrowserTest {
     browser.click("Services");
     check(browser, "/services/payments\\s+\\d (up|degraded)");
     browser.click("/services/payments");
-    check(
-        browser, "payments on node\\d[^§]*zone-\\d[^§]*(up|degraded)", "Watched by[^§]*storefront");
+    check(browser, "payments on node\\d[^§]*zone-\\d[^§]*(up|degraded)", "Callers[^§]*storefront");
     browser.click("Clients");
     check(browser, "Sessions\\s+127.0.0.1\\s+\\d+", "packer on node1");
     browser.type("Name, identity", "storefront", Keys.ENTER);
@@ -170,11 +168,11 @@ class BrowserTest {
     browser.press(Keys.ESCAPE, "storefr");
     browser.awaitText("storefront\\s+Applications[^§]*6 results");
     browser.press(Keys.ARROW_DOWN, Keys.ARROW_DOWN, Keys.ARROW_DOWN, Keys.ENTER);
-    browser.awaitText("Watches\\s+Path[^§]*/config/checkout");
+    browser.awaitText("storefront[^§]*Session\\s+0x", "Ephemeral znodes");
     browser.press("/", "checkout");
     browser.awaitText("/config/checkout\\s+Configuration");
     browser.press(Keys.ARROW_DOWN, Keys.ARROW_UP, Keys.ENTER);
-    check(browser, "timeoutMillis", "Releases of this value\\s+Release", "Watched by storefront");
+    check(browser, "timeoutMillis", "Releases of this value\\s+Release");
     browser.click("Configuration");
     check(browser, "storefront-prod.yml");
   }
@@ -220,15 +218,6 @@ class BrowserTest {
 
   private static void edit(Browser browser) throws IOException {
     browser.click("Enable editing");
-    browser.click("Queues");
-    check(browser, "Dead letters[^§]*/queues/orders");
-    browser.click("/queues/orders");
-    check(browser, "the order has no address");
-    browser.click("Requeue");
-    check(browser, "\\+ ready: order-\\d+ without an address");
-    browser.click("Requeue");
-    browser.awaitText("Done: Requeue");
-
     browser.click("Jobs");
     check(browser, "Last run[^§]*/jobs/revenue-report");
     browser.click("/jobs/revenue-report");
@@ -387,22 +376,13 @@ class BrowserTest {
   /** Creates hundreds of everything, with long names. Returns the zxid of a large change. */
   private static long fill(Quorate crowd) throws InterruptedException {
     QuorateClient client = crowd.client();
-    for (String path :
-        List.of(
-            "/many",
-            "/services/big",
-            "/big",
-            "/big/ready",
-            "/big/inflight",
-            "/big/dead",
-            "/big-lock",
-            "/big-election")) {
+    for (String path : List.of("/many", "/services/big", "/big-lock", "/big-election")) {
       client.create(path, null);
     }
     List<Op> ops = new ArrayList<>();
     for (int i = 0; i < MANY; i++) {
       String name = "%03d%s".formatted(i, LONG);
-      for (String folder : List.of("", "/l", "/e", "/q", "/q/ready", "/q/inflight")) {
+      for (String folder : List.of("", "/l", "/e")) {
         ops.add(Op.create("/many/" + name + folder, null));
       }
       for (String request :
@@ -418,7 +398,6 @@ class BrowserTest {
       ops.add(Op.create("/services/big/" + name, data, CreateMode.EPHEMERAL));
       ops.add(Op.create("/services/" + name, null));
       ops.add(Op.create("/config/" + name, LONG.getBytes(UTF_8)));
-      ops.add(Op.create("/big/dead/" + name, LONG.getBytes(UTF_8)));
       if (i % 20 == 19) {
         client.multi(ops);
         ops.clear();
@@ -489,13 +468,11 @@ class BrowserTest {
     views.put(
         "sources?application=storefront&profiles=prod", "storefront-prod.yml[^§]*application.yml");
     views.put("processes", "1–5 of");
-    views.put("rollouts", "rolled back[^§]*1,50%,100%");
+    views.put("rollouts", "A rollout is running[^§]*1,50%,100%");
     views.put("rollout?id=large", "Unhealthy: 91[^§]*1–4 of 1000");
     views.put("releases", "1–5 of");
     views.put("release?number=1", "1–3 of");
     views.put("config?path=/config/big", "1–3 of 20");
-    views.put("queues", "1–8 of 100");
-    views.put("queue?path=/big", "1–5 of 100");
     views.put("clients", "1–5 of");
     views.put("client?id=" + session, "Ephemeral znodes[^§]*1–2 of \\d{3}");
     views.put("tree?path=/config/big", "Data: text[^§]*1–3 of 8");

@@ -122,7 +122,7 @@ class ConfigBrowserTest {
     browser.click("Enable editing");
     check(browser, "application.yml new\\s+\\+ pool: 1", "\\+ ttl: 60", "Stop editing");
     browser.type("Message", "First values", Keys.ENTER);
-    browser.awaitText("Release 1", "Watched by");
+    browser.awaitText("Release 1", "For a secret, paste");
   }
 
   /** A conflict lost the text in apolloconfig/apollo#2830. */

@@ -30,18 +30,24 @@ class DemoTest {
         new Terminal(home, "demo", "--base-port=" + FreePorts.find(1).get(0))) {
       terminal.expect("Ctrl-C ends the demo");
       String servers = terminal.output().replaceAll("(?s).*\\nConnect string: +(\\S+).*", "$1");
-      try (QuorateClient client = QuorateClient.connect(servers)) {
-        ServerProcesses.await(
-            "the shop", () -> client.existsAsync("/locks/invoices").join().isPresent());
-      }
-
-      // The shop logs a warning for its first dead letter.
       Path log =
           Path.of(
               terminal.output().replaceAll("(?s).*\\nLogs: +(\\S+).*", "$1"),
               LocalEnsemble.LOG_FILE);
-      ServerProcesses.await(
-          "a warning in the log", () -> contentOf(log.toFile(), UTF_8).contains("dead letters"));
+      try (QuorateClient client = QuorateClient.connect(servers)) {
+        ServerProcesses.await(
+            "the shop",
+            () ->
+                client.existsAsync("/locks/invoices").join().isPresent()
+                    && client.existsAsync("/config/checkout").join().isPresent());
+        // The shop warns of an invalid value, unless it has overwritten the value first.
+        ServerProcesses.await(
+            "a warning in the log",
+            () -> {
+              client.setAsync("/config/checkout", "invalid".getBytes(UTF_8)).join();
+              return contentOf(log.toFile(), UTF_8).contains("failed and will be retried");
+            });
+      }
       assertThat(terminal.output()).endsWith("deletes its data.\r\n");
 
       String pid = terminal.output().replaceAll("(?s).*kill -9 (\\d+) +# server 3.*", "$1");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.quorate.Quorate;
+import io.quorate.client.CreateOptions;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
@@ -28,8 +29,8 @@ import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.recipes.leader.LeaderLatch;
-import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.CommandTree;
 import io.quorate.server.cli.io.ExitCodes;
@@ -352,7 +353,9 @@ class AccessMatrixTest {
   }
 
   private static void createKey(Quorate quorate, String path, Duration maxWait) throws Exception {
-    quorate.atomicValue(path + "/key", Codec.TEXT, "").set(SECRET);
+    quorate
+        .client()
+        .create(path + "/key", SECRET.getBytes(UTF_8), CreateOptions.DEFAULT.withParents());
   }
 
   private static List<Recipe> recipes() {
@@ -404,23 +407,6 @@ class AccessMatrixTest {
             write(AccessMatrixTest::createKey),
             read((q, path, time) -> load(q.treeCache(path).start(), time))),
         recipe(
-            "nearCache",
-            write(AccessMatrixTest::createKey),
-            read(
-                (q, path, time) -> {
-                  try (var cache = q.nearCache(path, Codec.TEXT).start()) {
-                    cache.get("key");
-                  }
-                })),
-        recipe(
-            "queue",
-            write((q, path, time) -> q.queue(path, Codec.TEXT).putAll(List.of(SECRET, SECRET))),
-            write(
-                (q, path, time) ->
-                    q.queue(path, Codec.TEXT).withDelay(Duration.ofHours(1)).put("")),
-            read((q, path, time) -> q.queue(path, Codec.TEXT).sizes()),
-            read((q, path, time) -> q.queue(path, Codec.TEXT).deadLetters())),
-        recipe(
             "register",
             write(
                 (q, path, time) ->
@@ -431,14 +417,6 @@ class AccessMatrixTest {
             "persistentNode",
             write(
                 (q, path, time) -> publish(q.persistentNode(path, Codec.TEXT, "").start(), time))),
-        recipe(
-            "group",
-            write(
-                (q, path, time) -> {
-                  var group = q.group(path, Codec.TEXT).join("one", SECRET).start();
-                  keep(group, () -> group.await(time));
-                }),
-            read((q, path, time) -> load(q.group(path, Codec.TEXT).start(), time))),
         recipe(
             "job",
             write(
@@ -464,25 +442,7 @@ class AccessMatrixTest {
                   member.setItems(List.of("a"));
                   keep(member.start(), () -> member.await(time));
                   Await.until("the item", () -> !member.owned().isEmpty());
-                })),
-        recipe(
-            "atomicLong",
-            write((q, path, time) -> q.atomicLong(path).incrementAndGet()),
-            read((q, path, time) -> q.atomicLong(path).get())),
-        recipe(
-            "atomicValue",
-            write((q, path, time) -> q.atomicValue(path, Codec.TEXT, "").set(SECRET)),
-            read((q, path, time) -> q.atomicValue(path, Codec.TEXT, "").get())),
-        recipe("ids", write((q, path, time) -> q.ids(path, 10).next())),
-        recipe(
-            "countDownLatch",
-            write((q, path, time) -> q.countDownLatch(path, 1).countDown()),
-            read((q, path, time) -> q.countDownLatch(path, 1).await(time))),
-        recipe(
-            "barrier",
-            write((q, path, time) -> q.barrier(path).set()),
-            write((q, path, time) -> q.barrier(path).remove())),
-        recipe("doubleBarrier", write((q, path, time) -> q.doubleBarrier(path, 1).enter(time))));
+                })));
   }
 
   private Attempt use(String path, Use use) {
@@ -575,31 +535,22 @@ class AccessMatrixTest {
       READERS    stat /billing/config
       READERS    list --count /billing
       READERS    get-acl /billing/config
-      READERS    export /billing/cli
       READERS    watch -R /billing
-      READERS    shell
       OWNER      set-acl /billing/cli/a x509:CN=billing:cdrwa
-      OWNER      import /billing/cli/imported $EXPORT
       OWNER      delete -r /billing/cli
       OWNER      lock /billing/job -- true
       OWNER      elect /billing/leader -- true
       READERS    who /billing/lock
       READERS    locks /billing
-      READERS    queue list /billing
       READERS    config list /billing
       OWNER    ! recall /billing/lock
       OWNER      break /billing/broken --token $TOKEN
-      READERS    leader list /billing/election
       READERS    job list /billing/job
       READERS    job show /billing/job
       OWNER      job pause /billing/job
       OWNER      job resume /billing/job
       OWNER      job run /billing/job
       READERS    partition list /billing/shards
-      OWNER      queue add /billing/mail data
-      READERS    queue show /billing/mail
-      OWNER      queue requeue /billing/mail $DEAD1
-      OWNER      queue delete /billing/mail $DEAD2
       OWNER      register billing --port $PORT --host 127.0.0.1 --drain 0s -- sleep 600
       READERS    service list billing
       OWNER      service weight billing one 1 --reason test
@@ -625,9 +576,6 @@ class AccessMatrixTest {
       READERS    config status /billing/staged
       OWNER      config approve /billing/staged
       OWNER      config abort /billing/staged
-      IDENTIFIED quota list /billing
-      ADMIN    ! quota set /billing --count-hard 1000000
-      ADMIN    ! quota delete /billing
       ADMIN      tenant add guest --owner user:guest
       ADMIN      tenant list
       ADMIN      tenant show billing
@@ -637,12 +585,11 @@ class AccessMatrixTest {
       ADMIN    ! member replace 2 3@127.0.0.1:2
       ADMIN      member remove 2
       ADMIN      backup $URL $BACKUP
-      ADMIN    ! diff $URL $BACKUP
       """;
 
   @TestFactory
   Stream<DynamicTest> everyCommand() throws Exception {
-    assertThat(CommandTree.commands(false))
+    assertThat(CommandTree.commands())
         .filteredOn(
             command -> command.subcommands().isEmpty() && command.findOption("--auth") != null)
         .map(CommandTree::nameOf)
@@ -656,24 +603,12 @@ class AccessMatrixTest {
           "the job", () -> owner.client().existsAsync("/billing/job/job-state").join().isPresent());
     }
     owner.partitioner("/billing/shards", "one").setItems(List.of("a"));
-    WorkQueue<String> mail = owner.queue("/billing/mail", Codec.TEXT).maxAttempts(1);
-    for (String item : List.of("first", "second")) {
-      mail.put(SECRET + item);
-      Objects.requireNonNull(mail.poll(TIMEOUT)).retry("failed");
-    }
-    Path export = directory.resolve("export");
-    owner.client().create("/billing/exported", new byte[1]);
-    String[] exporting = arguments(Actor.OWNER, "export /billing/exported", TIMEOUT);
-    Files.writeString(export, CommandRun.of(server.connectString(), exporting).out());
     Path folder = Files.createDirectory(directory.resolve("folder"));
     Files.writeString(folder.resolve("a"), "1");
     awaitApproval("/billing/staged");
     return COMMANDS
         .replace("$FOLDER", folder.toString())
         .replace("$TOKEN", "" + owner.lock("/billing/broken").acquire(TIMEOUT).fencingToken())
-        .replace("$DEAD1", mail.deadLetters().get(0).id())
-        .replace("$DEAD2", mail.deadLetters().get(1).id())
-        .replace("$EXPORT", export.toString())
         .replace("$BACKUP", directory.resolve("backup").toString())
         .replace("$COPY", directory.resolve("copy").toString())
         .replace("$PORT", String.valueOf(server.adminPort()))
@@ -742,9 +677,7 @@ class AccessMatrixTest {
     return (actor, maxWait) -> {
       // Only an anonymous client has to wait for its refusal.
       Duration timeout = actor == Actor.ANONYMOUS ? maxWait : TIMEOUT;
-      CommandRun run =
-          CommandRun.withInput(
-              "get /billing/config\n", server.connectString(), arguments(actor, line, timeout));
+      CommandRun run = CommandRun.of(server.connectString(), arguments(actor, line, timeout));
       return new Outcome(run.exitCode() == ExitCodes.OK, run.out() + run.err());
     };
   }
@@ -794,13 +727,6 @@ class AccessMatrixTest {
     return ask(actor, server.clientPort(), call).checkedFor(call);
   }
 
-  private String deadLetter(String queuePath) throws InterruptedException {
-    WorkQueue<String> queue = owner.queue(queuePath, Codec.TEXT).maxAttempts(1);
-    queue.put(SECRET);
-    Objects.requireNonNull(queue.poll(TIMEOUT)).retry("failed");
-    return queuePath + "/dead/" + queue.deadLetters().get(0).id();
-  }
-
   @TestFactory
   Stream<DynamicTest> everyHttpOperation() throws Exception {
     Map<Actor, Map<String, Object>> fields = new EnumMap<>(Actor.class);
@@ -811,7 +737,7 @@ class AccessMatrixTest {
       own.putAll(newLease(actor));
       fields.put(actor, own);
     }
-    return HttpAccessMatrix.rows(deadLetter("/billing/letters"), "/billing/http/stuck").stream()
+    return HttpAccessMatrix.rows("/billing/http/stuck").stream()
         .map(row -> dynamicTest(row.operation().id(), () -> checkOperation(row, fields)));
   }
 
@@ -878,9 +804,6 @@ class AccessMatrixTest {
     }
     int audited = auditLog().size();
     Map<String, Object> ofOwner = new HashMap<>(Objects.requireNonNull(fields.get(Actor.OWNER)));
-    if (row.operation().id().equals("createZnode")) {
-      ofOwner.remove("lease");
-    }
     List<Call> calls = row.calls(ofOwner);
     for (Call call : calls) {
       Answer answer = ask(Actor.OWNER, call);
@@ -963,15 +886,13 @@ class AccessMatrixTest {
             "createZnode",
             "setZnode",
             "deleteZnode",
-            "requeue",
             "recallLock",
             "breakLock",
             "drainTraffic",
             "resumeTraffic",
             "setWeight");
     Grant stuck = owner.lock("/billing/stuck").acquire(TIMEOUT);
-    for (HttpAccessMatrix.Row row :
-        HttpAccessMatrix.rows(deadLetter("/billing/edited"), stuck.path())) {
+    for (HttpAccessMatrix.Row row : HttpAccessMatrix.rows(stuck.path())) {
       Call direct =
           row.calls(Map.of("value", SECRET, "fencingToken", "" + stuck.fencingToken())).get(0);
       Call call =
@@ -1032,14 +953,15 @@ class AccessMatrixTest {
   @TestFactory
   Stream<DynamicTest> everyConsoleView() throws Exception {
     long changed = owner.client().get("/billing/config").stat().mzxid();
-    var unused = deadLetter("/billing/queue-" + SECRET); // a finding for the summary
+    // A job with a damaged state is a finding for the summary.
+    String state = "/billing/job-" + SECRET + "/" + JobZnodes.STATE;
+    owner.client().create(state, "damaged".getBytes(UTF_8), CreateOptions.DEFAULT.withParents());
     // The query of each view, and a text that only the readers of /billing may see.
     Map<String, List<String>> views = new TreeMap<>();
     views.put("me", List.of("", ""));
     views.put("overview", List.of("", ""));
     views.put("sessions", List.of("", ""));
     views.put("session", List.of("id=" + owner.client().sessionId(), SECRET));
-    views.put("watchers", List.of("path=/billing/config", "client-OWNER"));
     views.put("summary", List.of("", SECRET));
     views.put("recipes", List.of("", SECRET));
     views.put("recipe", List.of("path=/billing/election", SECRET));
@@ -1061,9 +983,9 @@ class AccessMatrixTest {
             .number();
     views.put("release", List.of("root=/billing&number=" + release, SECRET));
     views.put("sources", List.of("root=/billing&application=shown", "shown.yml"));
-    String rollout = startRollouts("/billing/shown.yml");
+    String rollout = startWaitingRollout("/billing/shown.yml");
     views.put("processes", List.of("root=/billing", "client-OWNER"));
-    Stream.of("rollouts", "rollout", "proposed", "ended")
+    Stream.of("rollouts", "rollout", "proposed")
         .forEach(view -> views.put(view, List.of("root=/billing&id=" + rollout, SECRET)));
     views.put("applications", List.of("", ""));
     views.put("application", List.of("id=" + owner.client().sessionId(), SECRET));
@@ -1086,13 +1008,12 @@ class AccessMatrixTest {
             .map(edit -> dynamicTest(edit, () -> checkEdit(edit))));
   }
 
-  /** Leaves an ended and a waiting rollout, and returns the id of the second. */
-  private String startRollouts(String path) throws InterruptedException {
+  /** Starts a rollout that waits for approval, and returns its id. */
+  private String startWaitingRollout(String path) throws InterruptedException {
     var unused = owner.config(path, Codec.TEXT).start();
     Releases releases = owner.releases(path);
     Await.until("a reader", () -> !releases.readersAsync().join().isEmpty());
     Draft draft = releases.draft().message(SECRET).put("", "a: 1".getBytes(UTF_8));
-    draft.rollout().dryRun().start().await();
     String id = draft.rollout().stages(Stages.parse("1").withApproval()).start().id();
     Await.until("a rollout", () -> !releases.rolloutsAsync().join().isEmpty());
     return id;

@@ -63,7 +63,6 @@ final class HttpAccessMatrix {
       getZnode          -            ok         forbidden /billing/znode
       getChildren       -            ok         forbidden /billing
       deleteZnode       delete       forbidden  forbidden /billing/znode
-      requeue           delete       forbidden  forbidden $DEAD
       revokeLease       closeSession ok         ok        -
       """;
 
@@ -81,7 +80,6 @@ final class HttpAccessMatrix {
       Call plain = operation.with(fields);
       List<Call> calls = new ArrayList<>(List.of(plain));
       if (operation.isFollowable()) {
-        calls.add(plain.streamed());
         fields.put("after", "0");
         calls.add(operation.with(fields));
       }
@@ -92,10 +90,9 @@ final class HttpAccessMatrix {
   private HttpAccessMatrix() {}
 
   /** Fails if an operation of the description has no row. */
-  static List<Row> rows(String deadLetter, String stuckLock) {
+  static List<Row> rows(String stuckLock) {
     List<Row> rows =
-        ROWS.replace("$DEAD", deadLetter)
-            .replace("$STUCK", stuckLock)
+        ROWS.replace("$STUCK", stuckLock)
             .lines()
             .map(line -> line.split(" +"))
             .map(it -> new Row(Operation.of(it[0]), it[1], it[2], it[3], it[4]))

@@ -107,7 +107,8 @@ final class Results {
             stat.aversion(),
             stat.ephemeralOwner(),
             stat.dataLength(),
-            stat.numChildren());
+            stat.numChildren(),
+            0);
   }
 
   /** Returns the identity without the hash of the password. */

@@ -69,7 +69,7 @@ final class FakeNode implements ClientInbox {
 
   private static ServerMessage answer(ClientMessage message) {
     if (message instanceof ClientMessage.OpenSession open) {
-      return new ServerMessage.SessionOpened(1, new byte[16], open.timeoutMillis(), 1, 100, 1);
+      return new ServerMessage.SessionOpened(1, new byte[16], open.timeoutMillis(), 1, 100, 1, 0);
     }
     if (message instanceof ClientMessage.AttachSession attach) {
       return new ServerMessage.SessionAttached(attach.sessionId(), 4_000, 0, 1, 100, 1);

@@ -8,14 +8,20 @@ import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.transport.Await;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
+import org.apache.curator.framework.recipes.barriers.DistributedBarrier;
+import org.apache.curator.framework.recipes.barriers.DistributedDoubleBarrier;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.queue.SimpleDistributedQueue;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -145,5 +151,70 @@ class JavaClientsTest {
             Await.until("the cache hears", () -> cache.get("/cached/a").isPresent());
           });
     }
+  }
+
+  @Test
+  void curatorsQueue_wakesItsConsumer_andKeepsTheOrder() throws Exception {
+    try (CuratorFramework one = curator();
+        CuratorFramework two = curator()) {
+      SimpleDistributedQueue consumer = new SimpleDistributedQueue(one, "/queue");
+      SimpleDistributedQueue producer = new SimpleDistributedQueue(two, "/queue");
+      Future<byte[]> first = blocked(() -> consumer.poll(1, TimeUnit.HOURS));
+
+      for (String item : List.of("a", "b", "c")) {
+        assertThat(producer.offer(item.getBytes(UTF_8))).isTrue();
+      }
+
+      assertThat(first.get()).isEqualTo("a".getBytes(UTF_8));
+      assertThat(consumer.take()).isEqualTo("b".getBytes(UTF_8));
+      assertThat(consumer.take()).isEqualTo("c".getBytes(UTF_8));
+      assertThat(consumer.poll()).isNull();
+    }
+  }
+
+  @Test
+  void curatorsBarrier_blocksUntilItIsRemoved() throws Exception {
+    try (CuratorFramework one = curator();
+        CuratorFramework two = curator()) {
+      DistributedBarrier barrier = new DistributedBarrier(one, "/barrier");
+      barrier.setBarrier();
+      Future<Boolean> passed = blocked(() -> barrier.waitOnBarrier(1, TimeUnit.HOURS));
+
+      new DistributedBarrier(two, "/barrier").removeBarrier();
+
+      assertThat(passed.get()).isTrue();
+    }
+  }
+
+  @Test
+  void curatorsDoubleBarrier_letsItsMembersEnterAndLeaveTogether() throws Exception {
+    try (CuratorFramework one = curator();
+        CuratorFramework two = curator()) {
+      DistributedDoubleBarrier early = new DistributedDoubleBarrier(one, "/double-barrier", 2);
+      DistributedDoubleBarrier late = new DistributedDoubleBarrier(two, "/double-barrier", 2);
+
+      Future<Boolean> entered = blocked(() -> early.enter(1, TimeUnit.HOURS));
+      assertThat(late.enter(1, TimeUnit.HOURS)).isTrue();
+      assertThat(entered.get()).isTrue();
+
+      Future<Boolean> left = blocked(() -> early.leave(1, TimeUnit.HOURS));
+      assertThat(late.leave(1, TimeUnit.HOURS)).isTrue();
+      assertThat(left.get()).isTrue();
+    }
+  }
+
+  /**
+   * Starts a call of a recipe in another thread, and returns when the call waits for its watch. The
+   * call needs a timeout, because that distinguishes this wait from the wait for a response.
+   */
+  private static <T> Future<T> blocked(Callable<T> call) {
+    FutureTask<T> task = new FutureTask<>(call);
+    Thread thread = new Thread(task, "blocked-recipe");
+    thread.setDaemon(true);
+    thread.start();
+    Await.until(
+        "a blocked call", () -> task.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+    assertThat(task).isNotDone();
+    return task;
   }
 }

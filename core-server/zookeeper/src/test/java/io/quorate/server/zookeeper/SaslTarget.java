@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Identity;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.fuzz.Damage;
+import io.quorate.server.fuzz.FuzzInput;
 import io.quorate.server.fuzz.FuzzTarget;
 import io.quorate.server.security.LoginRefusedException;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import javax.security.sasl.SaslException;
 
 /**
  * A DIGEST-MD5 login with a damaged token. It is refused or gives the identity of the password, and
- * no message contains the token. The nonces are random, so a seed repeats only the damage.
+ * no message contains the token. The nonces are random, so an input repeats only the damage.
  */
 public final class SaslTarget implements FuzzTarget {
   private final Jaas jaas;
@@ -59,23 +59,17 @@ public final class SaslTarget implements FuzzTarget {
   }
 
   @Override
-  public String name() {
-    return "sasl-token";
+  public List<byte[]> seeds() {
+    return FuzzInput.randomSeeds(200, 60);
   }
 
   @Override
-  public int casesInBuild() {
-    return 1_000;
-  }
-
-  @Override
-  public boolean run(Damage damage) throws SaslException, LoginRefusedException {
+  public boolean run(FuzzInput input) throws SaslException, LoginRefusedException {
     Jaas.Login login = jaas.new Login();
     byte[] challenge = login.evaluate(new byte[0]);
     byte[] response = client("ann", "first").evaluateChallenge(challenge);
     try {
-      login.evaluate(
-          damage.random().nextInt(20) == 0 ? response : damage.of(response, List.of(challenge)));
+      login.evaluate(input.oneIn(20) ? response : input.damage(response));
       assertThat(login.identity()).isEqualTo(new Identity(Identity.SASL, "ann"));
       return true;
     } catch (LoginRefusedException e) {
@@ -83,10 +77,5 @@ public final class SaslTarget implements FuzzTarget {
       assertThat(login.identity()).isNull();
       return false;
     }
-  }
-
-  @Override
-  public String toString() {
-    return name();
   }
 }

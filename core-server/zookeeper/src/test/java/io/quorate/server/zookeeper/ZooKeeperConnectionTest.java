@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests situations that a real node reaches too rarely. The test answers in place of the node. */
 class ZooKeeperConnectionTest implements ClientInbox {
-  private static final ZnodeStat STAT = new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 0, 1);
+  private static final ZnodeStat STAT = new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 0, 1, 0);
 
   private final List<Throwable> fatal = new ArrayList<>();
   private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -76,7 +76,7 @@ class ZooKeeperConnectionTest implements ClientInbox {
     channel.pipeline().addLast(new ZooKeeperConnection(port, channel, Admission.ADMITTED, null));
     send(ClientFrames.encode(new Handshake.Hello(0, 4_000, 0, new byte[16], false)));
     assertThat(messages.remove()).isInstanceOf(ClientMessage.OpenSession.class);
-    answer(new ServerMessage.SessionOpened(1, new byte[16], 4_000, 1, 1, 1));
+    answer(new ServerMessage.SessionOpened(1, new byte[16], 4_000, 1, 1, 1, 0));
     ((ByteBuf) channel.readOutbound()).release();
   }
 

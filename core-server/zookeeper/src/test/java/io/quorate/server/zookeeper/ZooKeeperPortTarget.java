@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.quorate.server.fuzz.Damage;
+import io.quorate.server.fuzz.FuzzInput;
 import io.quorate.server.fuzz.FuzzTarget;
 import io.quorate.server.transport.RecordedFaults;
 import io.quorate.server.zookeeper.protocol.ClientFrames;
@@ -24,37 +24,28 @@ public final class ZooKeeperPortTarget implements FuzzTarget {
       ClientFrames.encode(
           new Handshake.Hello(0, 4_000, 0, new byte[Handshake.PASSWORD_BYTES], false));
 
-  private final List<byte[]> frames = new ArrayList<>();
-
-  public ZooKeeperPortTarget() {
-    ExampleFrames.all().forEach(example -> frames.add(example.requestFrame()));
+  @Override
+  public List<byte[]> seeds() {
+    List<byte[]> seeds = new ArrayList<>(List.of(FuzzInput.seed(HELLO, 1, 9)));
+    ExampleFrames.all().forEach(example -> seeds.add(FuzzInput.seed(example.requestFrame(), 0, 9)));
+    return seeds;
   }
 
   @Override
-  public String name() {
-    return "zookeeper-port";
-  }
-
-  @Override
-  public int casesInBuild() {
-    return 600;
-  }
-
-  @Override
-  public boolean run(Damage damage) {
+  public boolean run(FuzzInput input) {
     try (RecordedFaults faults = new RecordedFaults()) {
       FakeNode node = new FakeNode(faults);
       UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(false);
       EmbeddedChannel channel = new EmbeddedChannel();
       channel.config().setAllocator(memory);
       node.connect(channel);
-      if (damage.random().nextInt(8) == 0) {
-        feed(node, channel, damage.of(HELLO, frames), damage);
-      } else {
+      if (!input.oneIn(8)) {
         node.take(channel, HELLO, 0, HELLO.length);
       }
-      feed(node, channel, damage.of(frames), damage);
-      feed(node, channel, damage.pick(frames), damage);
+      int pieceBytesMax = input.below(256);
+      for (byte[] piece : FuzzInput.pieces(input.rest(), pieceBytesMax)) {
+        node.take(channel, piece, 0, piece.length);
+      }
       boolean taken = channel.isOpen();
       readAnswers(channel);
       channel.finishAndReleaseAll();
@@ -62,14 +53,6 @@ public final class ZooKeeperPortTarget implements FuzzTarget {
       assertThat(node.open()).as("connections that the node holds open").isZero();
       assertThat(memory.metric().usedHeapMemory()).as("bytes of buffers left").isZero();
       return taken;
-    }
-  }
-
-  private static void feed(FakeNode node, EmbeddedChannel channel, byte[] bytes, Damage damage) {
-    for (int from = 0; from < bytes.length; ) {
-      int to = from + 1 + damage.random().nextInt(bytes.length - from);
-      node.take(channel, bytes, from, to);
-      from = to;
     }
   }
 
@@ -86,10 +69,5 @@ public final class ZooKeeperPortTarget implements FuzzTarget {
       }
       out.release();
     }
-  }
-
-  @Override
-  public String toString() {
-    return name();
   }
 }

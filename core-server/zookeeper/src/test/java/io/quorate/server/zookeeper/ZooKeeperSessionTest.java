@@ -68,7 +68,7 @@ class ZooKeeperSessionTest {
   @BeforeEach
   void open() {
     receive(ClientFrames.encode(new Handshake.Hello(0, 5_000, 0, new byte[16], false)));
-    session.heard(new ServerMessage.SessionOpened(7, new byte[16], 5_000, 7, 10, 1));
+    session.heard(new ServerMessage.SessionOpened(7, new byte[16], 5_000, 7, 10, 1, 0));
     delivered.clear();
   }
 

@@ -100,11 +100,5 @@ final class ExposedService {
       FoundZnode znode = state.tree().at(path);
       return znode == null ? List.of() : znode.children(afterName, max).names();
     }
-
-    @Override
-    public long descendants(String path) {
-      FoundZnode znode = state.tree().at(path);
-      return znode == null ? 0 : znode.descendants();
-    }
   }
 }

@@ -124,7 +124,7 @@ final class AcquireCall {
   }
 
   private void read(Ephemeral znode) {
-    then(follow().read("").exceptionally(this::stillQueued), order -> decide(znode, order));
+    then(follow().read().exceptionally(this::stillQueued), order -> decide(znode, order));
   }
 
   /** Other codes would promise that the request has left nothing in the queue. */

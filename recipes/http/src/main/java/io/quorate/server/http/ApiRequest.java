@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A complete request.
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param headers by their names in lower case
  * @param age the time since this server has read it from the socket
  * @param left completes when the client no longer waits for the answer
- * @param events sends a stream in place of an answer; null unless the client accepts one
  */
 record ApiRequest(
     String method,
@@ -24,8 +22,7 @@ record ApiRequest(
     byte[] body,
     User user,
     Supplier<Duration> age,
-    CompletableFuture<Void> left,
-    @Nullable Events events) {
+    CompletableFuture<Void> left) {
 
   /** Fails if the client may have repeated this request elsewhere, and may have gone on since. */
   void requireCurrent() {
@@ -46,16 +43,6 @@ record ApiRequest(
 
   /** Returns a copy that does not keep the body in memory. */
   ApiRequest withoutBody() {
-    return new ApiRequest(method, uri, headers, new byte[0], user, age, left, events);
-  }
-
-  /** A stream of server-sent events. The answer of the request ends it. */
-  interface Events {
-    /**
-     * Sends {@code head}, {@code data} and an empty line. The first two must end a line.
-     *
-     * @param sent runs when the next event may follow; never if the client has left
-     */
-    void send(String head, byte[] data, Runnable sent);
+    return new ApiRequest(method, uri, headers, new byte[0], user, age, left);
   }
 }

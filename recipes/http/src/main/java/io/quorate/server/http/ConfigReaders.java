@@ -90,7 +90,7 @@ final class ConfigReaders {
   private CompletableFuture<Object> start(
       ApiRequest request, Parameters in, List<String> paths, Map<String, byte[]> values) {
     request.requireCurrent();
-    long requestBytes = 8L * in.canonical().length();
+    long requestBytes = 8L * in.length();
     HostedSessions.Session session =
         sessions.open(
             request.user(),

@@ -1,29 +1,19 @@
 package io.quorate.server.http;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.quorate.client.Consistency;
-import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
-import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.DataLimits;
-import io.quorate.data.internal.HistoryEntry;
 import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.ConfigZnodes;
-import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.server.web.HttpProblem;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoints for configurations. */
@@ -39,85 +29,28 @@ final class Configs {
       boolean exists,
       @Nullable Integer version,
       @Nullable String value,
-      @Nullable String valueBase64,
-      @Nullable Long missed)
+      @Nullable String valueBase64)
       implements View.State {
-    static State of(String path, ZnodeRevision at, byte @Nullable [] data, @Nullable Long missed) {
-      EncodedValue text = EncodedValue.of(data);
-      return new State(
-          path, at.toString(), true, at.version(), text.value(), text.valueBase64(), missed);
+    static State of(String path, Znode znode) {
+      ZnodeRevision at = ZnodeRevision.of(znode.stat());
+      EncodedValue text = EncodedValue.of(znode.data());
+      return new State(path, at.toString(), true, at.version(), text.value(), text.valueBase64());
+    }
+
+    static State missing(String path) {
+      return new State(path, ZnodeRevision.MISSING, false, null, null, null);
     }
   }
 
   Configs(FairScheduler scheduler, LocalClients clients, Rollouts rollouts) {
     this.rollouts = rollouts;
     this.clients = clients;
-    view = new View(scheduler, clients, WatchScope.ZNODE, true, Configs::read);
+    view = new View(scheduler, clients, WatchScope.ZNODE, Configs::read);
   }
 
-  /** Returns the oldest version after a revision that is still stored. */
-  private static CompletableFuture<State> read(QuorateClient client, String path, String after) {
+  private static CompletableFuture<State> read(QuorateClient client, String path) {
     return Znodes.find(client, path, Consistency.SESSION)
-        .thenCompose(
-            found -> {
-              if (found.isEmpty()) {
-                return completedFuture(
-                    new State(path, ZnodeRevision.MISSING, false, null, null, null, null));
-              }
-              ZnodeRevision now = ZnodeRevision.of(found.get().stat());
-              ZnodeRevision seen = ZnodeRevision.parse(after);
-              long next = seen != null && seen.czxid() == now.czxid() ? seen.version() + 1L : 0;
-              long missed = Math.max(0, now.version() - next);
-              State current =
-                  State.of(path, now, found.get().data(), after.isEmpty() ? null : missed);
-              // A client without a revision must not begin with outdated values.
-              return (seen == null && !after.equals(ZnodeRevision.MISSING)) || missed == 0
-                  ? completedFuture(current)
-                  : fromHistory(client, found.get().stat(), next, current);
-            });
-  }
-
-  /** Returns the earlier versions of a znode, by the number of the change that replaced them. */
-  private static CompletableFuture<SortedMap<Long, ZnodeStat>> earlier(
-      QuorateClient client, String path, ZnodeStat now) {
-    return client
-        .spi()
-        .historyAsync(path, "", DataLimits.HISTORY_VERSIONS_MAX)
-        .thenApply(
-            page -> {
-              SortedMap<Long, ZnodeStat> versions = new TreeMap<>();
-              for (HistoryEntry entry : page.entries()) {
-                ZnodeStat old = entry.before();
-                if (entry.key().isEmpty()
-                    && entry.purgedBy().isEmpty()
-                    && old != null
-                    && old.czxid() == now.czxid()
-                    && old.version() < now.version()) {
-                  versions.put(entry.number(), old);
-                }
-              }
-              return versions;
-            });
-  }
-
-  private static CompletableFuture<State> fromHistory(
-      QuorateClient client, ZnodeStat now, long next, State current) {
-    String path = current.path();
-    Function<Znode, State> toState =
-        old ->
-            State.of(path, ZnodeRevision.of(old.stat()), old.data(), old.stat().version() - next);
-    CompletableFuture<State> stored =
-        earlier(client, path, now)
-            .thenCompose(
-                versions ->
-                    versions.entrySet().stream()
-                        .filter(each -> each.getValue().version() >= next)
-                        .findFirst()
-                        .map(
-                            each -> client.valueAtAsync(path, each.getKey() - 1).thenApply(toState))
-                        .orElse(completedFuture(current)));
-    // The history may have dropped the version meanwhile. The current state says what is missing.
-    return Futures.orIf(OperationException.class, stored, current);
+        .thenApply(found -> found.isEmpty() ? State.missing(path) : State.of(path, found.get()));
   }
 
   CompletableFuture<?> get(ApiRequest request, Parameters in) {

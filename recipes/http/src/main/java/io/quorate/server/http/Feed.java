@@ -8,12 +8,11 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
 import io.quorate.recipes.internal.Futures;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,20 +22,15 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the state that they read
  */
 final class Feed<S> {
-  /**
-   * No event tells that a permission is gone. Streams also use this to show that they are alive.
-   */
+  /** No event tells that a permission is gone. */
   private static final Duration READ_AGAIN = Duration.ofSeconds(15);
 
   private final FairScheduler.UserQueue userQueue;
-  private final Function<String, CompletableFuture<S>> reader;
+  private final Supplier<CompletableFuture<S>> reader;
   private final Consumer<Feed<S>> whenUnused;
   private final Watch watch;
   private final Subscription states;
   private final Subscription timer;
-
-  /** The reads that have not begun, by the revision that their subscribers have. */
-  private final Map<String, CompletableFuture<S>> queued = new HashMap<>();
 
   /** The cursors that wait for a change, with their next steps. A change visits no others. */
   private final Map<Cursor, Runnable> asleep = new LinkedHashMap<>();
@@ -46,15 +40,15 @@ final class Feed<S> {
   private CompletableFuture<?> lastRead;
   private @Nullable Throwable broken;
 
-  /**
-   * @param reader returns the state that follows a revision
-   */
+  /** The read that has not begun yet, if there is one. */
+  private @Nullable CompletableFuture<S> queued;
+
   Feed(
       FairScheduler.UserQueue userQueue,
       QuorateClient client,
       String path,
       WatchScope scope,
-      Function<String, CompletableFuture<S>> reader,
+      Supplier<CompletableFuture<S>> reader,
       Consumer<Feed<S>> whenUnused) {
     this.userQueue = userQueue;
     this.reader = reader;
@@ -88,9 +82,9 @@ final class Feed<S> {
     private Cursor() {}
 
     /** Returns the result of a read that begins after this call, in a task of its own. */
-    CompletableFuture<S> read(String revision) {
+    CompletableFuture<S> read() {
       seen = changes;
-      return userQueue.nextAfter(Feed.this.read(revision));
+      return userQueue.nextAfter(Feed.this.read());
     }
 
     /** Runs a step as soon as the state may differ from that of the last read. */
@@ -138,20 +132,20 @@ final class Feed<S> {
     wake();
   }
 
-  private CompletableFuture<S> read(String revision) {
-    return queued.computeIfAbsent(
-        revision,
-        key -> {
-          CompletableFuture<S> read =
-              lastRead
-                  .thenCompose(done -> userQueue.next())
-                  .thenCompose(
-                      turn -> {
-                        queued.remove(key);
-                        return broken == null ? reader.apply(key) : failedFuture(broken);
-                      });
-          lastRead = read.handle((state, failure) -> null);
-          return read;
-        });
+  private CompletableFuture<S> read() {
+    if (queued != null) {
+      return queued;
+    }
+    CompletableFuture<S> read =
+        lastRead
+            .thenCompose(done -> userQueue.next())
+            .thenCompose(
+                turn -> {
+                  queued = null;
+                  return broken == null ? reader.get() : failedFuture(broken);
+                });
+    queued = read;
+    lastRead = read.handle((state, failure) -> null);
+    return read;
   }
 }

@@ -16,10 +16,7 @@ import java.util.concurrent.CompletableFuture;
 final class Feeds<S> {
   /** Reads a state. */
   interface Reader<S> {
-    /**
-     * @param revision of the state that the client has; empty if it has none
-     */
-    CompletableFuture<? extends S> read(QuorateClient client, String path, String revision);
+    CompletableFuture<? extends S> read(QuorateClient client, String path);
   }
 
   private record Key(User user, String path) {}
@@ -49,13 +46,13 @@ final class Feeds<S> {
               watching,
               path,
               scope,
-              revision -> {
+              () -> {
                 // This also counts as a use, so only the limit for their number closes the client.
                 if (!clients.of(user).equals(watching)) {
                   throw HttpProblem.Code.LIMIT_REACHED.because("This server has too many clients.");
                 }
                 return clients.read(
-                    user, client -> reader.read(client, path, revision).thenApply(state -> state));
+                    user, client -> reader.read(client, path).thenApply(state -> state));
               },
               unused -> feeds.remove(key, unused));
       feeds.put(key, feed);

@@ -95,7 +95,7 @@ final class Grants {
       List<String> warnings)
       implements View.State {}
 
-  /** Has no waiters, so that subscribers wake up only for a new leader. */
+  /** Has no waiters, so that polls wake up only for a new leader. */
   record Election(String path, String revision, @Nullable Holder leader, List<String> warnings)
       implements View.State {}
 
@@ -112,11 +112,8 @@ final class Grants {
     this.queues = queues;
     orders =
         new Feeds<>(
-            scheduler,
-            clients,
-            WatchScope.ZNODE,
-            (client, path, after) -> LockQueue.read(client, path));
-    view = new View(scheduler, clients, scope, false, states);
+            scheduler, clients, WatchScope.ZNODE, (client, path) -> LockQueue.read(client, path));
+    view = new View(scheduler, clients, scope, states);
   }
 
   static Grants ofLocks(FairScheduler scheduler, LocalClients clients, Leases leases) {
@@ -127,7 +124,7 @@ final class Grants {
         leases,
         LeasedQueue::ofLock,
         WatchScope.RECURSIVE,
-        (client, path, after) -> read(client, tree -> lockAt(tree, path)));
+        (client, path) -> read(client, tree -> lockAt(tree, path)));
   }
 
   static Grants ofElections(FairScheduler scheduler, LocalClients clients, Leases leases) {
@@ -137,7 +134,7 @@ final class Grants {
         leases,
         LeasedQueue::ofElection,
         WatchScope.ZNODE,
-        (client, path, after) -> read(client, tree -> electionAt(tree, path)));
+        (client, path) -> read(client, tree -> electionAt(tree, path)));
   }
 
   /** Reads again if a holder has just left, because the lock may have the next one already. */

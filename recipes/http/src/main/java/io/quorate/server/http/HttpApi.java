@@ -131,7 +131,7 @@ public final class HttpApi implements HttpProtocol {
     long now = System.nanoTime();
     Supplier<Duration> age = () -> Duration.ofNanos(System.nanoTime() - now);
     ApiRequest request =
-        new ApiRequest("POST", path, Map.of(), body, user, age, new CompletableFuture<>(), null);
+        new ApiRequest("POST", path, Map.of(), body, user, age, new CompletableFuture<>());
     return inTurn(user, () -> answer(request, () -> {}));
   }
 

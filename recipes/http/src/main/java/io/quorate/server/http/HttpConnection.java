@@ -1,7 +1,5 @@
 package io.quorate.server.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -363,7 +361,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     finished = true;
     Response response = problem.response();
     Channels.write(channel, response.head(false));
-    send(response.body(), true, this::finish);
+    send(response.body(), this::finish);
   }
 
   /** Answers the running request early, and lets it end as if its client had left. */
@@ -384,21 +382,19 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   /** Sends bytes in slices, so that a client that does not read holds little direct memory. */
-  private void send(byte[] bytes, boolean isLast, Runnable sent) {
+  private void send(byte[] bytes, Runnable sent) {
     if (channel.isActive()) {
       memory.holdAnswer(this, bytes);
-      send(bytes, 0, isLast, sent);
+      send(bytes, 0, sent);
     }
   }
 
-  private void send(byte[] bytes, int from, boolean isLast, Runnable sent) {
+  private void send(byte[] bytes, int from, Runnable sent) {
     int to = Math.min(bytes.length, from + HttpMemory.SMALL_BYTES_MAX);
     ByteBuf slice = Unpooled.wrappedBuffer(bytes, from, to - from);
     ChannelFuture written =
         channel.writeAndFlush(
-            isLast && to == bytes.length
-                ? new DefaultLastHttpContent(slice)
-                : new DefaultHttpContent(slice));
+            to == bytes.length ? new DefaultLastHttpContent(slice) : new DefaultHttpContent(slice));
     boolean waits = !written.isDone();
     if (waits) {
       closeAfter(port.config().idleTimeout());
@@ -412,9 +408,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             memory.holdAnswer(this, NOTHING);
             sent.run();
           } else if (waits || to % SENT_BYTES_PER_TASK == 0) {
-            userQueue.execute(() -> send(bytes, to, isLast, sent));
+            userQueue.execute(() -> send(bytes, to, sent));
           } else {
-            send(bytes, to, isLast, sent);
+            send(bytes, to, sent);
           }
         });
   }
@@ -432,7 +428,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   /** One request and its answer. */
-  private final class Exchange implements ApiRequest.Events {
+  private final class Exchange {
     private final HttpRequest request;
     private final long arrivedNanos = readNanos;
     private final CompletableFuture<Void> left = new CompletableFuture<>();
@@ -440,8 +436,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private byte[] content;
     private boolean started;
     private boolean abandoned;
-    private boolean streams;
-    private boolean isInEvent;
     private boolean answered;
 
     Exchange(HttpRequest request, byte[] content) {
@@ -467,7 +461,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       byte[] whole = content;
       content = NOTHING;
       accountInput();
-      boolean wantsEvents = headers.getOrDefault("accept", "").contains("text/event-stream");
       return new ApiRequest(
           request.method().name(),
           request.uri(),
@@ -475,8 +468,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
           whole,
           user,
           () -> Duration.ofNanos(clock.monotonicNanos() - arrivedNanos),
-          left,
-          wantsEvents ? this : null);
+          left);
     }
 
     private void answer(Response response) {
@@ -492,60 +484,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return;
       }
       answered = true;
-      if (isInEvent) {
-        Channels.close(channel); // clients discard an incomplete event
-        return;
-      }
-      if (streams) {
-        sendEvent(
-            "event: problem\ndata: ",
-            response.body(),
-            () -> HttpConnection.this.send(NOTHING, true, HttpConnection.this::finish));
-        return;
-      }
       HttpResponse start = response.head(keepsAlive);
       if (start.status().equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
         start.headers().set(HttpHeaderNames.ALLOW, api.methodAt(request.uri()));
       }
-      write(start);
-      HttpConnection.this.send(
-          response.body(),
-          true,
-          keepsAlive ? HttpConnection.this::next : HttpConnection.this::finish);
-    }
-
-    @Override
-    public void send(String text, byte[] data, Runnable sent) {
-      if (!answered) {
-        isInEvent = true;
-        sendEvent(
-            text,
-            data,
-            () -> {
-              isInEvent = false;
-              sent.run();
-            });
-      }
-    }
-
-    private void sendEvent(String text, byte[] data, Runnable sent) {
-      if (!streams) {
-        streams = true;
-        HttpResponse start =
-            Response.headOf(HttpResponseStatus.OK.code(), "text/event-stream", false);
-        // nginx asks with HTTP/1.0 by default, which has no chunks, and it buffers the answer.
-        HttpUtil.setTransferEncodingChunked(
-            start, request.protocolVersion().equals(HttpVersion.HTTP_1_1));
-        start.headers().set("x-accel-buffering", "no");
-        write(start);
-      }
-      write(new DefaultHttpContent(Unpooled.wrappedBuffer(text.getBytes(UTF_8))));
-      HttpConnection.this.send(
-          data, false, () -> HttpConnection.this.send("\n".getBytes(UTF_8), false, sent));
-    }
-
-    private void write(HttpObject part) {
-      var unused = channel.write(part); // the next slice notices a failure
+      var unused = channel.write(start); // the first slice notices a failure
+      send(response.body(), keepsAlive ? HttpConnection.this::next : HttpConnection.this::finish);
     }
   }
 }

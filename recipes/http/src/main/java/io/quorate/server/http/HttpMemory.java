@@ -31,7 +31,7 @@ final class HttpMemory {
   private final Map<HttpConnection, Long> inputs = new HashMap<>();
   private final Map<HttpConnection, byte[]> answers = new HashMap<>();
 
-  /** Many subscribers can send the same array, which counts once. */
+  /** Many polls can send the same array, which counts once. */
   private final IdentityHashMap<byte[], Integer> users = new IdentityHashMap<>();
 
   private long heldBytes;

@@ -100,7 +100,7 @@ final class LeaseSession {
     return lastWrite > 0;
   }
 
-  /** Returns the path of the znode that the lease serves, or the first of several plain ones. */
+  /** Returns the path of the znode that the lease serves. */
   CompletableFuture<Optional<String>> znode() {
     CompletableFuture<Optional<String>> found = new CompletableFuture<>();
     ReadOp read = new ReadOp.Ephemerals(ZnodePath.ROOT, "", LISTED_MAX);

@@ -82,8 +82,6 @@ final class Leases {
 
   /** A change may run again. The cause is its answer if no attempt is left. */
   private static final class SessionMoved extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     SessionMoved(Throwable answer) {
       super("Another server has taken the session.", answer, false, false);
     }
@@ -199,7 +197,7 @@ final class Leases {
   /** Runs a change that ends a lease, however late it is. */
   private CompletableFuture<Ended> end(
       ApiRequest request, LeaseId id, Function<LeaseSession, CompletableFuture<Boolean>> removal) {
-    return inOrder(request, id, () -> attempt(request, id, true, removal))
+    return inOrder(request, id, () -> attempt(request, id, removal))
         .exceptionallyCompose(
             failure ->
                 Futures.unwrap(failure) instanceof HttpProblem problem
@@ -237,22 +235,18 @@ final class Leases {
   }
 
   /**
-   * Runs a change in the session of a lease, after the earlier changes of this lease.
-   *
-   * @param idempotent whether it may run again if another server takes the session meanwhile
+   * Runs a change in the session of a lease, after the earlier changes of this lease. The change
+   * runs again if another server takes the session meanwhile.
    */
-  <T> CompletableFuture<T> change(
-      ApiRequest request,
-      LeaseId id,
-      boolean idempotent,
-      Function<LeaseSession, CompletableFuture<T>> action) {
+  private <T> CompletableFuture<T> change(
+      ApiRequest request, LeaseId id, Function<LeaseSession, CompletableFuture<T>> action) {
     return inOrder(
         request,
         id,
         () -> {
           request.requireRecent();
           request.requireCurrent();
-          return attempt(request, id, idempotent, action);
+          return attempt(request, id, action);
         });
   }
 
@@ -269,7 +263,6 @@ final class Leases {
     return change(
         request,
         id,
-        true,
         session ->
             session.isUsed()
                 ? renew(request, id)
@@ -304,10 +297,7 @@ final class Leases {
   }
 
   private <T> CompletableFuture<T> attempt(
-      ApiRequest request,
-      LeaseId id,
-      boolean idempotent,
-      Function<LeaseSession, CompletableFuture<T>> action) {
+      ApiRequest request, LeaseId id, Function<LeaseSession, CompletableFuture<T>> action) {
     LeaseSession session = sessionOf(id, request.user());
     return inTime(session, session.ready().thenCompose(ready -> action.apply(session)))
         .exceptionallyCompose(
@@ -326,11 +316,10 @@ final class Leases {
                     HttpProblem.Code.TOO_LARGE.because(
                         "The path has too many missing parents: %s.", why.reason()));
               }
-              boolean isUnknown = failure instanceof OutcomeUnknownException;
-              boolean mayRepeat =
-                  why.code() == ErrorCode.SESSION_MOVED && (idempotent || !isUnknown);
-              Throwable answer = isUnknown ? failure : refusal(why);
-              return failedFuture(mayRepeat ? new SessionMoved(answer) : answer);
+              Throwable answer =
+                  failure instanceof OutcomeUnknownException ? failure : refusal(why);
+              return failedFuture(
+                  why.code() == ErrorCode.SESSION_MOVED ? new SessionMoved(answer) : answer);
             });
   }
 

@@ -33,9 +33,7 @@ final class LocalClients {
   /** The longest time that a request waits for the ensemble. */
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /**
-   * Longer than the pause between two reads of a {@link Feed}, so subscribers keep their client.
-   */
+  /** Longer than the pause between two reads of a {@link Feed}, so polls keep their client. */
   private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
   /** The heap of one client and its connection, as measured with 10,000 leases. */

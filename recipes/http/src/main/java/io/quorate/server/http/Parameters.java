@@ -188,14 +188,6 @@ final class Parameters {
     return HttpProblem.Code.INVALID_REQUEST.because(format, first, more);
   }
 
-  /** Fails unless the value of a header would be valid for a parameter. */
-  void checkLike(String parameter, String header, String value) {
-    check(
-        header,
-        schema.path("properties").path(parameter),
-        JsonNodeFactory.instance.textNode(value));
-  }
-
   boolean has(String name) {
     return values.has(name);
   }
@@ -318,14 +310,8 @@ final class Parameters {
     return data;
   }
 
-  /** Returns a text that is the same for requests with the same values in any order. */
-  String canonical() {
-    return sorted(values).toString();
-  }
-
-  private static Object sorted(JsonNode value) {
-    Map<String, Object> fields = new TreeMap<>();
-    value.properties().forEach(field -> fields.put(field.getKey(), sorted(field.getValue())));
-    return value.isObject() ? fields : value;
+  /** Returns the length of the values as JSON. */
+  int length() {
+    return values.toString().length();
   }
 }

@@ -14,35 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The endpoints that publish, list and roll back releases. */
 record ReleaseEndpoints(LocalClients clients, Rollouts rollouts) {
-  record Entry(
-      long number,
-      long timeMillis,
-      String author,
-      String message,
-      String commit,
-      List<String> keys,
-      boolean outside,
-      boolean forced,
-      boolean rollback,
-      List<String> withoutEvidence) {
-    static Entry of(Release release) {
-      return new Entry(
-          release.number(),
-          release.timeMillis(),
-          release.author(),
-          release.message(),
-          release.commit(),
-          release.keys(),
-          release.isOutside(),
-          release.isForced(),
-          release.isRollback(),
-          release.withoutEvidence());
-    }
-  }
+  record Listing(long newest, List<Release> releases) {}
 
-  record Listing(long newest, List<Entry> releases) {}
-
-  record Published(boolean changed, @Nullable Entry release) {}
+  record Published(boolean changed, @Nullable Release release) {}
 
   record Change(String key, @Nullable EncodedValue before, @Nullable EncodedValue after) {
     static Change of(ValueChange change) {
@@ -70,11 +44,7 @@ record ReleaseEndpoints(LocalClients clients, Rollouts rollouts) {
             releases
                 .newestAsync()
                 .thenCompose(
-                    newest ->
-                        releases
-                            .listAsync()
-                            .thenApply(
-                                all -> new Listing(newest, all.stream().map(Entry::of).toList()))));
+                    newest -> releases.listAsync().thenApply(all -> new Listing(newest, all))));
   }
 
   CompletableFuture<Changes> changes(ApiRequest request, Parameters in) {
@@ -108,7 +78,7 @@ record ReleaseEndpoints(LocalClients clients, Rollouts rollouts) {
           key,
           seen == null
               ? null
-              : new ZnodeStat(seen.czxid(), 0, 0, 0, 0, seen.version(), 0, 0, 0, 0, 0));
+              : new ZnodeStat(seen.czxid(), 0, 0, 0, 0, seen.version(), 0, 0, 0, 0, 0, 0));
     }
     boolean deletes = value.has("delete") && value.flag("delete");
     if (deletes && value.data() != null) {
@@ -139,8 +109,7 @@ record ReleaseEndpoints(LocalClients clients, Rollouts rollouts) {
                       request.requireCurrent();
                       return draft.apply(releases).publishAsync();
                     })
-                .thenApply(
-                    made -> new Published(made.isPresent(), made.map(Entry::of).orElse(null))),
+                .thenApply(made -> new Published(made.isPresent(), made.orElse(null))),
         () -> rollouts.start(request, in, draft));
   }
 

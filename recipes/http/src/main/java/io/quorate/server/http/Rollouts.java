@@ -72,7 +72,7 @@ final class Rollouts {
    */
   record Result(
       boolean changed,
-      ReleaseEndpoints.@Nullable Entry release,
+      @Nullable Release release,
       RolloutStatus rollout,
       @JsonUnwrapped Write.@Nullable Written written) {}
 
@@ -136,7 +136,7 @@ final class Rollouts {
                     request.user(),
                     root,
                     bytesOf(root)
-                        + in.canonical().length()
+                        + in.length()
                         + changes.stream().mapToLong(Rollouts::bytesOf).sum(),
                     releases -> {
                       request.requireCurrent();
@@ -273,7 +273,7 @@ final class Rollouts {
             found ->
                 new Result(
                     release.isPresent(),
-                    release.map(ReleaseEndpoints.Entry::of).orElse(null),
+                    release.orElse(null),
                     status,
                     found
                         .filter(

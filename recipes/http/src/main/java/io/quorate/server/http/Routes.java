@@ -84,13 +84,12 @@ final class Routes {
     endpoints.put("drainTraffic", services::drainTraffic);
     endpoints.put("resumeTraffic", services::resumeTraffic);
     endpoints.put("setWeight", services::setWeight);
-    Znodes znodes = new Znodes(scheduler, clients, leases);
+    Znodes znodes = new Znodes(scheduler, clients);
     endpoints.put("getZnode", znodes::get);
     endpoints.put("getChildren", znodes::children);
     endpoints.put("createZnode", znodes::create);
     endpoints.put("setZnode", znodes::set);
     endpoints.put("deleteZnode", znodes::delete);
-    endpoints.put("requeue", znodes::requeue);
     endpoints.put(
         "getDescription", (request, in) -> completedFuture(Response.ok(description.text())));
   }

@@ -171,8 +171,7 @@ final class ServiceEndpoints {
             scheduler,
             clients,
             WatchScope.RECURSIVE,
-            false,
-            (client, path, after) ->
+            (client, path) ->
                 Roster.load(client, path).thenApply(all -> State.of(ZnodePath.name(path), all)));
   }
 
@@ -204,7 +203,7 @@ final class ServiceEndpoints {
   CompletableFuture<Response> instances(ApiRequest request, Parameters in) {
     String path = pathIn(in);
     CompletableFuture<Response> answer = view.answer(request, in, path);
-    Subscription reading = readers.begin(request.user(), path, View.isFollowed(request, in));
+    Subscription reading = readers.begin(request.user(), path, in.has("after"));
     return answer.whenComplete((response, failure) -> reading.close());
   }
 

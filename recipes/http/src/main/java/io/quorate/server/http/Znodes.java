@@ -10,28 +10,21 @@ import io.quorate.client.Znode;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.WriteOp;
-import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.lock.LeasedQueue;
-import io.quorate.recipes.queue.WorkQueue;
-import io.quorate.recipes.queue.internal.QueueZnodes;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The endpoints for plain znodes, and for dead letters. */
+/** The endpoints for plain znodes. */
 final class Znodes {
   private final LocalClients clients;
-  private final Leases leases;
   private final View view;
 
   record Stat(
@@ -77,10 +70,9 @@ final class Znodes {
 
   record Done(String path) {}
 
-  Znodes(FairScheduler scheduler, LocalClients clients, Leases leases) {
+  Znodes(FairScheduler scheduler, LocalClients clients) {
     this.clients = clients;
-    this.leases = leases;
-    view = new View(scheduler, clients, WatchScope.ZNODE, false, Znodes::read);
+    view = new View(scheduler, clients, WatchScope.ZNODE, Znodes::read);
   }
 
   /** Reads a znode that may be missing. */
@@ -90,7 +82,7 @@ final class Znodes {
         client.getAsync(path, consistency).thenApply(Optional::of), Optional.empty());
   }
 
-  private static CompletableFuture<State> read(QuorateClient client, String path, String after) {
+  private static CompletableFuture<State> read(QuorateClient client, String path) {
     return find(client, path, Consistency.SESSION)
         .thenApply(
             found -> {
@@ -120,44 +112,16 @@ final class Znodes {
 
   CompletableFuture<Write.Written> create(ApiRequest request, Parameters in) {
     String path = in.text("path"); // the name of a sequential znode can be empty
-    boolean isSequential = in.flag("sequential");
     CreateMode mode =
-        in.has("lease")
-            ? (isSequential ? CreateMode.EPHEMERAL_SEQUENTIAL : CreateMode.EPHEMERAL)
-            : (isSequential ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT);
+        in.flag("sequential") ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT;
     CreateOptions options = CreateOptions.of(mode);
     Op create =
         Parameters.validated(
             () -> Op.create(path, in.data(), in.flag("parents") ? options.withParents() : options));
     List<Op> guard = Write.guardOf(in);
-    Function<QuorateClient, CompletableFuture<Write.Written>> write =
-        client ->
-            multi(request, client, List.of(create), guard)
-                .thenApply(done -> done.created(0))
-                .thenApply(it -> Write.Written.of(it.path(), ZnodeRevision.of(it.stat())));
-    if (!in.has("lease")) {
-      return write.apply(clients.of(request.user()));
-    }
-    return leases.change(
-        request,
-        LeaseId.in(in),
-        false,
-        session -> requirePlain(session).thenCompose(plain -> write.apply(session.client())));
-  }
-
-  /** A further znode would hide the loss of a grant from the renewals of its lease. */
-  private static CompletableFuture<Void> requirePlain(LeaseSession session) {
-    return session
-        .znode()
-        .thenAccept(
-            znode -> {
-              if (znode.isEmpty() && session.isUsed()) {
-                throw session.id().spent();
-              }
-              if (znode.isPresent() && LeasedQueue.isRequest(znode.get())) {
-                throw session.id().inUse(znode.get());
-              }
-            });
+    return multi(request, clients.of(request.user()), List.of(create), guard)
+        .thenApply(done -> done.created(0))
+        .thenApply(it -> Write.Written.of(it.path(), ZnodeRevision.of(it.stat())));
   }
 
   CompletableFuture<Write.Written> set(ApiRequest request, Parameters in) {
@@ -218,20 +182,5 @@ final class Znodes {
       ApiRequest request, QuorateClient client, List<Op> ops, List<Op> guard) {
     request.requireCurrent();
     return client.multiAsync(Stream.concat(ops.stream(), guard.stream()).toList());
-  }
-
-  CompletableFuture<Done> requeue(ApiRequest request, Parameters in) {
-    String path = in.recipePath("path");
-    String queue = QueueZnodes.queueOfDeadLetter(path);
-    if (queue == null) {
-      throw HttpProblem.Code.INVALID_REQUEST.because(
-          "Expected the path of a dead letter, found %s.", path);
-    }
-    return clients
-        .readLatest(
-            request.user(),
-            client ->
-                new WorkQueue<>(client, queue, Codec.BYTES).requeueAsync(ZnodePath.name(path)))
-        .thenApply(done -> new Done(path));
   }
 }

@@ -16,11 +16,6 @@ public record Call(String method, String target, String headers, String body) {
     return new Call(method, target, headers, text);
   }
 
-  /** Asks for server-sent events. */
-  public Call streamed() {
-    return header("Accept", "text/event-stream");
-  }
-
   public byte[] bytes() {
     return "%s %s HTTP/1.1\r\nHost: localhost\r\n%sContent-Length: %d\r\n\r\n%s"
         .formatted(method, target, headers, body.getBytes(UTF_8).length, body)

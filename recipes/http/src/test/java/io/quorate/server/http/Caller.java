@@ -10,12 +10,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /** An HTTP client of one server. It checks every request and response against the description. */
 final class Caller {
@@ -136,56 +134,29 @@ final class Caller {
         grant.text("fencingToken"));
   }
 
-  /** Opens a stream of server-sent events. */
-  Events follow(String target) {
-    String uri = "/v1/" + target;
-    HttpResponse<Stream<String>> response =
-        HTTP.sendAsync(
-                request(uri).header("Accept", "text/event-stream").build(),
-                HttpResponse.BodyHandlers.ofLines())
-            .join();
-    assertThat(response.headers().firstValue("Content-Type")).hasValue("text/event-stream");
-    return new Events(uri, response.body());
+  Follower follow(String target) {
+    return new Follower(target);
   }
 
-  static final class Events implements AutoCloseable {
-    private final String uri;
-    private final Stream<String> stream;
-    private final Iterator<String> lines;
-    private String lastId = "";
+  /** Follows a state with long polls. */
+  final class Follower {
+    private final String target;
+    private String revision = "";
 
-    Events(String uri, Stream<String> stream) {
-      this.uri = uri;
-      this.stream = stream;
-      lines = stream.iterator();
+    private Follower(String target) {
+      this.target = target;
     }
 
-    /** Waits for the data of the next event. */
+    /** Returns the present state at the first call. Later calls wait for a different state. */
     JsonNode next() {
-      boolean isProblem = false;
-      while (true) {
-        String line = lines.next();
-        isProblem |= line.equals("event: problem");
-        if (line.startsWith("id: ")) {
-          lastId = line.substring("id: ".length());
-        } else if (line.startsWith("data: ")) {
-          String data = line.substring("data: ".length());
-          JsonNode json = Contract.parse(data);
-          int status = isProblem ? json.path("status").asInt() : 200;
-          String type = isProblem ? "application/problem+json" : "application/json";
-          assertThat(Contract.ofResponse("GET", uri, status, type, data)).isEmpty();
-          return json;
-        }
-      }
-    }
-
-    String lastId() {
-      return lastId;
-    }
-
-    @Override
-    public void close() {
-      stream.close();
+      String poll =
+          revision.isEmpty()
+              ? "&after=0&waitMillis=0"
+              : "&after=" + revision + "&waitMillis=" + HttpFixture.LONG_WAIT;
+      Reply reply = get(target + poll);
+      assertThat(reply.text("revision")).as("the revision of %s", target).isNotEqualTo(revision);
+      revision = reply.text("revision");
+      return reply.json();
     }
   }
 }

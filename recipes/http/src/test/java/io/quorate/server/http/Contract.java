@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Checks requests and responses against the OpenAPI description, with an independent validator. */
@@ -81,17 +80,7 @@ public final class Contract {
     return wrong;
   }
 
-  /** Returns what is wrong with a header that the description lists; empty if it is valid. */
-  public static List<String> ofHeader(String method, String path, String name, String value) {
-    String parameters = pointerOf(method, path) + "/parameters";
-    return IntStream.range(0, DOCUMENT.at(parameters).size())
-        .mapToObj(i -> resolve(parameters + "/" + i))
-        .filter(parameter -> DOCUMENT.at(parameter + "/name").asText().equals(name))
-        .flatMap(it -> check(it + "/schema", JsonNodeFactory.instance.textNode(value)).stream())
-        .toList();
-  }
-
-  /** Returns what is wrong with a response or with the data of an event; empty if it is valid. */
+  /** Returns what is wrong with a response; empty if it is valid. */
   public static List<String> ofResponse(
       String method, String target, int status, String contentType, String body) {
     String response =

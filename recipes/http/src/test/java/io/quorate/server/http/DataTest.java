@@ -105,8 +105,6 @@ class DataTest extends HttpFixture {
     assertThat(http.get("config?path=/c/d/b").text("valueBase64")).isEqualTo("/w==");
     assertThat(http.get("config/releases?path=/c").ok().findValuesAsText("message"))
         .containsExactly("Roll back to release 1", "", "First");
-    Reply first = http.get("config?path=/c/a&after=0");
-    assertThat(List.of(first.text("version"), first.text("missed"))).containsOnly("0");
     http.post("config/purge", "path", "/c/a").ok();
     assertThat(http.post("config/rollback", "path", "/c", "release", 2).code())
         .isEqualTo("not-found");
@@ -155,41 +153,22 @@ class DataTest extends HttpFixture {
   }
 
   @Test
-  void followers_resumeWithoutAGap_atAnotherServer() {
+  void follower_getsTheNewestValue_atAnyServer() {
     Caller http = start(3);
-    Caller.Events events = closing(at(2).follow("config?path=/a"));
-    assertThat(events.next().path("exists").asBoolean()).isFalse();
-    http.post("config/set", "path", "/a", "value", "0").ok();
-    assertThat(events.next().path("value").asText()).isEqualTo("0");
-    events.close();
+    Caller.Follower follower = at(2).follow("config?path=/a");
+    assertThat(follower.next().path("exists").asBoolean()).isFalse();
+    String first = http.post("config/set", "path", "/a", "value", "0").text("revision");
+    assertThat(follower.next().path("value").asText()).isEqualTo("0");
     IntStream.rangeClosed(1, 5)
         .forEach(i -> http.post("config/set", "path", "/a", "value", "" + i).ok());
 
-    Caller.Events resumed =
-        closing(at(3).with("Last-Event-ID", events.lastId()).follow("config?path=/a"));
-    String revision = events.lastId();
-    for (int i = 1; i <= 5; i++) {
-      Reply polled = at(1 + i % 3).get("config?path=/a&after=" + revision);
-      assertThat(polled.text("value")).isEqualTo("" + i);
-      assertThat(polled.text("missed")).isEqualTo("0");
-      assertThat(resumed.next()).isEqualTo(polled.json());
-      revision = polled.text("revision");
+    JsonNode newest = follower.next();
+    assertThat(newest.path("value").asText()).isEqualTo("5");
+    for (int id = 1; id <= 3; id++) {
+      assertThat(at(id).get("config?path=/a&after=" + first).ok()).isEqualTo(newest);
     }
     http.post("znodes/delete", "path", "/a").ok();
-    assertThat(resumed.next().path("exists").asBoolean()).isFalse();
-  }
-
-  @Test
-  void follower_learnsOfVersionsThatNobodyHasKept() {
-    Caller http = start(1);
-    String seen = http.post("znodes/create", "path", "/a", "value", "0").text("revision");
-    IntStream.rangeClosed(1, 3)
-        .forEach(i -> http.post("znodes/set", "path", "/a", "value", "" + i).ok());
-
-    Reply next = http.get("config?path=/a&after=" + seen);
-
-    assertThat(next.text("value")).isEqualTo("3");
-    assertThat(next.text("missed")).isEqualTo("2");
+    assertThat(follower.next().path("exists").asBoolean()).isFalse();
   }
 
   /** hashicorp/consul#5358: polls spin on a missing key, and hang when the index goes back. */
@@ -281,8 +260,8 @@ class DataTest extends HttpFixture {
     Quorate java = java("app");
     Discovery discovery = closing(java.discover("web").start());
     discovery.await(Duration.ofSeconds(50));
-    Caller.Events events = closing(http.follow("services/instances?service=web"));
-    assertThat(events.next().path("instances")).isEmpty();
+    Caller.Follower follower = http.follow("services/instances?service=web");
+    assertThat(follower.next().path("instances")).isEmpty();
     String lease = http.lease();
     Object[] instance = {
       "service",
@@ -300,7 +279,7 @@ class DataTest extends HttpFixture {
     };
 
     http.post("services/register", instance).ok();
-    assertThat(events.next().at("/instances/0/uri").asText()).isEqualTo("http://[::1]:80");
+    assertThat(follower.next().at("/instances/0/uri").asText()).isEqualTo("http://[::1]:80");
     Await.until("Java to see it", () -> discovery.instances().preferred().size() == 1);
     assertThat(
             http.post(
@@ -319,7 +298,7 @@ class DataTest extends HttpFixture {
         .isEqualTo("already-exists");
 
     http.post("services/drain", "service", "web", "lease", lease, "id", "a").ok();
-    assertThat(events.next().at("/instances/0/available").asBoolean()).isFalse();
+    assertThat(follower.next().at("/instances/0/available").asBoolean()).isFalse();
     assertThat(http.post("services/register", instance).text("draining")).isEqualTo("true");
     JsonNode targets = http.get("services/prometheus").ok();
     assertThat(targets.at("/0/targets/0").asText()).isEqualTo("[::1]:80");
@@ -327,23 +306,23 @@ class DataTest extends HttpFixture {
         .isEqualTo("abc");
 
     closing(java.register("web", Instance.at("10.0.0.2", 80).id("b")).start());
-    assertThat(events.next().path("instances")).hasSize(2);
+    assertThat(follower.next().path("instances")).hasSize(2);
     assertThat(http.get("services").ok().at("/services/0").asText()).isEqualTo("web");
     assertThat(http.post("services/deregister", "service", "web", "lease", lease, "id", "b").code())
         .isEqualTo("conflict");
     java.client().create("/services/web/junk", bytes("junk"));
-    assertThat(events.next().at("/invalid/0").asText()).isEqualTo("junk");
+    assertThat(follower.next().at("/invalid/0").asText()).isEqualTo("junk");
 
     assertThat(
             http.post("services/deregister", "service", "web", "lease", lease, "id", "a")
                 .text("ended"))
         .isEqualTo("true");
-    assertThat(events.next().path("instances")).hasSize(1);
+    assertThat(follower.next().path("instances")).hasSize(1);
     String next = http.lease();
     instance[3] = next;
     http.post("services/register", instance).ok();
-    assertThat(events.next().path("instances")).hasSize(2);
+    assertThat(follower.next().path("instances")).hasSize(2);
     expire(next);
-    assertThat(events.next().at("/instances/0/id").asText()).isEqualTo("b");
+    assertThat(follower.next().at("/instances/0/id").asText()).isEqualTo("b");
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.data.CreateMode;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.server.web.Response;
@@ -61,7 +62,7 @@ class ErrorsTest extends HttpFixture {
   /** The schema allows most of these values, so the endpoints must check them. */
   @Test
   @Tag("slow")
-  void extremeValues_areNoFaultOfTheServer() throws IOException {
+  void extremeValues_areNoFaultOfTheServer() throws Exception {
     Caller http = start(1);
     int pathMax = Parameters.RECIPE_PATH_CHARS_MAX;
     List<String> values =
@@ -77,13 +78,11 @@ class ErrorsTest extends HttpFixture {
             "/a/",
             "/zookeeper",
             "/ephemeral/a",
-            "/q/dead/" + "n".repeat(300),
             "/" + "a".repeat(pathMax - 1),
             "/" + "€".repeat(pathMax - 1),
-            "/" + "q".repeat(pathMax - 8) + "/dead/a",
             "/" + "a".repeat(65_535),
             "v".repeat(1 << 20));
-    http.post("znodes/create", "path", "/ephemeral", "lease", http.lease()).ok();
+    java("app").client().create("/ephemeral", null, CreateMode.EPHEMERAL);
 
     for (Operation operation : Operation.all()) {
       for (var field : operation.schema().path("properties").properties()) {

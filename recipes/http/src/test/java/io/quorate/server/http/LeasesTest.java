@@ -30,18 +30,16 @@ class LeasesTest extends HttpFixture {
           "acquireLeadership",
           "releaseLeadership",
           "register",
-          "deregister",
-          "createZnode",
-          "revokeLease");
+          "deregister");
 
   private static final List<String> RENEWING =
       Operation.all().stream()
           .filter(it -> it.takes("lease"))
           .map(Operation::id)
-          .filter(id -> !USES.containsValue(id))
+          .filter(id -> !USES.containsValue(id) && !id.equals("revokeLease"))
           .toList();
 
-  /** Returns a request for the lock, the election, the znode or the service with this name. */
+  /** Returns a request for the lock, the election or the service with this name. */
   private static Call call(String id, String lease, String name, Object... more) {
     Map<String, Object> fields = new HashMap<>(Map.of("lease", lease, "path", "/" + name));
     fields.putAll(Map.of("service", name, "id", "i", "host", "h", "port", 1));

@@ -396,7 +396,7 @@ class LocksTest extends HttpFixture {
   @Test
   void election_takesTurnsWithJava_andFollowersSeeEachLeader() throws Exception {
     Caller http = start(1);
-    Caller.Events leaders = closing(http.follow("elections?path=/leaders/a"));
+    Caller.Follower leaders = http.follow("elections?path=/leaders/a");
     assertThat(leaders.next().has("leader")).isFalse();
     String lease = http.lease();
     Reply term =
@@ -422,8 +422,9 @@ class LocksTest extends HttpFixture {
     String lease = http.lease();
     Reply grant = http.acquire("/a", lease, "holder", 0);
     CompletableFuture<Reply> waiter = http.acquireAsync("/a", http.lease(), "waiter", 600_000);
-    Caller.Events follower = closing(http.follow("locks?path=/b"));
-    follower.next();
+    String revision = http.get("locks?path=/b").text("revision");
+    CompletableFuture<Reply> follower =
+        http.getAsync("locks?path=/b&waitMillis=600000&after=" + revision);
     awaitWaiters(http, "/a", 1);
 
     servers.get(1).kill();
@@ -434,7 +435,7 @@ class LocksTest extends HttpFixture {
     assertThat(List.of(waiter.join(), http.post("znodes/create", "path", "/c")))
         .allMatch(reply -> reply.code().equals("unavailable"))
         .allMatch(reply -> reply.detail().contains("use another one"));
-    assertThat(follower.next().path("detail").asText()).contains("use another one");
+    assertThat(follower.join().detail()).contains("use another one");
   }
 
   @Test

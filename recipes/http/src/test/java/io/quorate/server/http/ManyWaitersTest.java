@@ -12,9 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Waiting requests cost a socket each, and no thread. {@code dev http-cost} measures the delays.
- */
+/** Waiting requests cost a socket each, and no thread. */
 @Tag("slow")
 class ManyWaitersTest extends HttpFixture {
   private static final int POLLS = 4_000;

@@ -10,37 +10,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
-import java.util.TreeMap;
 
 /**
  * An operation of the OpenAPI description. Tests that iterate over {@link #all} cover a new
  * endpoint automatically.
  *
  * @param schema of the body, or of the query as an object
- * @param headers the schemas of its own headers, by name
  */
-public record Operation(
-    String id, String method, String path, JsonNode schema, Map<String, JsonNode> headers) {
+public record Operation(String id, String method, String path, JsonNode schema) {
   public static List<Operation> all() {
     Description description = new Description();
     JsonNode document = Contract.document();
     List<Operation> all = new ArrayList<>();
     for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
-      Map<String, JsonNode> headers = new TreeMap<>();
-      for (JsonNode reference : path.getValue().elements().next().path("parameters")) {
-        JsonNode parameter = resolve(document, reference);
-        if (parameter.path("in").asText().equals("header")) {
-          headers.put(parameter.path("name").asText(), resolve(document, parameter.path("schema")));
-        }
-      }
       Description.Operation it = Objects.requireNonNull(description.at(path.getKey()));
-      all.add(new Operation(it.id(), it.method(), path.getKey(), it.schema(), headers));
+      all.add(new Operation(it.id(), it.method(), path.getKey(), it.schema()));
     }
     return all;
-  }
-
-  private static JsonNode resolve(JsonNode document, JsonNode node) {
-    return node.has("$ref") ? document.at(node.path("$ref").asText().substring(1)) : node;
   }
 
   public static Operation of(String id) {
@@ -52,7 +38,7 @@ public record Operation(
     return schema.path("properties").has(field);
   }
 
-  /** Returns whether clients can follow its answer, by long polling or as a stream. */
+  /** Returns whether clients can follow its answer with long polls. */
   public boolean isFollowable() {
     return takes("after");
   }

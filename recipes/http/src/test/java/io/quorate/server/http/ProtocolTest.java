@@ -74,8 +74,6 @@ class ProtocolTest extends HttpFixture {
           .isEqualTo(400);
     }
     assertThat(http.get("config?path=/a&waitMillis=1").detail()).contains("Expected after");
-    assertThat(http.with("Last-Event-ID", "x").get("config?path=/a").detail())
-        .contains("in Last-Event-ID");
     assertThat(http.get("config?path=/a&index=1").detail()).contains("found 'index'");
     assertThat(http.get("znodes?path=/a").text("value")).isEqualTo("kept");
   }

@@ -18,7 +18,6 @@ import java.util.Map;
 /** An HTTP client for tests that must control the connection, or send what no library would. */
 public final class RawConnection implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 60_000;
-  private static final String DATA = "data: ";
 
   /** Small, because tests measure the heap of a server beside hundreds of these connections. */
   private static final int BUFFER_BYTES = 512;
@@ -26,8 +25,7 @@ public final class RawConnection implements AutoCloseable {
   private final Socket socket;
   private final InputStream in;
 
-  /** A response, or an event of a stream. */
-  public record Answer(int status, String contentType, String body, boolean isEvent) {
+  public record Answer(int status, String contentType, String body) {
     public JsonNode json() {
       return Contract.parse(body);
     }
@@ -63,7 +61,7 @@ public final class RawConnection implements AutoCloseable {
     in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
   }
 
-  /** Returns the response or its first event, after a check against the description. */
+  /** Returns the response, after a check against the description. */
   public Answer ask(Call call) throws IOException {
     send(call.bytes());
     return read().checkedFor(call);
@@ -73,7 +71,6 @@ public final class RawConnection implements AutoCloseable {
     socket.getOutputStream().write(bytes);
   }
 
-  /** Reads a response. If it is a stream, returns its first event. */
   public Answer read() throws IOException {
     int status = Integer.parseInt(nextLine().split(" ", 3)[1]);
     Map<String, String> headers = new HashMap<>();
@@ -82,30 +79,8 @@ public final class RawConnection implements AutoCloseable {
       headers.put(parts[0].toLowerCase(Locale.ROOT), parts[1]);
     }
     String type = headers.getOrDefault("content-type", "");
-    if (type.equals("text/event-stream")) {
-      return nextEvent();
-    }
     String body = text(Integer.parseInt(headers.getOrDefault("content-length", "0")));
-    return new Answer(status, type, body, false);
-  }
-
-  /** Reads the next event of a stream. A comment has an empty body. */
-  public Answer nextEvent() throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    String end = "";
-    while (!end.endsWith("\n\n")) {
-      byte[] chunk = in.readNBytes(Integer.parseInt(nextLine(), 16));
-      bytes.writeBytes(chunk);
-      end = end.substring(Math.max(0, end.length() - 1)) + new String(chunk, UTF_8);
-      nextLine();
-    }
-    String event = bytes.toString(UTF_8);
-    int start = event.indexOf(DATA);
-    String data = start < 0 ? "" : event.substring(start + DATA.length()).strip();
-    return event.startsWith("event: problem")
-        ? new Answer(
-            Contract.parse(data).path("status").asInt(), "application/problem+json", data, true)
-        : new Answer(200, "application/json", data, true);
+    return new Answer(status, type, body);
   }
 
   private String text(int length) throws IOException {

@@ -213,7 +213,7 @@ class RolloutsTest extends HttpFixture {
     reader.until("apply x").answer("problem", "not a number");
 
     assertThat(forced.join().code()).isEqualTo("release-failed");
-    assertThat(http.get("config/releases?path=/c").ok().at("/releases/0/forced").asBoolean())
+    assertThat(http.get("config/releases?path=/c").ok().at("/releases/0/isForced").asBoolean())
         .isTrue();
   }
 

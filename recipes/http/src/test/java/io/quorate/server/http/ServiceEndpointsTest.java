@@ -18,6 +18,7 @@ import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.transport.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -137,18 +138,23 @@ class ServiceEndpointsTest extends HttpFixture {
   void instanceThatGoesMissingAndReturns_isInEveryAnswer() {
     Caller http = start(1);
     String lease = register("process");
-    Caller.Events events = closing(http.follow("services/instances?service=pay"));
+    Caller.Follower follower = http.follow("services/instances?service=pay");
+    CompletableFuture<Void> polls =
+        CompletableFuture.runAsync(
+            () -> {
+              JsonNode state;
+              do {
+                state = follower.next();
+                assertThat(state.at("/preferred/0/effectiveWeight").asInt()).isPositive();
+              } while (state.findValue("override") == null);
+            });
     for (int i = 0; i < 20; i++) {
       lose(lease);
       lease = register("process");
     }
     post("traffic/weight", "weight", 0, "reason", "the end").ok();
 
-    JsonNode state;
-    do {
-      state = events.next();
-      assertThat(state.at("/preferred/0/effectiveWeight").asInt()).isPositive();
-    } while (state.findValue("override") == null);
+    polls.join();
   }
 
   @Test
@@ -188,12 +194,13 @@ class ServiceEndpointsTest extends HttpFixture {
   }
 
   @Test
-  void readers_areCallersWhileTheyAreActive_upToALimit() throws InterruptedException {
+  void readers_areCallersWhileTheyAreActive_upToALimit() throws Exception {
     Caller http = start(1);
     QuorateClient client = java("operator").client();
     http.get("services/instances?service=typo").ok();
-    closing(http.follow("services/instances?service=pay")).next();
-    pay();
+    String poll = "/v1/services/instances?service=pay&waitMillis=600000&after=";
+    String revision = pay().path("revision").asText();
+    closing(new RawConnection(http.port)).send(new Call("GET", poll + revision, "", "").bytes());
     Await.until("the report", () -> !called(client).isEmpty());
     assertThat(called(client)).containsExactly("pay");
     assertThat(client.children(Topics.CALLERS.folder("/services/pay")).names()).hasSize(1);
@@ -207,7 +214,7 @@ class ServiceEndpointsTest extends HttpFixture {
 
     skippedNanos.addAndGet(Duration.ofMinutes(2).toNanos());
     Await.until(
-        "only the stream to remain",
+        "only the long poll to remain",
         () ->
             RemoteTree.read(client, tree -> Callers.services(tree, "/services"))
                 .exceptionally(expired -> List.of())

@@ -41,6 +41,9 @@ class TenantsTest extends HttpFixture {
   private static final List<Operation> WRITES =
       Stream.of("setConfig", "createZnode", "setZnode", "deleteZnode").map(Operation::of).toList();
 
+  /** Longer than the timeout of a test, because a poll also reads and answers when it expires. */
+  private static final int POLL_MILLIS = 600_000;
+
   /** A line with another salt would revoke her login. */
   private final String lineOfAnn = Users.passwordLine("ann", "password", 1_000);
 
@@ -116,7 +119,7 @@ class TenantsTest extends HttpFixture {
   void everyOperation_needsAValidLogin() throws Exception {
     startTenants();
     for (Operation operation : ALL) {
-      assertThat(connect().ask(call("", operation.id()).streamed()).code())
+      assertThat(connect().ask(call("", operation.id())).code())
           .as("%s", operation)
           .isEqualTo("login-required");
     }
@@ -155,17 +158,13 @@ class TenantsTest extends HttpFixture {
   }
 
   private static String pathFor(Operation operation) {
-    return switch (operation.id()) {
-      case "requeue" -> "/bob/a/dead/1";
-      case "createZnode" -> "/bob/b";
-      default -> "/bob/a";
-    };
+    return operation.id().equals("createZnode") ? "/bob/b" : "/bob/a";
   }
 
   @Test
   void leaseOfAnotherUser_lendsNoPermissions() throws Exception {
     startTenants();
-    for (String id : List.of("createZnode", "acquireLock", "acquireLeadership", "register")) {
+    for (String id : List.of("acquireLock", "acquireLeadership", "register")) {
       newLease();
       assertThat(ask(ANN, id).code()).as(id).isEqualTo("forbidden");
       newLease();
@@ -204,17 +203,10 @@ class TenantsTest extends HttpFixture {
 
   /** hashicorp/consul#20876: a blocking query whose token had expired got an empty success. */
   @Test
-  void revokedLogin_endsEveryStreamAndEveryWait() throws Exception {
+  void revokedLogin_endsEveryWait() throws Exception {
     QuorateClient admin = startTenants();
     ask(BOB, "acquireLock", "path", "/bob/lock").text("fencingToken");
-    List<RawConnection> open = new ArrayList<>();
-    for (Operation operation : FOLLOWABLE) {
-      RawConnection stream = connect();
-      String revision = stream.ask(call(BOB, operation.id()).streamed()).text("revision");
-      RawConnection poll = connect();
-      poll.send(call(BOB, operation.id(), "after", revision, "waitMillis", LONG_WAIT).bytes());
-      open.addAll(List.of(stream, poll));
-    }
+    List<RawConnection> open = beginPolls();
     newLease();
     RawConnection waiter = connect();
     waiter.send(
@@ -222,7 +214,8 @@ class TenantsTest extends HttpFixture {
             .bytes());
     Await.until("the waiter", () -> waiters() == 1);
     RawConnection ofAnn = connect();
-    ofAnn.ask(call(ANN, "getConfig", "path", "/ann/a").streamed()).text("revision");
+    ofAnn.send(
+        call(ANN, "getConfig", "path", "/ann/a", "after", "0", "waitMillis", LONG_WAIT).bytes());
     open.add(waiter);
 
     writeUsers("");
@@ -231,7 +224,7 @@ class TenantsTest extends HttpFixture {
       assertThatThrownBy(
               () -> {
                 while (true) {
-                  assertThat(connection.nextLine()).doesNotContain("HTTP/1.1", "data:");
+                  assertThat(connection.nextLine()).doesNotContain("HTTP/1.1");
                 }
               })
           .isInstanceOf(IOException.class)
@@ -240,7 +233,7 @@ class TenantsTest extends HttpFixture {
     assertThat(ask(BOB, "renewLease").code()).isEqualTo("login-required");
     assertThat(ask(BOB, "getZnode").code()).isEqualTo("login-required");
     admin.create("/ann/a", bytes("later"));
-    assertThat(nextData(ofAnn).text("value")).isEqualTo("later");
+    assertThat(ofAnn.read().text("value")).isEqualTo("later");
   }
 
   private int waiters() {
@@ -255,28 +248,40 @@ class TenantsTest extends HttpFixture {
     }
   }
 
-  private static Answer nextData(RawConnection stream) throws IOException {
-    Answer event = stream.nextEvent();
-    return event.body().isEmpty() ? nextData(stream) : event;
+  /** Begins a long poll of Bob at each operation that clients can follow, and lets each wait. */
+  private List<RawConnection> beginPolls() throws IOException {
+    List<RawConnection> polls = new ArrayList<>();
+    for (Operation operation : FOLLOWABLE) {
+      Call peek = call(BOB, operation.id(), "after", "0", "waitMillis", 0);
+      RawConnection poll = connect();
+      String revision = poll.ask(peek).text("revision");
+      awaitWatches(polls.size()); // the peek had a watch, too
+      poll.send(call(BOB, operation.id(), "after", revision, "waitMillis", POLL_MILLIS).bytes());
+      polls.add(poll);
+      awaitWatches(polls.size());
+      // This request shares the feed of the poll, so it ends after the first read of the poll.
+      connect().ask(peek).text("revision");
+    }
+    return polls;
   }
 
-  /** No event tells that a permission is gone, so the streams end at their next periodic read. */
+  private void awaitWatches(int count) {
+    Await.until(count + " watches", () -> servers.get(0).status().watches() == count);
+  }
+
+  /** No event tells that a permission is gone, so the polls end at their next periodic read. */
   @Test
-  void lostPermission_endsEveryStream_beforeTheNextChange() throws Exception {
+  void lostPermission_endsEveryPoll_beforeTheNextChange() throws Exception {
     QuorateClient admin = startTenants();
     ask(BOB, "setConfig").text("revision");
-    List<RawConnection> streams = new ArrayList<>();
-    for (Operation operation : FOLLOWABLE) {
-      streams.add(connect());
-      streams.get(streams.size() - 1).ask(call(BOB, operation.id()).streamed()).text("revision");
-    }
+    List<RawConnection> polls = beginPolls();
 
     admin.setAcl("/bob/a", ownedBy("ann"));
     admin.set("/bob/a", bytes("secret"));
     admin.create("/bob/a/lock-0000000000", bytes("secret"));
 
-    for (RawConnection stream : streams) {
-      assertThat(nextData(stream).code()).isEqualTo("forbidden");
+    for (RawConnection poll : polls) {
+      assertThat(poll.read().code()).isEqualTo("forbidden");
     }
   }
 
@@ -316,7 +321,6 @@ class TenantsTest extends HttpFixture {
     Answer grant = ask(BOB, "acquireLock", "path", "/bob/lock");
     String revision = ask(BOB, "setConfig").text("revision");
     ask(ANN, "setConfig", "path", "/ann/a").text("revision");
-    usual.remove("lease");
     for (Operation operation : WRITES) {
       for (String token : List.of(grant.text("fencingToken"), "1")) {
         Object guard = Map.of("znode", grant.text("znode"), "fencingToken", token);
@@ -369,7 +373,6 @@ class TenantsTest extends HttpFixture {
   @Test
   void requestLimit_holdsBackOnlyItsIdentity() throws Exception {
     QuorateClient admin = startTenants("limits.identity.requests", "100000; user:bob 1");
-    usual.remove("lease");
     int requests = 100; // the limit spreads them over more time than this test may take
     byte[] ofBob = call(BOB, "createZnode", "sequential", true).bytes();
     Call ofAnn = call(ANN, "createZnode", "path", "/ann/a", "sequential", true);

@@ -84,7 +84,7 @@ public abstract class LocalCopy<S extends LocalCopy<S, C>, C> implements AutoClo
    * Creates a copy that is not started.
    *
    * @param client the client that sends the requests
-   * @param what for messages, such as "group"
+   * @param what for messages, such as "tree cache"
    * @param path the root of the copied znodes
    * @param merge makes one change of an earlier and a later one; null if they cancel each other
    */
@@ -315,12 +315,7 @@ public abstract class LocalCopy<S extends LocalCopy<S, C>, C> implements AutoClo
         });
   }
 
-  /**
-   * Notifies the listeners. Call it only from a task of {@link #execute}.
-   *
-   * @param change what the listeners hear
-   */
-  protected final void tell(C change) {
+  private void tell(C change) {
     changeListeners.forEach(listener -> listener.offer(change));
   }
 

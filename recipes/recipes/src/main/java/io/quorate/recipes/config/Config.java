@@ -398,21 +398,6 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
         .thenApply(written -> decode(codec, written));
   }
 
-  /**
-   * {@return the version of the stored value}
-   *
-   * @throws io.quorate.client.NoNodeException if no value is stored
-   * @throws InterruptedException if the thread is interrupted while it waits
-   */
-  public long version() throws InterruptedException {
-    return Waits.forAnswer(client, toString(), this::versionAsync);
-  }
-
-  /** {@return the result of {@link #version} as a future} */
-  public CompletableFuture<Long> versionAsync() {
-    return client.getAsync(path()).thenApply(now -> (long) now.stat().version());
-  }
-
   /** Returns an executor for functions of the application, which may take long. */
   private Executor slow() {
     return client.spi().newSerialExecutor("a write of " + this);

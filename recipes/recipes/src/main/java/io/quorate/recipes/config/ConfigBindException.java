@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
  * expected. Of any other exception it sees only the class.
  */
 public final class ConfigBindException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   private final String key;
   private final String expected;
   private final String found;

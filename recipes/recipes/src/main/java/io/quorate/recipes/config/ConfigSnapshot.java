@@ -4,10 +4,7 @@ import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.config.internal.format.RecordBinding;
 import io.quorate.recipes.config.internal.secret.Decryption;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -40,31 +37,6 @@ public record ConfigSnapshot(long zxid, SortedMap<String, String> values, Set<St
    */
   public Optional<String> get(String key) {
     return Optional.ofNullable(values.get(key));
-  }
-
-  /**
-   * {@return the texts as properties} Their names have dots instead of slashes, for example {@code
-   * db.url}.
-   *
-   * @throws ConfigBindException if two keys, such as {@code db.url} and {@code db/url}, give the
-   *     same property. The message names both
-   */
-  public Properties properties() {
-    Properties properties = new Properties();
-    Map<String, String> keys = new HashMap<>();
-    for (Map.Entry<String, String> entry : values.entrySet()) {
-      String name = entry.getKey().replace('/', '.');
-      String other = keys.put(name, entry.getKey());
-      if (other != null) {
-        throw new ConfigBindException(
-            name,
-            "one key for this property",
-            "'" + other + "' and '" + entry.getKey() + "'",
-            null);
-      }
-      properties.setProperty(name, entry.getValue());
-    }
-    return properties;
   }
 
   /**

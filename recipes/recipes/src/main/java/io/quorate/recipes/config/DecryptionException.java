@@ -4,8 +4,6 @@ import io.quorate.client.QuorateException;
 
 /** An encrypted value is damaged, or none of the keys fits. The message contains no secret. */
 public final class DecryptionException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   DecryptionException(String reason) {
     super("Cannot decrypt a secret. " + reason, null);
   }

@@ -2,8 +2,6 @@ package io.quorate.recipes.config;
 
 /** A JSON, YAML or properties document is broken. The message never quotes the document. */
 public final class DocumentSyntaxException extends IllegalArgumentException {
-  private static final long serialVersionUID = 1L;
-
   /** The line of the error. */
   private final int line;
 

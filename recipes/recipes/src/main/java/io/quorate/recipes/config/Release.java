@@ -1,5 +1,6 @@
 package io.quorate.recipes.config;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import java.util.List;
 
 /**
@@ -7,7 +8,7 @@ import java.util.List;
  *
  * @param number rises with each change below the same top-level znode, so a folder can have gaps.
  *     It is 0 if only ephemeral znodes changed
- * @param zxid the id of the transaction
+ * @param zxid the id of the transaction. It is a string in JSON, because many parsers round a long
  * @param timeMillis when the leader accepted it, in milliseconds since 1970
  * @param author the identities that the servers verified, such as {@code user:ann}. It begins with
  *     {@code unauthenticated} if there were none
@@ -22,7 +23,7 @@ import java.util.List;
  */
 public record Release(
     long number,
-    long zxid,
+    @JsonFormat(shape = JsonFormat.Shape.STRING) long zxid,
     long timeMillis,
     String author,
     String message,

@@ -4,8 +4,6 @@ import io.quorate.client.QuorateException;
 
 /** Another change contradicts a condition of a {@link Draft}. Nothing was stored. */
 public final class ReleaseConflictException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   ReleaseConflictException(String message) {
     super(message);
   }

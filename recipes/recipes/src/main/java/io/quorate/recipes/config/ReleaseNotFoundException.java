@@ -4,8 +4,6 @@ import io.quorate.client.QuorateException;
 
 /** The history does not have a release, or lacks data that a request needs. Nothing was stored. */
 public final class ReleaseNotFoundException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   ReleaseNotFoundException(String message) {
     super(message);
   }

@@ -382,6 +382,8 @@ public final class Releases {
   /**
    * Erases the old data of a value, for example after a leak. Replace or delete the value first.
    *
+   * <p>Log files, snapshots and backups keep their copies. Always replace a leaked password.
+   *
    * @param key the path of the value below the root
    * @throws NoAuthException without the permission ADMIN on the value
    * @throws NoNodeException if the value has no history

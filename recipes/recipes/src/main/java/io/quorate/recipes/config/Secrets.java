@@ -183,11 +183,7 @@ public final class Secrets {
     if (!hasPrefix(text)) {
       return document;
     }
-    Documents.check(name, null, document);
-    Documents.Format format =
-        Documents.isEncryptedAsAWhole(text)
-            ? Documents.Format.TEXT
-            : Documents.formatOf(name, document);
+    Documents.Format format = Documents.checkedFormatOf(name, document);
     String result = DocumentStrings.replace(format, text, each -> decrypt(each, replacement));
     if (!charset.newEncoder().canEncode(result)) {
       throw new DecryptionException("Convert the document to UTF-8.");

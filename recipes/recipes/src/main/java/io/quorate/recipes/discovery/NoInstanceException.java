@@ -4,8 +4,6 @@ import io.quorate.client.QuorateException;
 
 /** No instance of a service can be picked, or none has the wanted id. The message says why. */
 public final class NoInstanceException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   NoInstanceException(String message) {
     super(message);
   }

@@ -22,6 +22,7 @@ import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,8 @@ public final class Registration extends PersistentNode<Instance> {
         new InstanceCodec(
             Roster.validName(service, "name of a service"),
             Workers.validId(instance.id()),
-            "%016x%016x".formatted(client.spi().nextLong(), client.spi().nextLong()),
+            HexFormat.of().toHexDigits(client.spi().nextLong())
+                + HexFormat.of().toHexDigits(client.spi().nextLong()),
             client.clientName()));
   }
 

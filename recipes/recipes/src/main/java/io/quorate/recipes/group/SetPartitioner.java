@@ -545,8 +545,7 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
           asked.remove(name);
           checked(Division.ITEM, null);
           Ephemeral znode = Ephemeral.of(created);
-          ZnodeGrant grant =
-              new ZnodeGrant(client, znode.path(), znode, znode.czxid(), null, List.of(), meters);
+          ZnodeGrant grant = new ZnodeGrant(client, znode.path(), znode, null, List.of(), meters);
           grant.begin();
           if (closing || !grant.isHeld() || owned().size() >= share) {
             Futures.then(grant.releaseAsync(), executor, settled::complete, failure -> {});

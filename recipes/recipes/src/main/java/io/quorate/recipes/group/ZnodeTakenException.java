@@ -9,8 +9,6 @@ import io.quorate.data.internal.Zxid;
  * dead process whose session has not expired yet. The recipe waits until the other znode is gone.
  */
 public final class ZnodeTakenException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   private final String path;
   private final long ownerSession;
 

@@ -45,20 +45,11 @@ public final class Attempts {
     this.deadline = Deadline.after(client.requestTimeout(), client.spi()::nanoTime);
   }
 
-  public boolean isOver() {
-    return deadline.hasPassed();
-  }
-
-  /** Returns a client whose request timeout is the remaining time. */
-  public QuorateClient inTime() {
-    return client.withRequestTimeout(deadline.remaining().plusMillis(1));
-  }
-
   /**
    * Calls {@code attempt} until it succeeds, or fails for another reason than a faster client or a
    * lost session.
    *
-   * @param attempt gets the client of {@link #inTime}
+   * @param attempt gets a client whose request timeout is the remaining time
    */
   public <R> CompletableFuture<R> repeat(Function<QuorateClient, CompletableFuture<R>> attempt) {
     return run(attempt, false);
@@ -92,12 +83,12 @@ public final class Attempts {
   }
 
   private <R> CompletableFuture<R> once(Function<QuorateClient, CompletableFuture<R>> attempt) {
-    if (isOver()) {
+    if (deadline.hasPassed()) {
       throw new UnavailableException(
           "%s was not written within %d ms. %s"
               .formatted(what, client.requestTimeout().toMillis(), reason));
     }
-    QuorateClient inTime = inTime();
+    QuorateClient inTime = client.withRequestTimeout(deadline.remaining().plusMillis(1));
     return Parents.create(inTime, missingParent).thenCompose(ready -> attempt.apply(inTime));
   }
 

@@ -39,33 +39,18 @@ public final class Parents {
 
   /** Creates {@code path} and its missing parents as containers. */
   public static CompletableFuture<@Nullable Void> create(QuorateClient client, String path) {
-    return path.equals(ZnodePath.ROOT)
-        ? done()
-        : create(client, List.of(path), null, CreateMode.CONTAINER);
+    return path.equals(ZnodePath.ROOT) ? done() : create(client, path, null);
   }
 
   /**
-   * Creates those of {@code paths} that are missing, and containers above the first one. Takes one
-   * round trip: a session's writes are done in the order in which they are sent, so none has to
-   * wait for the answer of the one before.
+   * Creates {@code path} as a container with data, and its missing parents as empty containers.
    *
-   * @param paths each after its parent, if that is among them
-   * @param data of each znode that is created; also written to one that exists only as a parent
+   * @param data also written to a znode that exists only as a parent
    */
   public static CompletableFuture<@Nullable Void> create(
-      QuorateClient client, List<String> paths, byte @Nullable [] data, CreateMode mode) {
-    CreateOptions options = CreateOptions.of(mode);
-    return write(
-        client,
-        paths.get(0),
-        () -> {
-          CompletableFuture<@Nullable Void> all =
-              createOne(client, paths.get(0), data, options.withParents());
-          for (String path : paths.subList(1, paths.size())) {
-            all = after(all, createOne(client, path, data, options));
-          }
-          return all;
-        });
+      QuorateClient client, String path, byte @Nullable [] data) {
+    CreateOptions options = CreateOptions.of(CreateMode.CONTAINER).withParents();
+    return write(client, path, () -> createOne(client, path, data, options));
   }
 
   /**

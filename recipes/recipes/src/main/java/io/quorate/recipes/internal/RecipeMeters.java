@@ -29,8 +29,7 @@ public final class RecipeMeters {
   private final Map<String, Timer> attempts = new ConcurrentHashMap<>();
 
   /**
-   * @param recipe one word: lock, semaphore, leader, config, queue, discovery, value, ids, cache,
-   *     group, partitioner, job; or two: persistent-node, queue-line
+   * @param recipe the value of the tag, such as "lock" or "persistent-node"
    */
   public RecipeMeters(MeterRegistry registry, String recipe) {
     this.registry = registry;
@@ -72,7 +71,9 @@ public final class RecipeMeters {
    * @param failure null if it succeeded
    */
   public void attempted(@Nullable Throwable failure, long nanos) {
-    count(outcome(failure), nanos);
+    attempts
+        .computeIfAbsent(outcome(failure), this::attemptTimer)
+        .record(nanos, TimeUnit.NANOSECONDS);
   }
 
   /** Returns the name for the end of an attempt. */
@@ -82,15 +83,6 @@ public final class RecipeMeters {
         : failure instanceof WaitTimeoutException || failure instanceof UnavailableException
             ? "timed_out"
             : failure instanceof CancellationException ? "cancelled" : "failed";
-  }
-
-  /** An attempt ended without a result because its time was over. */
-  public void timedOut(long nanos) {
-    count("timed_out", nanos);
-  }
-
-  private void count(String outcome, long nanos) {
-    attempts.computeIfAbsent(outcome, this::attemptTimer).record(nanos, TimeUnit.NANOSECONDS);
   }
 
   private Timer attemptTimer(String outcome) {

@@ -15,14 +15,11 @@ public final class RecipePaths {
   /** Child that keeps a container which stores a value. */
   static final String KEPT = ".kept";
 
-  /** Begins the names of the children by which a client finds out whether its write succeeded. */
-  public static final String RECEIPT = ".receipt-";
-
   private RecipePaths() {}
 
   /** Whether recipes use a znode of this name for themselves. No recipe shows it to its users. */
   public static boolean isInternal(String name) {
-    return name.equals(KEPT) || name.startsWith(RECEIPT);
+    return name.equals(KEPT);
   }
 
   /** Refuses what can't be the path of {@code what}; returns it. */

@@ -175,9 +175,4 @@ public final class RemoteTree implements ZnodeReader {
         () -> client.childrenPageAsync(path, afterName, max).thenApply(ChildrenPage::names),
         List.of());
   }
-
-  @Override
-  public long descendants(String path) {
-    return ask(List.of("descendants", path), () -> client.subtreeCountAsync(path), 0L);
-  }
 }

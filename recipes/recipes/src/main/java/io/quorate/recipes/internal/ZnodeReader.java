@@ -56,14 +56,6 @@ public interface ZnodeReader {
    */
   List<String> page(String path, String afterName, int max);
 
-  /**
-   * Returns the number of znodes below a znode, at any depth.
-   *
-   * @param path the absolute path of the znode
-   * @return 0 if the znode is missing
-   */
-  long descendants(String path);
-
   /** Returns the result of costly work. A reader that repeats an inspection does it only once. */
   default <T> T once(List<?> key, Supplier<T> work) {
     return work.get();

@@ -44,9 +44,9 @@ import javax.sql.DataSource;
  * <p>The supported databases are PostgreSQL, MySQL, MariaDB, SQLite and H2. With any other, the
  * methods throw {@link SQLFeatureNotSupportedException}.
  *
- * <p>Use this class with exclusive grants: a lock, a write lock, a leadership, a run or a queue
- * item. All processes must use the same namespace. It is thread-safe. Keep one object for each
- * database.
+ * <p>Use this class with exclusive grants: a lock, a write lock, a leadership, a run or the item of
+ * a partitioner. All processes must use the same namespace. It is thread-safe. Keep one object for
+ * each database.
  */
 public final class FencedTransactions {
   /** With strict isolation, only one of the transactions that wait for a row wins each round. */

@@ -1,6 +1,25 @@
 /**
  * Transactions in a relational database that refuse the late writes of an earlier lock holder:
  * {@link io.quorate.recipes.jdbc.FencedTransactions}.
+ *
+ * <h2>The table</h2>
+ *
+ * <p>The column {@code path} of {@code quorate_fence} holds the path of the lock. A path gets a
+ * different key if it has more than 255 characters, a space, a {@code #} or a character outside
+ * ASCII. That key starts with the first 190 characters, with {@code _} for each such character. It
+ * ends with {@code #} and the SHA-256 hash of the path.
+ *
+ * <p>On first use, two trial rows are written and rolled back. A table is refused if it lacks the
+ * primary key, ignores case, truncates values or has no transactions.
+ *
+ * <p>The method {@code check} never creates the table, because MySQL, MariaDB and H2 would commit
+ * the caller's transaction. It sets the idle limit only on PostgreSQL. SQLite and H2 have no idle
+ * limit.
+ *
+ * <h2>Tested databases</h2>
+ *
+ * <p>The tests use PostgreSQL 15, MariaDB 10.11, MySQL 9.6, SQLite 3.49 and H2 2.3. The regular
+ * build does not run them with MySQL.
  */
 @NullMarked
 package io.quorate.recipes.jdbc;

@@ -7,8 +7,6 @@ import io.quorate.client.QuorateException;
  * leave the task. The run then counts as successful.
  */
 public final class AlreadyCommittedException extends QuorateException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates the exception.
    *

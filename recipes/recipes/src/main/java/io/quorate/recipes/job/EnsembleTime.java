@@ -13,7 +13,7 @@ final class EnsembleTime {
   /** The time of the servers minus {@link #localMillis}. It is too low before the first znode. */
   private long offsetMillis = Long.MIN_VALUE / 2;
 
-  private EnsembleTime(LongSupplier nanos) {
+  EnsembleTime(LongSupplier nanos) {
     this.nanos = nanos;
   }
 

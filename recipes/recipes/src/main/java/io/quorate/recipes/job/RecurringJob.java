@@ -474,8 +474,7 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
   // ---- running ----------------------------------------------------------------------------------
 
   private void begin(JobState state, ZnodeStat stored, Ephemeral znode) {
-    ZnodeGrant grant =
-        new ZnodeGrant(client, path(), znode, znode.czxid(), null, List.of(), meters);
+    ZnodeGrant grant = new ZnodeGrant(client, path(), znode, null, List.of(), meters);
     grant.begin();
     Execution execution = new Execution(state, stored, grant);
     running = execution;

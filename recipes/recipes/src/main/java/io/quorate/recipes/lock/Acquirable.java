@@ -135,9 +135,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
     if (acquired instanceof AbstractGrant only) {
       return List.of(only);
     }
-    return grants(acquired).grants().stream()
-        .map(grant -> grant instanceof WriteGrant write ? write.grant : (AbstractGrant) grant)
-        .toList();
+    return grants(acquired).grants().stream().map(AbstractGrant.class::cast).toList();
   }
 
   /** Keeps the session open while the current thread has these grants. */

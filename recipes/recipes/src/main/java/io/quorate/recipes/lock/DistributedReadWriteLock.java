@@ -13,12 +13,10 @@ import io.quorate.recipes.internal.lock.LockPolicy;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.lock.RequestNames;
-import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * A lock for many readers or one writer. It is fair: readers and writers share one queue, so a
@@ -62,7 +60,7 @@ public final class DistributedReadWriteLock {
    * {@return the read lock, which many can hold at a time}
    *
    * <p>A thread that holds the write lock cannot get it, because it would wait for itself: {@code
-   * acquire} throws {@link WaitTimeoutException} at once. Use {@link WriteGrant#downgrade} instead.
+   * acquire} throws {@link WaitTimeoutException} at once.
    */
   public Acquirable<Grant> readLock() {
     return readLock;
@@ -74,15 +72,14 @@ public final class DistributedReadWriteLock {
    * <p>A thread that holds the read lock cannot get it, because it would wait for itself: {@code
    * acquire} throws {@link WaitTimeoutException} at once.
    */
-  public Acquirable<WriteGrant> writeLock() {
+  public Acquirable<Grant> writeLock() {
     return writeLock;
   }
 
-  private <G> CompletableFuture<G> ask(
-      String what, String label, Duration timeout, Function<ZnodeGrant, G> view) {
+  private CompletableFuture<Grant> ask(String what, String label, Duration timeout) {
     LockPolicy policy = new LockPolicy(client, path, Duration.ZERO);
     AcquireRequest request = new AcquireRequest(what, path, label, policy, meters);
-    return Waits.converted(LocalQueues.inWindow(client, request, timeout), view);
+    return Waits.converted(LocalQueues.inWindow(client, request, timeout), grant -> grant);
   }
 
   private final class ReadLock extends Acquirable<Grant> {
@@ -95,14 +92,14 @@ public final class DistributedReadWriteLock {
       if (held.isHeldByThisThread(path, RequestNames.WRITE)) {
         throw new WaitTimeoutException(
             "This thread holds the write lock of %s, so it would wait for itself.".formatted(path)
-                + " Downgrade or release the write lock instead.");
+                + " Release the write lock before you acquire the read lock.");
       }
       return super.acquire(timeout);
     }
 
     @Override
     CompletableFuture<Grant> begin(Duration timeout) {
-      return ask(toString(), RequestNames.READ, timeout, grant -> grant);
+      return ask(toString(), RequestNames.READ, timeout);
     }
 
     @Override
@@ -111,13 +108,13 @@ public final class DistributedReadWriteLock {
     }
   }
 
-  private final class WriteLock extends Acquirable<WriteGrant> {
+  private final class WriteLock extends Acquirable<Grant> {
     WriteLock(QuorateClient client) {
       super(client, "write", List.of(path));
     }
 
     @Override
-    public WriteGrant acquire(Duration timeout) throws InterruptedException {
+    public Grant acquire(Duration timeout) throws InterruptedException {
       if (held.isHeldByThisThread(path, RequestNames.READ)) {
         throw new WaitTimeoutException(
             "This thread holds the read lock of %s, so it would wait for itself.".formatted(path)
@@ -127,8 +124,8 @@ public final class DistributedReadWriteLock {
     }
 
     @Override
-    CompletableFuture<WriteGrant> begin(Duration timeout) {
-      return ask(toString(), RequestNames.WRITE, timeout, grant -> new WriteGrant(client, grant));
+    CompletableFuture<Grant> begin(Duration timeout) {
+      return ask(toString(), RequestNames.WRITE, timeout);
     }
 
     @Override
@@ -138,8 +135,7 @@ public final class DistributedReadWriteLock {
   }
 
   /**
-   * Asks the writer or all readers to release the lock; see {@link Grant#onRecall}. A writer can
-   * downgrade instead.
+   * Asks the writer or all readers to release the lock; see {@link Grant#onRecall}.
    *
    * @return the holders that were asked; empty if there are none
    * @throws InterruptedException if the thread is interrupted while it waits

@@ -16,6 +16,7 @@ import io.quorate.client.ZnodeEvent;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
+import io.quorate.recipes.Codec;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.internal.EnsembleFixture;
 import java.time.Duration;
@@ -320,6 +321,19 @@ class TreeCacheTest extends EnsembleFixture {
       await("the new child", () -> two.children(path).equals(List.of("a", "b", "d")));
       assertThat(take(told).changes()).extracting(ZnodeChange::path).containsExactly(path);
       assertThat(two.get(path + "/b/c")).isEmpty();
+    }
+  }
+
+  @Test
+  void childThatKeepsAValue_isOmitted() throws InterruptedException {
+    Quorate quorate = Quorate.on(writer);
+    quorate.config(path + "/b", Codec.TEXT).set("value");
+    assertThat(writer.children(path + "/b").names()).contains(".kept");
+
+    try (TreeCache cache = quorate.treeCache(path).start()) {
+      cache.await(LONG);
+
+      assertThat(cache.children(path + "/b")).containsExactly("c");
     }
   }
 

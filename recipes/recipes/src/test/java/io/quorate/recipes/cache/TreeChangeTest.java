@@ -28,7 +28,7 @@ class TreeChangeTest {
       new ConflatingListener<>(tasks::add, told::add, TreeChange::merge);
 
   private static Znode znode(long czxid, long mzxid) {
-    return new Znode(null, new ZnodeStat(czxid, mzxid, czxid, 0, 0, 0, 0, 0, 0, 0, 0), mzxid);
+    return new Znode(null, new ZnodeStat(czxid, mzxid, czxid, 0, 0, 0, 0, 0, 0, 0, 0, 0), mzxid);
   }
 
   private void change(long zxid, @Nullable Znode was, @Nullable Znode now) {

@@ -12,7 +12,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.internal.BuilderSpi;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.internal.EnsembleFixture;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the traps that every recipe has to stand, for config, config tree and near cache. */
+/** Goal: the traps that every recipe has to stand, for config and config tree. */
 @Tag("slow")
 class ConfigCommonTrapsTest extends EnsembleFixture {
 
@@ -141,11 +140,9 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
   @Test
   void c12_clientClosed_failsWrites() {
     QuorateClient client = client("a");
-    try (Config<String> config = config(client);
-        NearCache<String> cache = Quorate.on(client).nearCache("/c12", Codec.TEXT).start()) {
+    try (Config<String> config = config(client)) {
       client.close();
       assertThatThrownBy(() -> config.set("1")).isInstanceOf(ClientClosedException.class);
-      assertThatThrownBy(() -> cache.get("x")).isInstanceOf(ClientClosedException.class);
     }
   }
 
@@ -159,15 +156,12 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
     for (int i = 0; i < 300; i++) {
       Config<String> config = quorate.config("/c16/x", Codec.TEXT).start();
       ConfigTree tree = quorate.configTree("/c16").start();
-      NearCache<String> cache = quorate.nearCache("/c16", Codec.TEXT).start();
       if (i % 3 == 0) {
         config.await(LONG);
         tree.await(LONG);
-        cache.get("x");
       }
       config.close();
       tree.close();
-      cache.close();
     }
     client.sync();
     await("the watches to go", () -> watches() == before);
@@ -243,15 +237,13 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
                     .namespace("/räume/b c")));
     path = "/größe %d\u4e2d/wert";
     try (Config<String> config = Quorate.on(inside).config(path, Codec.TEXT).start();
-        ConfigTree tree = Quorate.on(inside).configTree("/größe %d\u4e2d").start();
-        NearCache<String> cache = Quorate.on(inside).nearCache("/", Codec.TEXT).start()) {
+        ConfigTree tree = Quorate.on(inside).configTree("/größe %d\u4e2d").start()) {
       config.set("1");
       config.set("2");
       Releases releases = Quorate.on(inside).releases("/");
       releases.undo(releases.newest()).publish();
       tree.await(LONG);
       await("the tree", () -> tree.get("wert").equals(Optional.of("1")));
-      await("the cache", () -> cache.get(path.substring(1)).equals(Optional.of("1")));
     }
   }
 

@@ -550,7 +550,7 @@ class ConfigTrapsTest extends EnsembleFixture {
     for (Config<Limits> config : configs) {
       await("the sum", () -> config.get().max() == each * chains.size());
     }
-    assertThat(configs.get(0).version()).isEqualTo((long) each * chains.size());
+    assertThat(storedVersion()).isEqualTo(each * chains.size());
     configs.forEach(Config::close);
   }
 
@@ -605,8 +605,14 @@ class ConfigTrapsTest extends EnsembleFixture {
       assertThatThrownBy(() -> config.update(l -> l.withMax(-1)))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("found -1");
-      assertThat(config.version()).isZero();
+      assertThat(storedVersion()).isZero();
     }
+  }
+
+  private int storedVersion() throws InterruptedException {
+    QuorateClient reader = client("version-reader");
+    reader.sync();
+    return reader.get(path).stat().version();
   }
 
   @Test

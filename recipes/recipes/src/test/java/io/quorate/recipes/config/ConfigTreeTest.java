@@ -53,7 +53,6 @@ class ConfigTreeTest extends EnsembleFixture {
       assertThat(tree.get().values())
           .containsExactlyEntriesOf(
               new TreeMap<>(Map.of("db/url", "x", "db/user", "y", "name", "z")));
-      assertThat(tree.get().properties()).containsEntry("db.url", "x").hasSize(3);
       client.delete(path + "/db/user");
       await("the deletion", () -> tree.get("db/user").isEmpty());
       tree.update(Map.of("name", "w"));

@@ -27,6 +27,7 @@ import io.quorate.recipes.config.internal.protocol.Verdict;
 import io.quorate.recipes.config.internal.writer.Proposal;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.server.faults.CapturedLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -759,6 +760,28 @@ class RolloutTest extends EnsembleFixture {
           .doesNotContain("hunter2");
     }
     a.config.set(2); // a mere check does not make the value a secret
+  }
+
+  @Test
+  void healthCheckThatThrows_logsNoDecryptedText(@TempDir Path directory) throws Exception {
+    TestKey key = TestKey.in(directory, "shop");
+    put("password", key.encrypt("hunter2")).publish();
+    ConfigTree tree =
+        Quorate.on(client("a")).decryptWith(Secrets.read(key.file())).configTree(path);
+    tree.onChange(now -> {})
+        .health(() -> tree.get("pool").orElseThrow().equals("1") || refuse(tree.get().values()))
+        .start();
+    awaitReport("a", 1);
+
+    try (CapturedLog log = new CapturedLog()) {
+      assertThat(end(pool("2").stages(QUICK), Outcome.ROLLED_BACK).toString())
+          .doesNotContain("hunter2");
+      assertThat(log.text()).contains("IOException").doesNotContain("hunter2");
+    }
+  }
+
+  private static boolean refuse(Map<String, String> values) throws IOException {
+    throw new IOException("The database refuses " + values);
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.recipes.config.internal.format.DocumentStrings;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -76,6 +77,63 @@ class SecretsTest {
     String properties = "# jwe~outdated\\\na\\:b : @\r\nc=x\\\r\n  @\nd=1";
     assertThat(DocumentStrings.properties(open("a.properties", properties.replace("@", value))))
         .isEqualTo(Map.of("a:b", secret, "c", "x" + secret, "d", "1"));
+  }
+
+  /** Found by Jazzer. YAML takes most white space of Unicode for text. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "a: @\u2003\n",
+        "a: |-\n  @\u2003\n\n",
+        "a: @\t# note\nb: 1",
+        "a: |\n  @\t\n  \t\nb: 1"
+      })
+  void whiteSpaceAfterASecret_keepsItsMeaning(String yaml) throws IOException {
+    String opened = open("a.yml", yaml.replace("@", "x " + key.encrypt("secret")));
+
+    assertThat(new Yaml().<Object>load(opened))
+        .isEqualTo(new Yaml().load(yaml.replace("@", "x secret")));
+  }
+
+  /** Found by Jazzer. The document was checked as UTF-8, and then read as ISO 8859-1. */
+  @Test
+  void replacementCharacter_isValidUtf8() {
+    String yaml = "a: \uFFFD\u6100\nb: @\n";
+
+    assertThat(open("a.yml", yaml.replace("@", key.encrypt("secret"))))
+        .isEqualTo(yaml.replace("@", "\"secret\""));
+  }
+
+  /** Found by Jazzer. */
+  @ParameterizedTest
+  @ValueSource(strings = {"ISO-8859-1", "UTF-8", "UTF-16"})
+  void brokenProperties_areASyntaxError_inEachCharset(Charset charset) {
+    byte[] document = ("a=\u00e4\\u12\nb=" + key.encrypt("secret")).getBytes(charset);
+
+    assertThatThrownBy(
+            () -> Secrets.read(key.file()).decrypt("a.properties", document, each -> each))
+        .isInstanceOf(DocumentSyntaxException.class);
+  }
+
+  @Test
+  void replacementCharacter_inJsonWithoutAnExtension_keepsTheSecretEscaped() {
+    String json = "{\"a\":\"\uFFFD\",\"b\":\"@\"}";
+
+    assertThat(open("db", json.replace("@", key.encrypt("x\",\"admin\":\"true"))))
+        .isEqualTo(json.replace("@", "x\\\",\\\"admin\\\":\\\"true"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "a.json", "a.yml", "a.properties"})
+  void byteOrderMark_beforeAWhollyEncryptedValue_stays(String name) {
+    assertThat(open(name, "\uFEFF" + key.encrypt("a: b"))).isEqualTo("\uFEFFa: b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"\1@\"", "\f\"@\""})
+  void quotedTextThatIsNoJson_getsItsSecret(String text) {
+    assertThat(open("a", text.replace("@", key.encrypt("secret"))))
+        .isEqualTo(text.replace("@", "secret"));
   }
 
   @Test

@@ -637,7 +637,7 @@ class DiscoveryTrapsTest {
     QuorateClient client = fixture.client("client");
     Discovery discovery = fixture.discover(client, service);
     Registration first = fixture.register(client, service, instance("a"));
-    Quorate.on(client).atomicValue("/services/" + service, Codec.TEXT, "").set("settings");
+    Quorate.on(client).config("/services/" + service, Codec.TEXT).set("settings");
     Registration last = fixture.register(client, service, instance("b"));
 
     fixture.awaitIds(discovery, "a", "b");

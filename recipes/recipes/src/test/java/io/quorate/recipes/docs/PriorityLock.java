@@ -11,13 +11,17 @@ import io.quorate.recipes.WaitTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A lock that serves the waiter with the highest priority first. */
 record PriorityLock(Quorate quorate, String path) {
+  private static final AtomicLong NUMBERS = new AtomicLong();
+
   Grant acquire(int priority, Duration timeout) throws InterruptedException {
     Deadline deadline = Deadline.after(timeout, System::nanoTime);
-    long number = quorate.atomicLong(path + "-numbers").incrementAndGet();
-    String ticketPath = tickets() + "/" + priority + "_" + number;
+    quorate.client().sync(); // waits for a session, whose id is unique
+    String id = quorate.client().sessionId() + "_" + NUMBERS.incrementAndGet();
+    String ticketPath = tickets() + "/" + priority + "_" + id;
     Semaphore changes = new Semaphore(0);
     try (var ticket = quorate.persistentNode(ticketPath, Codec.TEXT, "").start();
         Watch watch =

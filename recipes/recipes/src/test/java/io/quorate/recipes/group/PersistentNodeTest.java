@@ -13,10 +13,15 @@ import io.quorate.client.Znode;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.WaitTimeoutException;
+import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.server.faults.FaultProxy;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -157,6 +162,44 @@ class PersistentNodeTest extends EnsembleFixture {
     client.delete(parent);
     node.await(LONG);
     assertThat(node.problem()).isEmpty();
+  }
+
+  @Test
+  void afterStartsClosesAndLosses_everybodySeesTheRunningNodes() throws InterruptedException {
+    SplittableRandom dice = new SplittableRandom(3);
+    List<QuorateClient> clients = List.of(client("a"), client("b"), client("c"));
+    List<TreeCache> caches = new ArrayList<>();
+    for (QuorateClient client : clients) {
+      TreeCache cache = Quorate.on(client).treeCache(path).start();
+      cache.await(LONG);
+      caches.add(cache);
+    }
+    TreeMap<String, PersistentNode<String>> running = new TreeMap<>();
+    for (int i = 0; i < 300; i++) {
+      String name = "m" + dice.nextInt(12);
+      PersistentNode<String> node = running.get(name);
+      if (node == null) {
+        Quorate quorate = Quorate.on(clients.get(dice.nextInt(3)));
+        running.put(name, quorate.persistentNode(path + "/" + name, Codec.TEXT, "" + i).start());
+      } else if (dice.nextInt(3) == 0) {
+        var unused = node.setAsync("" + i);
+      } else {
+        running.remove(name);
+        var unused = node.closeAsync();
+      }
+      if (i % 100 == 50) {
+        ensemble.expireSession(clients.get(dice.nextInt(3)));
+      }
+    }
+
+    for (TreeCache cache : caches) {
+      await("the same names", () -> cache.children(path).equals(List.copyOf(running.keySet())));
+      for (PersistentNode<String> node : running.values()) {
+        await(
+            "the newest value of " + node,
+            () -> cache.get(node.path()).filter(it -> text(it).equals(node.get())).isPresent());
+      }
+    }
   }
 
   @Test

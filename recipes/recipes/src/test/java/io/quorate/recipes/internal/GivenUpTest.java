@@ -6,12 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.lock.DistributedLock;
-import io.quorate.recipes.queue.Item;
-import io.quorate.recipes.queue.WorkQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +40,7 @@ class GivenUpTest extends EnsembleFixture {
               (quorate, path) -> quorate.readWriteLock(path).readLock().acquireAsync(TIMEOUT),
           "write lock",
               (quorate, path) -> quorate.readWriteLock(path).writeLock().acquireAsync(TIMEOUT),
-          "permits", (quorate, path) -> quorate.semaphore(path, 2).acquireAsync(TIMEOUT),
-          "double barrier", (quorate, path) -> quorate.doubleBarrier(path, 2).enterAsync(TIMEOUT));
+          "permits", (quorate, path) -> quorate.semaphore(path, 2).acquireAsync(TIMEOUT));
 
   private static final Map<String, Consumer<CompletableFuture<?>>> WAYS =
       Map.of(
@@ -78,13 +74,13 @@ class GivenUpTest extends EnsembleFixture {
     }
   }
 
-  /** Lets another client hold the requested resource. A barrier needs no other client. */
+  /** Lets another client hold the requested resource. */
   private static void hold(Quorate other, String what, String place) throws InterruptedException {
     switch (what) {
       case "lock", "two locks" -> other.lock(place).acquire(LONG);
       case "read lock", "write lock" -> other.readWriteLock(place).writeLock().acquire(LONG);
       case "permits" -> other.semaphore(place, 2).withPermits(2).acquire(LONG);
-      default -> assertThat(what).isEqualTo("double barrier");
+      default -> throw new AssertionError(what);
     }
   }
 
@@ -104,21 +100,6 @@ class GivenUpTest extends EnsembleFixture {
     }
 
     await("nothing to be left of them", () -> caller.ephemerals().isEmpty());
-  }
-
-  @Test
-  void itemWhoseTakerGaveUp_isTakenByTheNext() throws Exception {
-    WorkQueue<String> queue = Quorate.on(client("a")).queue(path, Codec.TEXT);
-    for (Consumer<CompletableFuture<?>> way : WAYS.values()) {
-      CompletableFuture<Item<String>> taken = queue.pollAsync(TIMEOUT);
-      way.accept(taken);
-      queue.put("work");
-
-      Item<String> item = queue.poll(LONG);
-
-      assertThat(item.value()).isEqualTo("work");
-      item.ack();
-    }
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.quorate.recipes.internal;
 
-import static io.quorate.data.CreateMode.PERSISTENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.CreateOptions;
@@ -33,21 +32,17 @@ class ParentsTest {
 
   @Test
   void create_leavesTheParentsToTheEnsemble_andDoesNotWaitForAnswers() {
-    CompletableFuture<?> done =
-        Parents.create(client, List.of("/all/q", "/all/q/dead"), new byte[0], PERSISTENT);
+    CompletableFuture<?> done = Parents.create(client, "/a/b/c");
 
-    assertThat(sent).containsExactly("/all/q PERSISTENT", "/all/q/dead PERSISTENT");
+    assertThat(sent).containsExactly("/a/b/c CONTAINER");
     assertThat(done).isNotDone();
   }
 
   @Test
   void create_atAnOlderEnsemble_sendsEachOnce_parentsFirst_withoutWaitingForAnswers() {
-    CompletableFuture<?> done =
-        atAnOlderEnsemble(
-            Parents.create(client, List.of("/all/q", "/all/q/dead"), new byte[0], PERSISTENT));
+    CompletableFuture<?> done = atAnOlderEnsemble(Parents.create(client, "/a/b/c"));
 
-    assertThat(sent)
-        .containsExactly("/all CONTAINER", "/all/q PERSISTENT", "/all/q/dead PERSISTENT");
+    assertThat(sent).containsExactly("/a CONTAINER", "/a/b CONTAINER", "/a/b/c CONTAINER");
     assertThat(done).isNotDone();
   }
 
@@ -89,6 +84,6 @@ class ParentsTest {
   }
 
   private static Created created(String path) {
-    return new Created(path, new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 0, 0));
+    return new Created(path, new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0));
   }
 }

@@ -12,11 +12,8 @@ import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.Strategy;
-import io.quorate.recipes.group.Group;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.leader.LeaderLatch;
-import io.quorate.recipes.queue.Item;
-import io.quorate.recipes.queue.WorkQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,37 +47,10 @@ class SharedExecutorTest extends EnsembleFixture {
               Map.entry(
                   "write lock",
                   (quorate, path) -> {
-                    quorate.readWriteLock(path).writeLock().acquire(LONG).downgrade().close();
+                    quorate.readWriteLock(path).writeLock().acquire(LONG).close();
                   }),
               Map.entry(
                   "permits", (quorate, path) -> quorate.semaphore(path, 2).acquire(LONG).close()),
-              Map.entry("counter", (quorate, path) -> quorate.atomicLong(path).incrementAndGet()),
-              Map.entry("ids", (quorate, path) -> quorate.ids(path, 10).next()),
-              Map.entry(
-                  "latch",
-                  (quorate, path) -> {
-                    quorate.countDownLatch(path, 1).countDown();
-                    quorate.countDownLatch(path, 1).await(LONG);
-                  }),
-              Map.entry(
-                  "barrier",
-                  (quorate, path) -> {
-                    quorate.barrier(path).acquire().close();
-                    quorate.barrier(path).set();
-                    quorate.barrier(path).remove();
-                    quorate.barrier(path).await(LONG);
-                  }),
-              Map.entry(
-                  "double barrier",
-                  (quorate, path) -> quorate.doubleBarrier(path, 1).enter(LONG).leave(LONG)),
-              Map.entry(
-                  "queue",
-                  (quorate, path) -> {
-                    WorkQueue<String> queue = quorate.queue(path, Codec.TEXT);
-                    queue.put("work");
-                    Item<String> item = queue.poll(LONG);
-                    item.ack();
-                  }),
               Map.entry(
                   "leader",
                   (quorate, path) -> {
@@ -112,14 +82,6 @@ class SharedExecutorTest extends EnsembleFixture {
                   (quorate, path) -> {
                     try (TreeCache cache = quorate.treeCache("/").start()) {
                       cache.await(LONG);
-                    }
-                  }),
-              Map.entry(
-                  "group",
-                  (quorate, path) -> {
-                    try (Group<String> group =
-                        quorate.group(path, Codec.TEXT).join("a", "here").start()) {
-                      group.await(LONG);
                     }
                   }),
               Map.entry(

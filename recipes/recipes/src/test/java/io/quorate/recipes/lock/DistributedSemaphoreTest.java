@@ -287,7 +287,9 @@ class DistributedSemaphoreTest extends LockTestBase {
           new QueueListing(
               names,
               new Znode(
-                  StoredLimit.of(8).bytes(), new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 1, 100), 1),
+                  StoredLimit.of(8).bytes(),
+                  new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 1, 100, 0),
+                  1),
               false);
       Decision decision =
           get(

@@ -202,29 +202,6 @@ class ObservationTest extends LockTestBase {
     assertThat(recorder.stopped).isEmpty();
   }
 
-  @Test
-  void downgrade_continuesTheHold() throws InterruptedException {
-    WriteGrant write = quorate.readWriteLock(path).writeLock().acquire(LONG);
-    next("wait", "granted");
-    Grant read = write.downgrade();
-    write.close();
-    assertThat(recorder.stopped).isEmpty();
-
-    read.close();
-    next("hold", "released");
-  }
-
-  @Test
-  void cancelledDowngrade_endsTheHold() throws InterruptedException {
-    WriteGrant write = quorate.readWriteLock(path).writeLock().acquire(LONG);
-    next("wait", "granted");
-    try (var frozen = ensemble.freeze(quorate.client())) {
-      assertThat(frozen).isNotNull();
-      write.downgradeAsync().cancel(false);
-    }
-    next("hold", "released");
-  }
-
   /** micrometer-metrics/micrometer#6727: a scope leaked to the thread that completed the work. */
   @Test
   void asynchronousWork_isHeldUntilItEnds_andLeaksNoScope() throws InterruptedException {

@@ -13,8 +13,6 @@ import io.quorate.client.Created;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
-import io.quorate.recipes.LockRequest;
-import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Participant;
 import java.time.Duration;
@@ -111,32 +109,6 @@ class OneQueueTest extends LockTestBase {
         path + "/i-", null, CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL).withParents());
 
     assertThat(Quorate.on(client).requests(path)).isEmpty();
-  }
-
-  @Test
-  void downgrade_keepsALockWaiting_andShowsAReaderToCurator() throws InterruptedException {
-    QuorateClient client = client("a");
-    WriteGrant writer = Quorate.on(client).readWriteLock(path).writeLock().acquire(LONG);
-    // With so many names, the event of the deletion does not carry the queue.
-    for (int i = 0; i < 300; i++) {
-      var unused = client.createAsync(path + "/note" + i, null, CreateMode.EPHEMERAL);
-    }
-    QuorateClient other = client("b");
-    CompletableFuture<Grant> waiter = Quorate.on(other).lock(path).acquireAsync(LONG);
-    awaitQueued(other, 302);
-
-    Grant reader = writer.downgrade();
-
-    assertThat(all(other))
-        .contains("zk.__READ__0000000002")
-        .doesNotContain("zk.__WRIT__0000000002");
-    assertThat(Quorate.on(other).requests(path))
-        .map(LockRequest::granted)
-        .containsExactly(true, false);
-    assertThat(waiter).isNotDone();
-    reader.close();
-    get(waiter).close();
-    assertThat(all(other)).noneMatch(RequestNames::isAlias);
   }
 
   @Test

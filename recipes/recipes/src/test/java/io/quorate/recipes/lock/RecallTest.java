@@ -62,13 +62,13 @@ class RecallTest extends LockTestBase {
   }
 
   @Test
-  void readersAreAskedTogether_andAWriterCanAnswerByADowngrade() throws InterruptedException {
+  void readersAreAskedTogether_andThenTheWriter() throws InterruptedException {
     QuorateClient asker = client("asker");
     DistributedReadWriteLock asked = Quorate.on(asker).readWriteLock(path);
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     Grant one = recipes("one").readWriteLock(path).readLock().acquire(LONG);
     Grant two = recipes("two").readWriteLock(path).readLock().acquire(LONG);
-    CompletableFuture<WriteGrant> writing =
+    CompletableFuture<Grant> writing =
         recipes("writer").readWriteLock(path).writeLock().acquireAsync(LONG);
     awaitQueued(asker, 3);
 
@@ -79,16 +79,13 @@ class RecallTest extends LockTestBase {
     assertThat(List.of(take(heard), take(heard))).containsExactlyInAnyOrder("one", "two");
     one.close();
     two.close();
-    WriteGrant writer = get(writing);
+    Grant writer = get(writing);
     writer.onRecall(() -> heard.add("writer"));
     asker.sync(); // the two clients may use different servers
     assertThat(asked.recall()).extracting(LockHolder::clientName).containsExactly("writer");
     assertThat(take(heard)).isEqualTo("writer");
-    try (Grant reader = writer.downgrade();
-        Grant other = asked.readLock().acquire(LONG)) {
-      assertThat(reader.isHeld()).isTrue();
-      assertThat(other.isHeld()).isTrue();
-    }
+    writer.close();
+    asked.readLock().acquire(LONG).close();
   }
 
   @Test

@@ -6,19 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.lock.GrantRegistry;
 import io.quorate.recipes.internal.work.ThreadScopes;
-import io.quorate.recipes.queue.Item;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -37,7 +34,7 @@ class TwoObjectsTest extends LockTestBase {
   private void assertRefused(QuorateClient client, boolean write) throws InterruptedException {
     for (Quorate view : views(client)) {
       DistributedReadWriteLock lock = view.readWriteLock(path);
-      Acquirable<? extends Grant> side = write ? lock.writeLock() : lock.readLock();
+      Acquirable<Grant> side = write ? lock.writeLock() : lock.readLock();
       assertThatThrownBy(() -> side.acquire(SHORT))
           .isInstanceOf(WaitTimeoutException.class)
           .hasMessageContaining("would wait for itself");
@@ -62,29 +59,13 @@ class TwoObjectsTest extends LockTestBase {
   }
 
   @Test
-  void writer_cannotRead_untilItDowngrades() throws InterruptedException {
+  void writer_cannotRead_untilItReleases() throws InterruptedException {
     QuorateClient client = client("a");
-    WriteGrant writer = Quorate.on(client).readWriteLock(path).writeLock().acquire(LONG);
+    Grant writer = Quorate.on(client).readWriteLock(path).writeLock().acquire(LONG);
 
     assertRefused(client, false);
-    writer.downgrade();
+    writer.close();
     Quorate.on(client).readWriteLock(path).readLock().acquire(LONG).close();
-  }
-
-  @Test
-  void downgradedWriter_isAReader() throws InterruptedException {
-    QuorateClient client = client("a");
-    Acquirable<WriteGrant> write = Quorate.on(client).readWriteLock(path).writeLock();
-
-    Grant reader = write.acquire(LONG).downgrade();
-    assertRefused(client, true);
-    reader.close();
-    reader = get(write.acquire(LONG).downgradeAsync());
-    assertRefused(client, true);
-    reader.close();
-    reader = get(write.acquireAsync(LONG)).downgrade();
-    assertRefused(client, true);
-    reader.close();
   }
 
   @Test
@@ -96,7 +77,7 @@ class TwoObjectsTest extends LockTestBase {
         .hasMessageNotContaining("would wait for itself");
     awaitQueued(client, 1);
 
-    CompletableFuture<WriteGrant> writer =
+    CompletableFuture<Grant> writer =
         CompletableFuture.supplyAsync(
             () -> {
               try {
@@ -152,7 +133,7 @@ class TwoObjectsTest extends LockTestBase {
     Quorate quorate = Quorate.on(client);
     for (int i = 0; i < 10; i++) {
       quorate.readWriteLock(path + i).readLock().acquire(LONG).close();
-      quorate.readWriteLock(path + i).writeLock().acquire(LONG).downgrade().close();
+      quorate.readWriteLock(path + i).writeLock().acquire(LONG).close();
       assertThat(quorate.lock(path + i).asLock().tryLock()).isTrue();
       quorate.lock(path + i).asLock().unlock();
     }
@@ -162,34 +143,6 @@ class TwoObjectsTest extends LockTestBase {
     ensemble.expireSession(client);
 
     await("no entry", () -> GrantRegistry.of(client).all().isEmpty());
-  }
-
-  @Test
-  void atomicUpdates_runInTheOrderOfTheCalls() {
-    QuorateClient client = client("a");
-    List<CompletableFuture<Long>> results = new ArrayList<>();
-
-    for (int i = 0; i < 30; i++) {
-      results.add(Quorate.on(client).atomicLong(path).incrementAndGetAsync());
-    }
-
-    assertThat(results.stream().map(result -> get(result)))
-        .containsExactlyElementsOf(LongStream.rangeClosed(1, 30).boxed().toList());
-  }
-
-  @Test
-  void queueObjectThatNoLongerPolls_doesNotBlockTheNextOne() throws InterruptedException {
-    Quorate quorate = recipes("a");
-    for (int i = 0; i < 3; i++) {
-      assertThat(quorate.queue(path, Codec.TEXT).poll(Duration.ofMillis(100))).isNull();
-      var waiting = quorate.queue(path, Codec.TEXT).pollAsync(LONG);
-
-      quorate.queue(path, Codec.TEXT).put("item " + i);
-
-      Item<String> item = get(waiting);
-      assertThat(item.value()).isEqualTo("item " + i);
-      item.ack();
-    }
   }
 
   @Test

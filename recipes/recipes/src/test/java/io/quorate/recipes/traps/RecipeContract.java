@@ -397,7 +397,7 @@ abstract class RecipeContract extends EnsembleFixture {
       use.close();
 
       awaitZnodes(admin, where, znodesLeft());
-      await("the lost ack", fault::hasHappened); // a queue's last write follows the close
+      await("the lost ack", fault::hasHappened);
     }
   }
 

@@ -54,12 +54,6 @@ public record RecipeMutant(Mutant mutant, String test) {
               "this.order = Comparator.comparing(QueueEntry::name);",
               "recipes.internal.lock.LockQueueTest#c22_numbersThatWrapped_comeAfterThoseBeforeTheWrap"),
           mutant(
-              "ack-without-token",
-              RECIPES + "queue/Item.java",
-              "    ops.add(guard());\n    ops.add(Op.delete(path()));\n",
-              "    ops.add(Op.delete(path()));\n",
-              "recipes.queue.WorkQueueTest#q2_lateAckWithAnOldToken_isRefused"),
-          mutant(
               "update-by-delete-and-create",
               RECIPES + "group/PersistentNode.java",
               "multiAsync(Op.checkCzxid(path, czxid), Op.set(path, data, version)),",
@@ -72,22 +66,16 @@ public record RecipeMutant(Mutant mutant, String test) {
               "new Decision.Wait(\"\",",
               "recipes.traps.LockContractTest#C17"),
           mutant(
-              "drop-an-unreadable-item",
-              RECIPES + "queue/Dispatcher.java",
-              "dead -> List.of(core.toDead(dead)),",
-              "dead -> List.of(),",
-              "recipes.queue.WorkQueueTest#q3_unreadablePayload_isDeadWithItsBytes_andCanBeRequeued"),
-          mutant(
               "callback-on-the-io-thread",
               DISPATCH + "CallbackDispatcher.java",
-              "    Runner start;\n    long now = clock.getAsLong();\n",
+              "    Runner start;\n    lock.lock();\n",
               """
                   if (executor != null) {
                     action.run();
                     return;
                   }
                   Runner start;
-                  long now = clock.getAsLong();
+                  lock.lock();
               """,
               "client.dispatch.CallbackDispatcherTest#givenExecutor_getsOneTaskForManyCallbacks"),
           mutant(

@@ -33,8 +33,8 @@ class RecipeMutantsTest {
   }
 
   @Test
-  void thereAreSeventeen() {
-    assertThat(RecipeMutant.ALL).hasSize(17).doesNotHaveDuplicates();
+  void thereAreFifteen() {
+    assertThat(RecipeMutant.ALL).hasSize(15).doesNotHaveDuplicates();
   }
 
   @Tag("smoke")

@@ -6,18 +6,6 @@ import java.util.Map;
 
 /** The contract of a recipe whose data outlives its use, and whose users do not queue. */
 abstract class StoredDataContract extends RecipeContract {
-  /** Reasons for a recipe with single operations, such as a counter. */
-  static final Map<CommonTrap, String> COUNTER =
-      Map.of(
-          CommonTrap.C6,
-          "It holds no grant.",
-          CommonTrap.C8,
-          "It holds no grant.",
-          CommonTrap.C10,
-          "It holds no grant.",
-          CommonTrap.C17,
-          "Writers do not wait for each other.");
-
   /** Reasons for a configuration. */
   static final Map<CommonTrap, String> CONFIG =
       Map.of(
@@ -52,8 +40,6 @@ abstract class StoredDataContract extends RecipeContract {
     Map<CommonTrap, String> all = new EnumMap<>(CommonTrap.class);
     all.put(CommonTrap.C3, "It releases nothing, and C1 covers each further write.");
     all.put(CommonTrap.C17, "Readers do not wait for each other.");
-    all.put(CommonTrap.C18, "It has no listeners.");
-    all.put(CommonTrap.C19, "It has no listeners.");
     all.put(CommonTrap.C22, "Nothing is ordered by sequential names.");
     all.putAll(ofKind);
     all.putAll(ofRecipe);

@@ -33,17 +33,9 @@ class TrapsPageTest {
           new LeaderContractTest(),
           new ConfigContractTest(),
           new ConfigTreeContractTest(),
-          new NearCacheContractTest(),
           new TreeCacheContractTest(),
-          new QueueContractTest(),
           new DiscoveryContractTest(),
-          new AtomicLongContractTest(),
-          new IdsContractTest(),
-          new LatchContractTest(),
-          new BarrierContractTest(),
-          new DoubleBarrierContractTest(),
           new PersistentNodeContractTest(),
-          new GroupContractTest(),
           new PartitionerContractTest());
 
   @Test

@@ -28,8 +28,6 @@ final class Reasons {
 
   /** A fault that other clients may learn, because it has no value and no foreign message. */
   static final class Invalid extends IllegalArgumentException {
-    private static final long serialVersionUID = 1L;
-
     /** Empty if no single key has the fault. */
     final String key;
 

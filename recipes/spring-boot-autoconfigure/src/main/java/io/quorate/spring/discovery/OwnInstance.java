@@ -6,17 +6,10 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.internal.OwnAddress;
 import io.quorate.spring.QuorateProperties;
 import io.quorate.spring.internal.OptionalBeans;
-import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import javax.management.JMException;
-import javax.management.MBeanServer;
-import javax.management.ObjectName;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
@@ -29,8 +22,6 @@ record OwnInstance(
   private static final String WEB_ACTUATOR =
       "org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier";
 
-  private record Port(int number, String scheme) {}
-
   String service() {
     return Objects.requireNonNullElseGet(
         settings.name(), () -> property("spring.application.name", ""));
@@ -38,19 +29,20 @@ record OwnInstance(
 
   /** The port is 0 while it is unknown. */
   Instance instance() {
-    Port port = port();
-    int number = Objects.requireNonNullElse(settings.port(), port.number());
+    int port = localPort();
+    String scheme = usesTls("server") ? "https" : "http";
+    int number = Objects.requireNonNullElse(settings.port(), port);
     Instance instance =
         Instance.at(host(), Math.max(0, number))
-            .scheme(Objects.requireNonNullElse(settings.scheme(), port.scheme()))
+            .scheme(Objects.requireNonNullElse(settings.scheme(), scheme))
             .zone(settings.zone())
             .weight(settings.weight());
-    if (grpcPort() > 0 && grpcPort() != port.number()) {
+    if (grpcPort() > 0 && grpcPort() != port) {
       instance = instance.with(QuorateNameResolverProvider.PORT_ATTRIBUTE, "" + grpcPort());
     }
     String id = settings.id();
     return withAttributes(
-        id == null || id.isEmpty() ? instance : instance.id(id), management(port.number(), number));
+        id == null || id.isEmpty() ? instance : instance.id(id), management(port, number));
   }
 
   static Instance withAttributes(Instance instance, Map<String, String> attributes) {
@@ -68,19 +60,13 @@ record OwnInstance(
         && !application.getBean("servletContext").getClass().getName().contains(".mock.");
   }
 
-  private Port port() {
-    String scheme = usesTls("server") ? "https" : "http";
-    if (!isDeployed()) {
-      int web = number("local.server.port");
-      return new Port(web > 0 ? web : grpcPort(), scheme);
+  /** Returns the port of the embedded server, or 0. A WAR does not know the port of its server. */
+  private int localPort() {
+    if (isDeployed()) {
+      return 0;
     }
-    Port configured = new Port(number("server.port"), scheme);
-    return tomcatsPorts().stream()
-        .min(
-            Comparator.comparing((Port each) -> each.number() != configured.number())
-                .thenComparing(Port::scheme)
-                .thenComparingInt(Port::number))
-        .orElse(configured);
+    int web = number("local.server.port");
+    return web > 0 ? web : grpcPort();
   }
 
   /** Returns the port of Spring's gRPC server, or 0. A server inside the process has none. */
@@ -94,28 +80,6 @@ record OwnInstance(
       }
     }
     return port;
-  }
-
-  private static List<Port> tomcatsPorts() {
-    MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
-    List<Port> ports = new ArrayList<>();
-    try {
-      for (ObjectName connector : beans.queryNames(new ObjectName("*:type=Connector,*"), null)) {
-        if (String.valueOf(beans.getAttribute(connector, "protocol")).matches("(?i).*http.*")
-            && beans.getAttribute(connector, "localPort") instanceof Integer port
-            && port > 0) {
-          ports.add(
-              new Port(
-                  port,
-                  Boolean.TRUE.equals(beans.getAttribute(connector, "SSLEnabled"))
-                      ? "https"
-                      : "http"));
-        }
-      }
-      return ports;
-    } catch (JMException e) {
-      return List.of(); // The server is not Tomcat.
-    }
   }
 
   private String host() {

@@ -3,7 +3,7 @@ package io.quorate.spring.internal;
 import java.util.List;
 import java.util.Optional;
 
-/** A bean whose problem appears in the health details and at {@code /actuator/quorate}. */
+/** A bean whose problem appears in the health details. */
 @FunctionalInterface
 public interface ProblemSource {
   /** {@return a description of the present problem, or empty if all is well} Never waits. */

@@ -169,7 +169,7 @@ class RegistrationTest {
 
   /** Spring Cloud Consul #173, #302 and #313. */
   @Test
-  void war_registersThePortOfItsTomcat(
+  void war_registersTheConfiguredPort(
       EmbeddedEnsemble ensemble, QuorateClient other, @TempDir Path directory) throws Exception {
     SpringBootServletInitializer war =
         new SpringBootServletInitializer() {
@@ -181,6 +181,7 @@ class RegistrationTest {
                     "spring.config.name=war",
                     "spring.application.name=war",
                     "server.port=8080",
+                    "quorate.registration.port=8090",
                     "quorate.connect=" + ensemble.connectString(),
                     "spring.autoconfigure.exclude=" + DataSourceAutoConfiguration.class.getName(),
                     "spring.main.banner-mode=off",
@@ -199,8 +200,7 @@ class RegistrationTest {
     try (Discovery callers = Quorate.on(other).discover("war").start()) {
       ensemble.await("the instance", () -> !callers.unwrap(Balancer.class).usable().isEmpty());
 
-      assertThat(callers.unwrap(Balancer.class).usable().get(0).port())
-          .isEqualTo(tomcat.getConnector().getLocalPort());
+      assertThat(callers.unwrap(Balancer.class).usable().get(0).port()).isEqualTo(8090);
       assertThat(callers.unwrap(Balancer.class).usable().get(0).attributes())
           .containsEntry("management.context-path", "/app/actuator");
     } finally {

@@ -44,13 +44,16 @@ final class BenchmarkMain {
   /** The warm-up of their next workloads, which share most of their code with the first one. */
   private static final int NEXT_WARM_UP = 15;
 
+  /** The warm-up for orders, in rounds. Their 192 threads leave the compilers little time. */
+  private static final int ORDERS_WARM_UP = 75;
+
   /** The rounds of a fleet's warm-up. They are few, because real callers are new processes. */
   private static final int FLEET_WARM_UP = 6;
 
   private static final long MILLIS = 2000;
   private static final long SHORT_MILLIS = 1000;
   private static final Set<String> SWITCHES =
-      Set.of("--publish", "--targets", "--short", "--timeline");
+      Set.of("--list", "--publish", "--targets", "--short", "--timeline");
 
   private int rounds = 5;
   private long millis;
@@ -59,6 +62,7 @@ final class BenchmarkMain {
   private int soakMinutes;
   private int swarmSize;
   private List<Side> swarmSides = List.of();
+  private boolean list;
   private boolean publish;
   private boolean timeline;
   private boolean shortForm;
@@ -95,6 +99,9 @@ final class BenchmarkMain {
   static int run(PrintStream out, String... args) throws IOException, InterruptedException {
     BenchmarkMain benchmark = new BenchmarkMain(out);
     benchmark.parse(args);
+    if (benchmark.list) {
+      return benchmark.list();
+    }
     if (benchmark.publish) {
       return benchmark.publish();
     }
@@ -123,6 +130,7 @@ final class BenchmarkMain {
           swarmSides = args[i].equals("--swarm") ? Swarm.SIDES : Swarm.SIDES_WITH_TLS;
           swarmSize = positive(args[i], args[++i]);
         }
+        case "--list" -> list = true;
         case "--publish" -> publish = true;
         case "--targets" -> workloads.addAll(Target.workloads(false));
         case "--short" -> {
@@ -147,6 +155,19 @@ final class BenchmarkMain {
           "expected a positive number after %s, found %s".formatted(option, value));
     }
     return Integer.parseInt(value);
+  }
+
+  /** Prints the name and the title of each workload, below the title of its table. */
+  private int list() {
+    for (Workload.Group group : Workload.Group.values()) {
+      out.println(group.title);
+      for (Workload workload : Workload.ALL) {
+        if (workload.group == group) {
+          out.printf("  %-22s %s%n", workload.id, workload.title);
+        }
+      }
+    }
+    return 0;
   }
 
   // ---- measuring
@@ -320,6 +341,10 @@ final class BenchmarkMain {
           processes.run(Workload.of(BusyWorkloads.WARM_UP), side, 0, millis * length);
         }
         busyWarm = true;
+      }
+    } else if (workload.group == Workload.Group.ORDERS) {
+      for (Side side : sides) {
+        processes.run(workload, side, 0, millis * ORDERS_WARM_UP);
       }
     } else if (workload.group == Workload.Group.FLEET) {
       for (Side side : sides) {

@@ -15,10 +15,6 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
-import org.apache.curator.framework.recipes.queue.DistributedQueue;
-import org.apache.curator.framework.recipes.queue.QueueBuilder;
-import org.apache.curator.framework.recipes.queue.QueueConsumer;
-import org.apache.curator.framework.recipes.queue.QueueSerializer;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.curator.x.discovery.ServiceCache;
@@ -236,57 +232,6 @@ class CuratorContender implements TreeCoordinator {
             .build();
     discovery.start();
     return discovery;
-  }
-
-  /** Uses a lock path, because otherwise an item is lost when its consumer dies. */
-  @Override
-  public Queue queue(String path, Consumer<String> onItem) throws Exception {
-    DistributedQueue<String> producer =
-        QueueBuilder.builder(curator(0), null, new Text(), path)
-            .lockPath(path + "-locks")
-            .buildQueue();
-    DistributedQueue<String> consumer =
-        QueueBuilder.builder(curator(1), new Items(onItem), new Text(), path)
-            .lockPath(path + "-locks")
-            .buildQueue();
-    producer.start();
-    consumer.start();
-    return new Queue() {
-      @Override
-      public void put(String item) throws Exception {
-        producer.put(item);
-      }
-
-      @Override
-      public void close() throws Exception {
-        producer.close();
-        consumer.close();
-      }
-    };
-  }
-
-  private record Items(Consumer<String> onItem) implements QueueConsumer<String> {
-    @Override
-    public void consumeMessage(String message) {
-      onItem.accept(message);
-    }
-
-    @Override
-    public void stateChanged(CuratorFramework client, ConnectionState newState) {
-      // This benchmark never cuts the connection.
-    }
-  }
-
-  private static final class Text implements QueueSerializer<String> {
-    @Override
-    public byte[] serialize(String item) {
-      return item.getBytes(StandardCharsets.UTF_8);
-    }
-
-    @Override
-    public String deserialize(byte[] bytes) {
-      return new String(bytes, StandardCharsets.UTF_8);
-    }
   }
 
   @Override

@@ -36,12 +36,6 @@ record Measured(
     return count * (double) TimeUnit.SECONDS.toNanos(1) / nanos;
   }
 
-  /** Scales the result for operations that each stand for {@code factor} operations. */
-  Measured times(int factor) {
-    return new Measured(
-        count * factor, failed, nanos, medianNanos, slowNanos, longestNanos, cpuNanos, heapBytes);
-  }
-
   /** Scales the result for operations that each consist of {@code steps} of the measured ones. */
   Measured inSeries(int steps) {
     return new Measured(

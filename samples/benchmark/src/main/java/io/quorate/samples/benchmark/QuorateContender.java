@@ -14,8 +14,6 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.Strategy;
 import io.quorate.recipes.lock.DistributedLock;
-import io.quorate.recipes.queue.QueueConsumer;
-import io.quorate.recipes.queue.WorkQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,9 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -234,32 +229,6 @@ final class QuorateContender implements TreeCoordinator {
         recipes(0).register(service, Instance.at("127.0.0.1", 8080).id(id)).start();
     registration.await(TIMEOUT);
     return registration::close;
-  }
-
-  @Override
-  public Queue queue(String path, Consumer<String> onItem) {
-    WorkQueue<String> producer = recipes(0).queue(path, Codec.TEXT);
-    ExecutorService executor = Executors.newSingleThreadExecutor();
-    QueueConsumer consumer =
-        recipes(1)
-            .queue(path, Codec.TEXT)
-            .consumer(executor, item -> onItem.accept(item.value()))
-            .start();
-    List<CompletableFuture<String>> puts = new ArrayList<>();
-    return new Queue() {
-      @Override
-      public void put(String item) {
-        puts.add(producer.putAsync(item));
-      }
-
-      @Override
-      public void close() {
-        // Report any put that failed.
-        puts.forEach(CompletableFuture::join);
-        consumer.close();
-        executor.shutdown();
-      }
-    };
   }
 
   @Override

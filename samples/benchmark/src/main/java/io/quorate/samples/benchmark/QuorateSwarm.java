@@ -29,7 +29,7 @@ final class QuorateSwarm implements SwarmMain.Clients {
         QuorateClient.builder(servers)
             .sessionTimeout(SwarmMain.SESSION_TIMEOUT)
             .requestTimeout(Duration.ofMinutes(3));
-    SSLContext tls = TlsChannel.CONTEXT;
+    SSLContext tls = SwarmMain.TLS;
     return tls == null ? builder : builder.tls(tls);
   }
 

@@ -5,11 +5,8 @@ import io.quorate.samples.benchmark.Workload.Job;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** Workloads for the most common uses of a coordination service. */
@@ -25,9 +22,7 @@ final class RecipeWorkloads {
         recipe("lock-shared", "lock, 10 clients with 1 lock", round -> locks(round, 10, 1)),
         recipe("config", "configuration, from update to notification", RecipeWorkloads::config),
         recipe(
-            "register", "discovery, from registration to notification", RecipeWorkloads::register),
-        recipe("queue-one", "queue, one item from put to take", round -> queue(round, 1)),
-        recipe("queue-many", "queue, 50 items put and taken", round -> queue(round, 50)));
+            "register", "discovery, from registration to notification", RecipeWorkloads::register));
   }
 
   private static Workload recipe(String id, String title, Job job) {
@@ -115,38 +110,5 @@ final class RecipeWorkloads {
       throw new IllegalStateException(
           "no notification that " + id + (present ? " is registered" : " has gone"));
     }
-  }
-
-  private static Measured queue(Round round, int batch) throws Exception {
-    Set<String> open = ConcurrentHashMap.newKeySet();
-    Semaphore taken = new Semaphore(0);
-    Recorder recorder = new Recorder();
-    int put = 0;
-    try (TreeCoordinator.Queue queue =
-        round
-            .contender()
-            .queue(
-                "/queue-" + round.name(),
-                item -> {
-                  if (open.remove(item)) {
-                    taken.release();
-                  }
-                })) {
-      long end = System.nanoTime() + round.nanos();
-      while (System.nanoTime() - end < 0) {
-        long start = System.nanoTime();
-        for (int i = 0; i < batch; i++) {
-          String item = "item-" + put++;
-          open.add(item);
-          queue.put(item);
-        }
-        if (!taken.tryAcquire(batch, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-          throw new IllegalStateException(
-              "%d of %d items were never taken".formatted(open.size(), put));
-        }
-        recorder.add(start);
-      }
-    }
-    return recorder.measured().times(batch);
   }
 }

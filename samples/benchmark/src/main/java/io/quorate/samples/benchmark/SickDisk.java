@@ -15,8 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 public enum SickDisk {
   /** Each sync takes a second. */
   SLOW(TimeUnit.SECONDS.toNanos(1)),
-  /** Each sync takes longer than the first attempt of an HTTP client. */
-  CRAWLS(TimeUnit.MILLISECONDS.toNanos(2_200)),
+
   /** No sync ends. */
   HANGS(Long.MAX_VALUE);
 

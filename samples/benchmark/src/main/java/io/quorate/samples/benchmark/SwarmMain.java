@@ -10,6 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLContext;
+import org.conscrypt.Conscrypt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clients of a {@link Swarm}. Reads an {@link Order} from each line, and answers with a number.
@@ -23,6 +26,14 @@ final class SwarmMain {
 
   /** On a single I/O thread, the clients of a killed server would mostly wait for each other. */
   static final int THREADS = 2;
+
+  /**
+   * The TLS of all clients; null for plain text. It uses BoringSSL, because two threads do the
+   * handshakes of thousands of machines. Those of JDK 17 take 3 ms each, and the swarm would
+   * measure its own threads. The servers keep the TLS of the JDK.
+   */
+  static final @Nullable SSLContext TLS =
+      TlsChannel.context(() -> Conscrypt.newProviderBuilder().provideTrustManager(true).build());
 
   /** One such part of the fleet starts at a time, as in a rolling deployment. */
   private static final int PARTS = 15;

@@ -10,7 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.Provider;
+import java.security.Security;
 import java.security.cert.CertificateFactory;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -24,8 +27,8 @@ final class TlsChannel implements ByteChannel {
    */
   static final String TRUST = "benchmark.trust";
 
-  /** Trusts that authority; null for plain text. */
-  static final @Nullable SSLContext CONTEXT = context(System.getProperty(TRUST, ""));
+  private static final @Nullable SSLContext CONTEXT =
+      context(() -> Security.getProvider("SunJSSE"));
 
   private final SocketChannel socket;
   private final SSLEngine engine;
@@ -55,18 +58,21 @@ final class TlsChannel implements ByteChannel {
     return CONTEXT == null ? socket : new TlsChannel(socket, CONTEXT.createSSLEngine());
   }
 
-  private static @Nullable SSLContext context(String trust) {
+  /** Returns a context that trusts the authority in {@link #TRUST}; null for plain text. */
+  static @Nullable SSLContext context(Supplier<Provider> library) {
+    String trust = System.getProperty(TRUST, "");
     if (trust.isEmpty()) {
       return null;
     }
+    Provider provider = library.get();
     try (InputStream in = Files.newInputStream(Path.of(trust))) {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
       store.setCertificateEntry(
           "servers", CertificateFactory.getInstance("X.509").generateCertificate(in));
-      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX", provider);
       factory.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
+      SSLContext context = SSLContext.getInstance("TLS", provider);
       context.init(null, factory.getTrustManagers(), null);
       return context;
     } catch (IOException | GeneralSecurityException e) {

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A client library with a tree of znodes, discovery and queues. */
+/** A client library with a tree of znodes and service discovery. */
 interface TreeCoordinator extends Coordinator {
 
   /** The operations on znodes. Each returns when the server has answered. */
@@ -23,12 +23,6 @@ interface TreeCoordinator extends Coordinator {
     List<String> children(String path) throws Exception;
   }
 
-  /** A queue with a producer and a consumer, each with its own session. */
-  interface Queue extends Handle {
-    /** May return before the item is safe, as the method of the library does. */
-    void put(String item) throws Exception;
-  }
-
   /** Returns a client with its own session. The same number is the same session. */
   Client client(int number) throws Exception;
 
@@ -44,7 +38,4 @@ interface TreeCoordinator extends Coordinator {
 
   /** Registers an instance on client 0, and returns when it is registered. */
   Handle register(String service, String id) throws Exception;
-
-  /** Delivers each item at least once, one at a time. An item is done when the consumer returns. */
-  Queue queue(String path, Consumer<String> onItem) throws Exception;
 }

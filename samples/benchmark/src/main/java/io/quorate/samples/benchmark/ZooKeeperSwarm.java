@@ -127,7 +127,7 @@ final class ZooKeeperSwarm implements SwarmMain.Clients {
     }
 
     private void addHandlers(Channel channel) {
-      SSLContext tls = TlsChannel.CONTEXT;
+      SSLContext tls = SwarmMain.TLS;
       if (tls != null) {
         SSLEngine engine = tls.createSSLEngine();
         engine.setUseClientMode(true);

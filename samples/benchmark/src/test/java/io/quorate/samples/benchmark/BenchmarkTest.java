@@ -164,6 +164,18 @@ class BenchmarkTest {
   }
 
   @Test
+  void list_namesEachWorkload() throws Exception {
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+
+    assertThat(BenchmarkMain.run(out, "--list")).isZero();
+
+    for (Workload workload : Workload.ALL) {
+      assertThat(printed.toString(StandardCharsets.UTF_8)).contains("  " + workload.id + " ");
+    }
+  }
+
+  @Test
   void soakOfZeroMinutes_isRefused() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> BenchmarkMain.run(System.out, "--soak", "0"))
@@ -266,7 +278,7 @@ class BenchmarkTest {
     run(
         directory,
         "leader-kill writes-16x32 creates-16x1 insert ycsb-d get delete lock-ten lock-shared"
-            + " config register queue-many tls-16x32 kill-all");
+            + " config register tls-16x32 kill-all");
   }
 
   @Test

@@ -3,9 +3,6 @@ package io.quorate.samples.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hazelcast.cp.CPMap;
-import com.hazelcast.cp.IAtomicLong;
-import com.hazelcast.cp.IAtomicReference;
-import com.hazelcast.cp.ICountDownLatch;
 import com.hazelcast.cp.ISemaphore;
 import com.hazelcast.cp.lock.FencedLock;
 import io.etcd.jetcd.Election;
@@ -22,35 +19,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.apache.curator.framework.recipes.barriers.DistributedBarrier;
-import org.apache.curator.framework.recipes.barriers.DistributedDoubleBarrier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
-import org.redisson.api.RAtomicLong;
-import org.redisson.api.RBlockingQueue;
-import org.redisson.api.RCountDownLatch;
 import org.redisson.api.RFencedLock;
-import org.redisson.api.RIdGenerator;
 import org.redisson.api.RLock;
 import org.redisson.api.RPermitExpirableSemaphore;
-import org.redisson.api.RReliableQueue;
 import org.redisson.api.RSemaphore;
 
 /**
- * Goal: the migration pages for other libraries are correct and complete. Method: compiles each
- * pair of blocks, the first against that library and the second against Quorate. It also checks
- * that the page mentions the methods of the library's main classes.
+ * Goal: the migration page for other libraries is correct and complete. Method: compiles each pair
+ * of blocks, the first against that library and the second against Quorate. It also checks that
+ * each section mentions the methods of the library's main classes.
  */
 @Tag("slow")
 class MigrationPageTest {
+  private static final Path FILE = Path.of("..", "..", "docs", "migrate-from-java-libraries.md");
+
   /**
-   * A page about another library.
+   * The section of the page about one library.
    *
    * @param imports what its blocks need
    * @param helpers what its blocks leave out
@@ -58,8 +49,10 @@ class MigrationPageTest {
    */
   private record Page(String library, String imports, String helpers, List<Class<?>> complete) {
     String text() throws IOException {
-      String name = "migrate-from-" + library.toLowerCase(Locale.ROOT) + ".md";
-      return Files.readString(Path.of("..", "..", "docs", name));
+      String all = Files.readString(FILE);
+      int start = all.indexOf("\n## " + library + "\n");
+      int end = all.indexOf("\n## ", start + 1);
+      return all.substring(start, end < 0 ? all.length() : end);
     }
 
     @Override
@@ -75,13 +68,10 @@ class MigrationPageTest {
               """
               import org.apache.curator.*;
               import org.apache.curator.framework.*;
-              import org.apache.curator.framework.recipes.atomic.*;
-              import org.apache.curator.framework.recipes.barriers.*;
               import org.apache.curator.framework.recipes.cache.*;
               import org.apache.curator.framework.recipes.leader.*;
               import org.apache.curator.framework.recipes.locks.*;
               import org.apache.curator.framework.recipes.nodes.*;
-              import org.apache.curator.framework.recipes.queue.*;
               import org.apache.curator.framework.recipes.shared.*;
               import org.apache.curator.framework.recipes.watch.*;
               import org.apache.curator.retry.*;
@@ -97,18 +87,15 @@ class MigrationPageTest {
               """,
               """
               static CuratorFramework client;
-              static QueueConsumer<Mail> consumer;
-              static QueueSerializer<Mail> serializer;
               static ServiceDiscovery<Void> discovery;
               """,
-              List.of(DistributedBarrier.class, DistributedDoubleBarrier.class)),
+              List.of()),
           new Page(
               "Redisson",
               """
               import org.redisson.Redisson;
               import org.redisson.api.*;
               import org.redisson.api.options.LocalCachedMapOptions;
-              import org.redisson.api.queue.*;
               import org.redisson.config.Config;
               """,
               """
@@ -118,12 +105,7 @@ class MigrationPageTest {
                   RLock.class,
                   RFencedLock.class,
                   RSemaphore.class,
-                  RPermitExpirableSemaphore.class,
-                  RCountDownLatch.class,
-                  RAtomicLong.class,
-                  RIdGenerator.class,
-                  RBlockingQueue.class,
-                  RReliableQueue.class)),
+                  RPermitExpirableSemaphore.class)),
           new Page(
               "Hazelcast",
               """
@@ -135,13 +117,7 @@ class MigrationPageTest {
               """
               static CPSubsystem cp;
               """,
-              List.of(
-                  FencedLock.class,
-                  ISemaphore.class,
-                  ICountDownLatch.class,
-                  IAtomicLong.class,
-                  IAtomicReference.class,
-                  CPMap.class)),
+              List.of(FencedLock.class, ISemaphore.class, CPMap.class)),
           new Page(
               "jetcd",
               """
@@ -181,15 +157,12 @@ class MigrationPageTest {
       import io.quorate.client.*;
       import io.quorate.data.*;
       import io.quorate.recipes.*;
-      import io.quorate.recipes.atomic.*;
-      import io.quorate.recipes.barrier.*;
       import io.quorate.recipes.cache.*;
       import io.quorate.recipes.config.*;
       import io.quorate.recipes.discovery.*;
       import io.quorate.recipes.group.*;
       import io.quorate.recipes.leader.*;
       import io.quorate.recipes.lock.*;
-      import io.quorate.recipes.queue.*;
       import io.quorate.server.embedded.*;
       """;
 
@@ -198,7 +171,6 @@ class MigrationPageTest {
       """
       interface Work { void cancel(); }
       interface Jobs { void start(); void stop(); }
-      record Mail(String to) {}
       record Customer(String name) {}
       record Limits(int max) {
         static final Limits DEFAULT = new Limits(10);
@@ -207,12 +179,9 @@ class MigrationPageTest {
       static Work work;
       static Jobs jobs;
       static byte[] v;
-      static Mail mail;
-      static ExecutorService executor;
       static void show(Object... anything) {}
       static void compute() {}
       static void resize(int max) {}
-      static void send(Mail value) {}
       static void write(long token) {}
       static void reload(String id) {}
       """;
@@ -242,6 +211,7 @@ class MigrationPageTest {
     for (Page page : PAGES) {
       all.addAll(blocks(page, 1));
     }
+    assertThat(JavaBlock.of(Files.readString(FILE))).hasSize(2 * all.size()).hasSizeGreaterThan(8);
     assertThat(problemsWithQuorate(all)).isEmpty();
     assertThat(problemsWithQuorate(blocks(PAGES.get(0), 0))).isNotEmpty();
   }
@@ -261,7 +231,7 @@ class MigrationPageTest {
         found.add(all.get(i));
       }
     }
-    assertThat(all).hasSize(2 * found.size()).hasSizeGreaterThan(10);
+    assertThat(all).hasSize(2 * found.size()).isNotEmpty();
     return found;
   }
 

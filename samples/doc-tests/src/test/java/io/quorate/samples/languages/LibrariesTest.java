@@ -349,9 +349,14 @@ class LibrariesTest {
     drivers.run("stop h").await("h ended");
   }
 
+  /**
+   * After its first lease of 4 s, a client sends a copy of a request after 0.8 s. A write can wait
+   * for several syncs of 1 s, and still ends within the 5 s that a server allows.
+   */
   @Test
   void disksThatAreSlowerThanAnAttempt_stillGrantLocks() throws Exception {
-    AutoCloseable fault = SickDisk.CRAWLS.strike(installation.pids());
+    drivers.run("connect 4").run("crowd @ 1");
+    AutoCloseable fault = SickDisk.SLOW.strike(installation.pids());
     try (fault) {
       drivers.send("a hold @").await("a granted");
     }

@@ -116,57 +116,18 @@ class JobSamplesTest {
   }
 
   @Test
-  void queue_handlesInOrder_andPutsAsideWhatCannotBeDone() throws InterruptedException {
-    try (QuorateClient shop = ensemble.client("shop");
-        QuorateClient mailer = ensemble.client("mailer")) {
-      new QueueSample(lines::add).run(shop, mailer);
-    }
-
-    assertThat(lines.get(0)).isEqualTo("put       4 mails");
-    assertThat(lines.subList(1, 6))
-        .containsExactlyInAnyOrder(
-            "handled   carol, attempt 1",
-            "handled   ann, attempt 1",
-            "handled   nobody, attempt 1",
-            "handled   bob, attempt 1",
-            "handled   nobody, attempt 2");
-    assertThat(lines.get(1)).isEqualTo("handled   carol, attempt 1");
-    assertThat(lines.get(6)).startsWith("dead      ").contains("there is nobody of that name");
-    assertThat(lines.get(7))
-        .isEqualTo("left      QueueSizes[ready=0, inFlight=0, delayed=0, dead=0]");
-  }
-
-  @Test
-  void group_movesOnlyTheShardsThatItMust() throws InterruptedException {
+  void partition_movesOnlyTheShardsThatItMust() throws InterruptedException {
     try (QuorateClient one = ensemble.client("worker-1");
         QuorateClient two = ensemble.client("worker-2");
         QuorateClient three = ensemble.client("worker-3")) {
-      new GroupSample(lines::add).run(one, two, three);
+      new PartitionSample(lines::add).run(one, two, three);
     }
 
     assertThat(lines)
         .containsExactly(
-            "members   [worker-1, worker-2]",
             "shards    worker-1 [s1, s2, s3] worker-2 [s4, s5, s6]",
             "shards    worker-1 [s1, s2] worker-2 [s4, s5] worker-3 [s3, s6]",
             "shards    worker-2 [s1, s4, s5] worker-3 [s2, s3, s6]");
-  }
-
-  @Test
-  void count_isDoneTogether() throws InterruptedException {
-    try (QuorateClient one = ensemble.client("worker-1");
-        QuorateClient two = ensemble.client("worker-2")) {
-      new CountSample(lines::add).run(one, two);
-    }
-
-    assertThat(lines)
-        .containsExactly(
-            "latch     1 was missing, now both are ready",
-            "rows      700",
-            "invoices  1 2 101",
-            "barrier   waits",
-            "barrier   passed",
-            "step      begun and ended by both");
   }
 
   @Test
@@ -176,11 +137,10 @@ class JobSamplesTest {
       LockSample.main("--connect", connect);
       LeaderSample.main("--connect", connect);
       ConfigSample.main("--connect", connect);
-      QueueSample.main("--connect", connect);
-      GroupSample.main("--connect", connect);
+      PartitionSample.main("--connect", connect);
 
       assertThat(other.client("reader").children("/").names())
-          .contains("invoice-7", "leaders", "config", "queues", "jobs");
+          .contains("invoice-7", "leaders", "config", "jobs");
     }
   }
 }

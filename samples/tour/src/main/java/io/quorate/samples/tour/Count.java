@@ -6,8 +6,7 @@ enum Count {
   EXPIRIES("expiries"),
   LOSSES("losses"),
   STALE_TRIED("stale writes tried"),
-  STALE_REFUSED("stale writes refused"),
-  REDELIVERIES("redeliveries");
+  STALE_REFUSED("stale writes refused");
 
   private final String text;
 
@@ -28,7 +27,6 @@ enum Count {
       case LOSSES -> heard.all("LOST").size();
       case STALE_TRIED -> heard.all("REFUSED").size() + staleTaken;
       case STALE_REFUSED -> heard.all("REFUSED").size();
-      case REDELIVERIES -> heard.all("AGAIN").size();
     };
   }
 }

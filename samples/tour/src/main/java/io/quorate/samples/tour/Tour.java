@@ -25,7 +25,6 @@ final class Tour {
           new Act("leader", LeaderAct::play, Count.GRANTS, Count.EXPIRIES, Count.LOSSES),
           new Act("config", ConfigAct::play),
           new Act("rollout", RolloutAct::play),
-          new Act("queue", QueueAct::play, Count.GRANTS, Count.REDELIVERIES),
           new Act("discovery", DiscoveryAct::play, Count.EXPIRIES),
           new Act("membership", MembershipAct::play, Count.EXPIRIES));
 

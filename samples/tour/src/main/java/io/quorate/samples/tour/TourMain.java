@@ -26,7 +26,7 @@ public final class TourMain implements Callable<Integer> {
       names = "--act",
       split = ",",
       paramLabel = "ACT",
-      description = "Play only this one, or several: lock,queue.")
+      description = "Play only this one, or several: lock,leader.")
   private List<String> acts = List.of();
 
   @Option(

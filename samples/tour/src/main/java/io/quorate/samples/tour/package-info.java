@@ -1,5 +1,5 @@
 /**
- * The tour: three servers and an application of three processes do the five jobs, and membership;
+ * The tour: three servers and an application of three processes do the four jobs, and membership;
  * in the middle of each act something is killed, frozen or spoilt, and at its end something is
  * checked.
  *

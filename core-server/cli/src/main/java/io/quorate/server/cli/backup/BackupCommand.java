@@ -8,7 +8,6 @@ import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.FailureMessages;
 import io.quorate.server.cli.io.PrivateFiles;
-import io.quorate.server.cli.io.ProgressLine;
 import io.quorate.server.cli.members.Survey;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.storage.file.RealDisk;
@@ -48,7 +47,7 @@ import picocli.CommandLine.Parameters;
       "Exit codes: 0 the backup is complete and verified; 1 the login was refused, or the data is"
           + " damaged; 69 no server sent a backup, or the file cannot be written."
     })
-@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.OWN)
+@Traits(group = Traits.Group.OPERATE)
 public final class BackupCommand extends Subcommand {
 
   private String urls = "";
@@ -109,8 +108,7 @@ public final class BackupCommand extends Subcommand {
       throw new IllegalArgumentException("--keep-days: expected at least 1, found " + days);
     }
     if (!Files.isDirectory(path)) {
-      throw new IllegalArgumentException(
-          path + ": expected a directory for --keep-days, found none");
+      throw new IllegalArgumentException(path + ": expected an existing directory for --keep-days");
     }
     BackupDirectory directory = new BackupDirectory(path);
     Instant now = Instant.now();
@@ -121,15 +119,13 @@ public final class BackupCommand extends Subcommand {
   }
 
   private SnapshotMeta download(OutputStream out) throws IOException {
-    try (ProgressLine progress = new ProgressLine(context())) {
-      BackupDownload download = BackupDownload.open(urls, quorate.client, progress);
-      sender = download.url();
-      try (InputStream in = download.body()) {
-        return SavedState.copy(in, "the answer of " + sender, out, progress);
-      } catch (IOException e) {
-        throw new IOException(
-            "The transfer failed: " + FailureMessages.reason(e) + ". Repeat the backup.", e);
-      }
+    BackupDownload download = BackupDownload.open(urls, quorate.client, context()::printPhase);
+    sender = download.url();
+    try (InputStream in = download.body()) {
+      return SavedState.copy(in, "the answer of " + sender, out, context()::printPhase);
+    } catch (IOException e) {
+      throw new IOException(
+          "The transfer failed: " + FailureMessages.reason(e) + ". Repeat the backup.", e);
     }
   }
 
@@ -150,10 +146,8 @@ public final class BackupCommand extends Subcommand {
     temporary.toFile().deleteOnExit(); // after Ctrl-C
     try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
       SnapshotMeta meta = download(Channels.newOutputStream(written));
-      try (ProgressLine progress = new ProgressLine(context())) {
-        progress.begin("Waiting for the disk");
-        written.force(true);
-      }
+      context().printPhase("Waiting for the disk");
+      written.force(true);
       Files.move(temporary, target.apply(meta), StandardCopyOption.ATOMIC_MOVE);
       RealDisk.syncNames(directory);
       return meta;

@@ -34,7 +34,7 @@ record BackupDownload(String url, InputStream body) {
   static BackupDownload open(String urls, ClientOptions options, Progress progress) {
     List<String> failures = new ArrayList<>();
     for (String url : urls.split("\\s*,\\s*")) {
-      var unused = progress.begin("Waiting for a backup from " + url, Progress.BYTES);
+      progress.begin("Waiting for a backup from " + url);
       try {
         return new BackupDownload(url, request(url, options));
       } catch (IOException e) {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
           + " nothing. The data of a running server can look damaged while the server writes.",
       "Exit codes: 0 no damage, 1 damage, 2 the directory cannot be read."
     })
-@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.NONE)
+@Traits(group = Traits.Group.OPERATE, connects = false)
 public final class CheckCommand extends Subcommand {
 
   @Parameters(paramLabel = "DATA_DIR")

@@ -3,14 +3,11 @@ package io.quorate.server.cli.backup;
 import io.quorate.data.internal.Zxid;
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.cli.io.CliContext;
-import io.quorate.server.cli.io.ProgressLine;
 import io.quorate.server.statemachine.StateMachine;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -22,12 +19,6 @@ final class NewEnsembleOptions {
       paramLabel = "DIR",
       description = "New data directory for the voter with the lowest id.")
   @Nullable Path dataDir;
-
-  @Option(
-      names = "--archive",
-      paramLabel = "DIR",
-      description = "Also apply the entries in this log.archive.dir; may be given several times.")
-  List<Path> archives = new ArrayList<>();
 
   @Option(
       names = "--above",
@@ -72,9 +63,7 @@ final class NewEnsembleOptions {
         "ended %d sessions with %d ephemeral znodes"
             .formatted(state.sessions().count(), state.ephemeralCount());
     NewEnsemble.begin(state, epoch);
-    try (ProgressLine progress = new ProgressLine(context)) {
-      NewEnsemble.write(state, true, directory, progress);
-    }
+    NewEnsemble.write(state, true, directory, context::printPhase);
     PrintStream out = context.out();
     out.println(ended);
     out.println(

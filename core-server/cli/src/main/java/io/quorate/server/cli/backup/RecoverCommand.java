@@ -6,7 +6,6 @@ import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.ProgressLine;
 import io.quorate.server.statemachine.StateMachine;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "Without --accept-data-loss, it only lists what may be missing.",
       "Exit codes: 0 success; 1 nothing was written; 69 a directory cannot be used."
     })
-@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.NONE)
+@Traits(group = Traits.Group.OPERATE, connects = false)
 public final class RecoverCommand extends Subcommand {
 
   @Parameters(
@@ -59,10 +58,7 @@ public final class RecoverCommand extends Subcommand {
   public Integer call() throws IOException {
     ensemble.check(accepted);
     Moment target = at == null ? Moment.END : Moment.parse(at);
-    Survivors survivors;
-    try (ProgressLine progress = new ProgressLine(context())) {
-      survivors = new Survivors(directories, ensemble.archives, target, progress);
-    }
+    Survivors survivors = new Survivors(directories, target, context()::printPhase);
     PrintStream out = context().out();
     survivors.describe().forEach(out::println);
     out.println(survivors.saved());

@@ -1,22 +1,16 @@
 package io.quorate.server.cli.backup;
 
 import io.quorate.server.backup.BackupDirectory;
-import io.quorate.server.backup.Moment;
 import io.quorate.server.backup.SavedState;
-import io.quorate.server.base.Progress;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.ProgressLine;
-import io.quorate.server.storage.file.MeteredInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,10 +27,10 @@ import picocli.CommandLine.Parameters;
     description = {
       "Creates the data directory of a new ensemble from a backup. All sessions end, and zxids"
           + " continue above those of the old ensemble. See docs/operations/backup.md.",
-      "Exit codes: 0 success; 1 the backup or the archive is damaged or incomplete, or the new"
-          + " directory has data; 69 a file or directory cannot be used."
+      "Exit codes: 0 success; 1 the backup is damaged or incomplete, or the new directory has data;"
+          + " 69 a file or directory cannot be used."
     })
-@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.NONE)
+@Traits(group = Traits.Group.OPERATE, connects = false)
 public final class RestoreCommand extends Subcommand {
 
   @Parameters(
@@ -48,39 +42,16 @@ public final class RestoreCommand extends Subcommand {
 
   @Mixin private final NewEnsembleOptions ensemble = new NewEnsembleOptions();
 
-  @Option(
-      names = "--at",
-      paramLabel = "ZXID|TIME",
-      description =
-          "Restore the state of this moment, such as 0x300000a1f or 2026-03-01T14:30:00Z. Default:"
-              + " the end of the archive.")
-  private @Nullable String at;
-
   @Option(names = "--dry-run", description = "Only load and verify the state, and describe it.")
   private boolean dryRun;
 
   @Override
   public Integer call() throws IOException {
-    Moment target = at == null ? Moment.END : Moment.parse(at);
-    if (at != null && ensemble.archives.isEmpty()) {
-      throw new IllegalArgumentException(
-          "--at needs --archive, because a backup has only one state");
-    }
     ensemble.check(!dryRun);
-    String file = chosenFile();
-    SavedState saved;
-    String ofBackup;
-    try (ProgressLine progress = new ProgressLine(context())) {
-      saved = read(file, context(), progress);
-      ofBackup = saved.position();
-      saved.rollForward(ensemble.archives, target, progress);
-    }
+    SavedState saved = read(chosenFile());
     quorate.print(saved.toString());
-    String limit =
-        at != null
-            ? "--at ends the restore"
-            : saved.position().equals(ofBackup) ? "The backup ends" : "The archive ends";
-    quorate.print("%s at %s. Later writes are not restored.".formatted(limit, saved.position()));
+    quorate.print(
+        "The backup ends at %s. Later writes are not restored.".formatted(saved.position()));
     if (!dryRun) {
       ensemble.create(saved.state(), 0, context());
     }
@@ -109,11 +80,10 @@ public final class RestoreCommand extends Subcommand {
   }
 
   /** Loads a backup from a file, or from standard input for {@code -}. */
-  static SavedState read(String file, CliContext context, Progress progress) throws IOException {
+  private SavedState read(String file) throws IOException {
     if (file.equals("-")) {
-      return SavedState.read(
-          new MeteredInput(context.in(), "standard input", Progress.UNKNOWN, progress),
-          "standard input");
+      context().printPhase("Reading standard input");
+      return SavedState.read(context().in(), "standard input");
     }
     if (Files.isDirectory(Path.of(file))) {
       throw new IllegalArgumentException(
@@ -121,7 +91,8 @@ public final class RestoreCommand extends Subcommand {
               + ": expected a backup file, found a directory; quorate recover reads data"
               + " directories");
     }
-    try (InputStream in = MeteredInput.open(Path.of(file), progress)) {
+    try (InputStream in = Files.newInputStream(Path.of(file))) {
+      context().printPhase("Reading " + file);
       return SavedState.read(in, file);
     }
   }

@@ -1,4 +1,4 @@
-/** The commands backup, restore, recover, diff and check. */
+/** The commands backup, restore, recover and check. */
 @NullMarked
 package io.quorate.server.cli.backup;
 

@@ -38,9 +38,6 @@ public final class ClientOptions implements AutoCloseable {
   private @Nullable QuorateClient client;
   private @Nullable QuorateClient rootClient;
 
-  /** The options of the shell that runs this command; null outside a shell. */
-  private @Nullable ClientOptions shell;
-
   @Option(
       names = "--connect",
       scope = ScopeType.INHERIT,
@@ -107,24 +104,8 @@ public final class ClientOptions implements AutoCloseable {
     this.servers = context.connect();
   }
 
-  /** Returns the options for one command of a shell. Only its timeout can differ. */
-  public ClientOptions forCommand() {
-    ClientOptions command = new ClientOptions(context);
-    command.shell = this;
-    command.servers = servers;
-    command.timeout = timeout;
-    return command;
-  }
-
-  public boolean isInShell() {
-    return shell != null;
-  }
-
   /** Returns the client, with the credentials of the user. The first call connects it. */
   public QuorateClient connect() throws InterruptedException {
-    if (shell != null) {
-      return shell.connect().withRequestTimeout(timeout);
-    }
     return client != null ? client : connect(QuorateClient.builder(servers).clientName("quorate"));
   }
 
@@ -132,9 +113,6 @@ public final class ClientOptions implements AutoCloseable {
   public QuorateClient connectAtRoot() throws InterruptedException {
     if (connectString().namespace().isEmpty()) {
       return connect();
-    }
-    if (shell != null) {
-      return shell.connectAtRoot().withRequestTimeout(timeout);
     }
     if (rootClient == null) {
       String addresses = String.join(",", connectString().addresses());
@@ -167,9 +145,7 @@ public final class ClientOptions implements AutoCloseable {
 
   /** Returns a builder with the timeout, the TLS settings and the login of the user. */
   public QuorateClientBuilder builder() {
-    return shell != null
-        ? shell.builder().requestTimeout(timeout)
-        : configure(QuorateClient.builder(servers), credentials());
+    return configure(QuorateClient.builder(servers), credentials());
   }
 
   private QuorateClientBuilder configure(

@@ -25,15 +25,14 @@ import picocli.CommandLine.ScopeType;
       "quorate lock /locks/backup -- ./backup.sh   # run a command under a lock",
       "quorate locks                               # list all locks and their holders",
       "quorate config set /config/limit 100        # store a value with its history",
-      "quorate status --connect n1:2181            # check the servers",
-      "quorate shell                               # explore, with Tab completion"
+      "quorate status --connect n1:2181            # check the servers"
     },
     versionProvider = QuorateCommand.Version.class,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:success",
       " 1:the operation was refused, or a problem was found",
-      " 2:check or diff cannot read its input",
+      " 2:check cannot read its input",
       " 3:config --dry-run found a difference",
       " 4:a release was rolled back",
       " 5:a release is stored, but was rejected or not observed to the end",
@@ -47,7 +46,6 @@ public final class QuorateCommand {
   /** How often a command that waits for Ctrl-C checks its output. */
   private static final Duration OUTPUT_CHECK_INTERVAL = Duration.ofMillis(100);
 
-  public static final String ROOT = "Default: /, or the current directory in the shell.";
   public static final String LINEARIZABLE = "Include every write that was acknowledged before.";
   public static final String VERSION =
       "Expected version of the znode. The exit code is 1 if it differs.";
@@ -75,17 +73,9 @@ public final class QuorateCommand {
 
   @Mixin public final ClientOptions client;
 
-  /** The shell that runs this command; null outside a shell. */
-  public final @Nullable ShellState shell;
-
   public QuorateCommand(CliContext context) {
-    this(context, new ClientOptions(context), null);
-  }
-
-  public QuorateCommand(CliContext context, ClientOptions client, @Nullable ShellState shell) {
-    this.shell = shell;
     this.context = context;
-    this.client = client;
+    this.client = new ClientOptions(context);
   }
 
   public CliContext context() {

@@ -12,8 +12,8 @@ public @interface Traits {
   /** The section of the help that lists the command. */
   Group group();
 
-  /** Decides which shared options the command has, and whether it runs in the shell. */
-  Connection connection() default Connection.SESSION;
+  /** Whether the command talks to servers, and so has the options of a connection. */
+  boolean connects() default true;
 
   /** Whether the command writes log lines. For a short one, they would only repeat its error. */
   boolean logs() default false;
@@ -21,7 +21,7 @@ public @interface Traits {
   /** The sections of the help, in their order. */
   enum Group {
     LOCKS("Locks and leaders"),
-    RECIPES("Configuration, services and queues"),
+    RECIPES("Configuration and services"),
     ZNODES("Znodes"),
     SERVERS("Run servers"),
     OPERATE("Operate"),
@@ -36,22 +36,6 @@ public @interface Traits {
 
     public String title() {
       return title;
-    }
-  }
-
-  /** How a command reaches the servers. */
-  enum Connection {
-    /** It uses any session, also that of the shell. */
-    SESSION,
-    /** It exists only in the shell. */
-    SHELL,
-    /** It opens its own connection, so it does not run in the shell. */
-    OWN,
-    /** It talks to no server, and does not run in the shell. */
-    NONE;
-
-    public boolean isAvailable(boolean inShell) {
-      return this == SESSION || (this == SHELL) == inShell;
     }
   }
 }

@@ -22,11 +22,11 @@ import picocli.CommandLine.Option;
     description = {
       "Runs three servers and a small web shop on this machine, and prints the address of the"
           + " console.",
-      "The shop takes locks, elects leaders, registers services and uses queues. Now and then a"
-          + " part of it fails.",
+      "The shop takes locks, elects leaders and registers services. Now and then a part of it"
+          + " fails.",
       "Ctrl-C ends everything and deletes the data."
     })
-@Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE, logs = true)
+@Traits(group = Traits.Group.SERVERS, connects = false, logs = true)
 public final class DemoCommand extends Subcommand {
   private static final int SERVERS = 3;
   private static final String STORY =
@@ -36,7 +36,7 @@ public final class DemoCommand extends Subcommand {
   @Option(
       names = "--base-port",
       paramLabel = "P",
-      description = "First client port, as in quorate ensemble; default ${DEFAULT-VALUE}.")
+      description = "First client port; default ${DEFAULT-VALUE}. The console is 7000 higher.")
   private int basePort = 2181;
 
   @Option(
@@ -71,8 +71,7 @@ public final class DemoCommand extends Subcommand {
                   "quorate service list",
                   Platform.isLinux()
                       ? "quorate lock /locks/stock -- echo 'I hold the lock.'"
-                      : "quorate who /locks/stock",
-                  "quorate shell"),
+                      : "quorate who /locks/stock"),
               STORY + "\nCtrl-C ends the demo and deletes its data.");
           ensemble.awaitStop();
         }

@@ -18,9 +18,6 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.leader.LeaderLatch;
-import io.quorate.recipes.queue.DeadLetter;
-import io.quorate.recipes.queue.Item;
-import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.cli.io.CliContext;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -46,9 +43,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * again after it has failed.
  */
 final class DemoShop implements AutoCloseable {
-  private static final String ORDERS = "/queues/orders";
-  private static final int ORDERS_MAX = 100;
-  private static final int DEAD_LETTERS_MAX = 10;
   private static final int BILLING_ROUNDS_MIN = 10;
   private static final int LEAKED_SESSIONS_MAX = 12;
   private static final int CATALOGS = 6;
@@ -72,7 +66,6 @@ final class DemoShop implements AutoCloseable {
   private final PrintStream out;
   private final CliContext context;
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final AtomicInteger lastOrder = new AtomicInteger(1000);
 
   /** The configuration of the shop. */
   public record Checkout(
@@ -94,7 +87,7 @@ final class DemoShop implements AutoCloseable {
 
   void start() {
     keepRunning("deploy-tool", this::configure);
-    keepRunning("storefront", this::takeOrders);
+    keepRunning("storefront", this::serveStorefront);
     keepRunning("nightly-export", this::export);
     keepRunning("legacy-report", this::leakSessions);
     for (int i = 1; i <= 3; i++) {
@@ -219,46 +212,18 @@ final class DemoShop implements AutoCloseable {
     }
   }
 
-  private void takeOrders(Quorate quorate, String name) throws InterruptedException {
+  private void serveStorefront(Quorate quorate, String name) throws InterruptedException {
     var unusedConfig = checkout(quorate).initially(new Checkout(20, 3000, true, "EUR")).start();
     var unusedDiscovery = quorate.discover("payments").start();
-    WorkQueue<String> orders = orders(quorate);
-    orders.put("order-" + lastOrder.incrementAndGet() + " without an address");
-    while (true) {
-      for (long ready = orders.sizes().ready(), left = random(1, 8);
-          ready < ORDERS_MAX && left > 0;
-          left--) {
-        orders.put(
-            "order-" + lastOrder.incrementAndGet() + (oneIn(100) ? " without an address" : ""));
-      }
-      List<DeadLetter<String>> dead = orders.deadLetters();
-      if (dead.size() > DEAD_LETTERS_MAX) {
-        orders.deleteDeadLetter(dead.get(0).id());
-      }
-      pause(2, 6);
-    }
-  }
-
-  private static WorkQueue<String> orders(Quorate quorate) {
-    return quorate.queue(ORDERS, Codec.TEXT).maxAttempts(2);
+    new CountDownLatch(1).await(); // until the demo ends
   }
 
   private void pack(Quorate quorate, String name) throws InterruptedException {
-    WorkQueue<String> orders = orders(quorate);
     while (true) {
-      try (Item<String> order = orders.poll(Duration.ofSeconds(10))) {
-        if (order == null) {
-          continue;
-        }
-        try (Grant stock = quorate.lock("/locks/stock").acquire()) {
-          pause(0.3, 1.2);
-        }
-        if (order.value().endsWith("address")) {
-          order.retry("the order has no address");
-        } else {
-          order.ack();
-        }
+      try (Grant stock = quorate.lock("/locks/stock").acquire()) {
+        pause(0.3, 1.2);
       }
+      pause(0.2, 2);
     }
   }
 

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
       "The servers end with this command, even if it is killed.",
       "A later run with the same DIR continues with its data."
     })
-@Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE, logs = true)
+@Traits(group = Traits.Group.SERVERS, connects = false, logs = true)
 public final class EnsembleCommand extends Subcommand {
   private static final int SERVERS_MAX = 9;
   private static final int BASE_PORT_MAX = 58_000;
@@ -65,7 +65,7 @@ public final class EnsembleCommand extends Subcommand {
       ensemble.start(directories);
       if (ensemble.awaitReady()) {
         ensemble.advise(
-            List.of("quorate status", "quorate create /greeting hello", "quorate shell"),
+            List.of("quorate status", "quorate create /greeting hello"),
             "Ctrl-C ends the servers. Their data stays.");
         ensemble.awaitStop();
       }

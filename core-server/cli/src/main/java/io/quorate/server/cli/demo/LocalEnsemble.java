@@ -9,7 +9,6 @@ import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.ProgressLine;
 import io.quorate.server.cli.launcher.ServerProcess;
 import io.quorate.server.cli.members.Survey;
 import io.quorate.server.config.Platform;
@@ -58,7 +57,6 @@ public final class LocalEnsemble implements AutoCloseable {
   private final PrintStream log;
   private final PrintStream loggedBefore = System.err;
   private boolean ready;
-  private volatile String startState = "";
 
   /**
    * Sends the log lines of this process to a file in {@code root}, so that the advice stays
@@ -113,19 +111,12 @@ public final class LocalEnsemble implements AutoCloseable {
 
   /** Waits until the servers serve clients. Returns false if the command is stopped before. */
   boolean awaitReady() throws IOException, InterruptedException {
-    String phase = "Starting the servers in " + root;
-    try (ProgressLine progress = new ProgressLine(context)) {
-      progress.begin(phase, () -> startState);
-      while (!ready) {
-        int running = up.size();
-        if (!continues(SURVEY_PAUSE, progress::end)) {
-          return false;
-        }
-        if (up.size() < running) {
-          progress.begin(phase, () -> startState);
-        }
-        ready = serves();
+    context.printPhase("Starting the servers in " + root);
+    while (!ready) {
+      if (!continues(SURVEY_PAUSE)) {
+        return false;
       }
+      ready = serves();
     }
     return true;
   }
@@ -172,20 +163,18 @@ public final class LocalEnsemble implements AutoCloseable {
     boolean running = true;
     while (running) {
       restartRequested();
-      running = continues(POLL, () -> {});
+      running = continues(POLL);
     }
   }
 
   /** Pauses and reports the servers that have ended. Returns false after a stop. */
-  private boolean continues(Duration pause, Runnable beforeReport)
-      throws IOException, InterruptedException {
+  private boolean continues(Duration pause) throws IOException, InterruptedException {
     if (context.stop().await(pause)) {
       return false;
     }
     for (ServerProcess child : List.copyOf(up)) {
       if (!child.process().isAlive()) {
         up.remove(child);
-        beforeReport.run();
         reportEnd(child);
       }
     }
@@ -223,11 +212,7 @@ public final class LocalEnsemble implements AutoCloseable {
             QuorateClient.builder(connectString()).requestTimeout(STATUS_TIMEOUT), addresses);
     List<ServerStatus> answered =
         survey.answers().stream().map(Observation::status).filter(Objects::nonNull).toList();
-    boolean led = survey.statuses().stream().anyMatch(HealthRules::leads);
-    startState =
-        "%d of %d answer, %s"
-            .formatted(answered.size(), up.size(), led ? "one leads" : "waiting for a leader");
-    return led
+    return survey.statuses().stream().anyMatch(HealthRules::leads)
         && answered.size() == survey.answers().size()
         && answered.stream().allMatch(ServerStatus::serving);
   }

@@ -1,7 +1,6 @@
 package io.quorate.server.cli.io;
 
 import io.quorate.server.config.Environment;
-import io.quorate.server.config.Platform;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.function.BooleanSupplier;
@@ -13,7 +12,7 @@ import java.util.function.BooleanSupplier;
  * @param err for errors and hints
  * @param in data; its end also stops the servers of {@code quorate ensemble}
  * @param terminal whether {@code in} and {@code out} are a terminal
- * @param errIsTerminal takes a moment, so only commands that show progress ask
+ * @param errIsTerminal takes a moment, so only commands that prompt for a secret ask
  * @param stop for commands that run until they are stopped
  */
 public record CliContext(
@@ -25,9 +24,9 @@ public record CliContext(
     BooleanSupplier errIsTerminal,
     StopSignal stop) {
 
-  /** Returns the context for one command of a shell, with a stop signal of its own. */
-  public CliContext forCommand(InputStream input) {
-    return new CliContext(out, err, input, environment, terminal, errIsTerminal, new StopSignal());
+  /** Prints that a long command begins a phase, such as "Reading monday.backup". */
+  public void printPhase(String phase) {
+    err.println(TextTable.printable(phase) + "...");
   }
 
   /** Returns the default of {@code --connect}. */
@@ -49,10 +48,5 @@ public record CliContext(
   /** Returns the default of {@code --tls}; can be empty. */
   public String tls() {
     return environment.get("QUORATE_TLS");
-  }
-
-  /** Returns the home directory of the user; can be empty. */
-  public String home() {
-    return environment.get(Platform.isWindows() ? "USERPROFILE" : "HOME");
   }
 }

@@ -2,8 +2,6 @@ package io.quorate.server.cli.io;
 
 /** Ends a command with an exit code and a message for the user. */
 public final class CommandFailure extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final int exitCode;
 
   /** Has the exit code {@link ExitCodes#FAILED}. */

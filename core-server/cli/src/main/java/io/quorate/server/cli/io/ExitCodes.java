@@ -7,7 +7,7 @@ public final class ExitCodes {
   /** The operation was refused, or {@code check} or {@code status} found a problem. */
   public static final int FAILED = 1;
 
-  /** {@code check} or {@code diff} cannot read its input. */
+  /** {@code check} cannot read its input. */
   public static final int UNREADABLE = 2;
 
   /** {@code --dry-run} of a {@code config} command found a difference. */
@@ -34,7 +34,7 @@ public final class ExitCodes {
   /** Invalid configuration. */
   public static final int CONFIG = 78;
 
-  /** Ctrl-C ended a rollout, or a command of {@code quorate shell}: 128 + SIGINT. */
+  /** Ctrl-C ended a rollout: 128 + SIGINT. */
   public static final int INTERRUPTED = 130;
 
   /** The reader of standard output closed the pipe: 128 + SIGPIPE, as a shell reports it. */

@@ -78,6 +78,11 @@ public final class FailureMessages {
                 .collect(Collectors.joining("; ")));
   }
 
+  /** Returns what the user can do about the failure of a command; often nothing. */
+  public static String advice(Exception failure) {
+    return failure instanceof UnavailableException ? " (check --connect or QUORATE_CONNECT)" : "";
+  }
+
   /** Returns why a file cannot be used. Java's message often contains only the file. */
   public static String reason(IOException failure) {
     if (failure instanceof NoSuchFileException) {

@@ -13,7 +13,6 @@ import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.ProgressLine;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerLine;
@@ -27,8 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -302,7 +299,7 @@ public record MemberCommand(QuorateCommand quorate) {
   }
 
   private MemberComparison current(ServerList wanted) throws InterruptedException {
-    return Objects.requireNonNull(poll(wanted, now -> true, false, problems -> {}));
+    return Objects.requireNonNull(poll(wanted, now -> true, false));
   }
 
   /** What a change waits for, as in "server 4 to vote". */
@@ -312,35 +309,21 @@ public record MemberCommand(QuorateCommand quorate) {
     return Objects.requireNonNull(await(wanted, goal, false));
   }
 
-  /** Like {@link #poll}, and shows the progress. */
+  /** Like {@link #poll}, and prints what it waits for. */
   private @Nullable MemberComparison await(ServerList wanted, Goal goal, boolean endsWithSilence)
       throws InterruptedException {
-    AtomicReference<String> state = new AtomicReference<>("");
-    try (ProgressLine progress = new ProgressLine(quorate.context())) {
-      progress.begin(
-          "Waiting for server " + goal.id() + " " + goal.text(), () -> String.valueOf(state.get()));
-      return poll(
-          wanted,
-          now -> {
-            state.set(now.progressOf(goal.id()));
-            return now.followsTheRequest() && goal.isReached().test(now);
-          },
-          endsWithSilence,
-          state::set);
-    }
+    quorate.context().printPhase("Waiting for server " + goal.id() + " " + goal.text());
+    return poll(
+        wanted, now -> now.followsTheRequest() && goal.isReached().test(now), endsWithSilence);
   }
 
   /**
    * Waits until a server that serves reports the expected members.
    *
    * @param endsWithSilence whether to return null if no server answers, or only a removed one
-   * @param onProblems gets the reasons whenever no server serves
    */
   private @Nullable MemberComparison poll(
-      ServerList wanted,
-      Predicate<MemberComparison> done,
-      boolean endsWithSilence,
-      Consumer<String> onProblems)
+      ServerList wanted, Predicate<MemberComparison> done, boolean endsWithSilence)
       throws InterruptedException {
     long endNanos = System.nanoTime() + quorate.client.timeout().toNanos();
     while (true) {
@@ -353,9 +336,6 @@ public record MemberCommand(QuorateCommand quorate) {
           status != null && status.serving() ? new MemberComparison(wanted, status) : null;
       if (members != null && members.knowsTheRequest() && done.test(members)) {
         return members;
-      }
-      if (members == null) {
-        onProblems.accept(String.join("; ", problems));
       }
       if (System.nanoTime() - endNanos >= 0) {
         throw new CommandFailure(

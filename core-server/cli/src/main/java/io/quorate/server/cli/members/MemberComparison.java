@@ -2,9 +2,7 @@ package io.quorate.server.cli.members;
 
 import io.quorate.data.internal.ServerStatus;
 import io.quorate.data.internal.Zxid;
-import io.quorate.server.base.Progress;
 import io.quorate.server.cli.io.Display;
-import io.quorate.server.cli.io.ProgressLine;
 import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.ServerLine;
@@ -133,26 +131,6 @@ record MemberComparison(ServerList wanted, ServerStatus status) {
       return server == null ? "leaving" : "voter";
     }
     return isLearner(id) ? "learner" : "observer";
-  }
-
-  /** Describes what a change still waits for. */
-  String progressOf(int id) {
-    if (!contains(id)) {
-      return "the leader has not added it yet";
-    }
-    ServerStatus.Peer peer = peer(id);
-    if (peer == null
-        || !peer.linkUp()
-        || !peer.state().equals("stream")
-        || status.leaderId() != status.serverId()) {
-      return state(id);
-    }
-    // The zxids of different epochs are not consecutive.
-    long committed = status.committedZxid();
-    return Zxid.epoch(peer.matchZxid()) == Zxid.epoch(committed)
-        ? ProgressLine.amount(Math.max(0, committed - peer.matchZxid()), Progress.UNKNOWN, "writes")
-            + " behind the leader"
-        : state(id);
   }
 
   private String state(int id) {

@@ -5,6 +5,7 @@ import io.quorate.client.Consistency;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
+import io.quorate.recipes.config.Release;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
@@ -13,7 +14,6 @@ import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.server.cli.command.DataInput;
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
@@ -68,7 +68,6 @@ public record ConfigCommand(QuorateCommand quorate) {
     }
   }
 
-  @KeepsData
   @Command(
       name = "list",
       header = "List the values",
@@ -82,7 +81,6 @@ public record ConfigCommand(QuorateCommand quorate) {
     KIND.show(quorate, path == null ? ConfigZnodes.DEFAULT_ROOT : path, display);
   }
 
-  @KeepsData
   @Command(
       name = "get",
       header = "Print a value",
@@ -171,7 +169,6 @@ public record ConfigCommand(QuorateCommand quorate) {
     quorate.print("files = " + folder.write(values, ConfigFolder.warnings(quorate)));
   }
 
-  @KeepsData
   @Command(
       name = "history",
       header = "Show the releases of a path",
@@ -183,10 +180,10 @@ public record ConfigCommand(QuorateCommand quorate) {
       @Mixin Display display)
       throws InterruptedException {
     Releases releases = releases(path == null ? ConfigZnodes.DEFAULT_ROOT : path);
-    display.show(quorate.context(), () -> new ReleaseView.History(ReleaseView.list(releases)));
+    display.show(
+        quorate.context(), () -> new ReleaseView.History(releases.root(), releases.list()));
   }
 
-  @KeepsData
   @Command(
       name = "show",
       header = "Show a release with its difference",
@@ -206,8 +203,8 @@ public record ConfigCommand(QuorateCommand quorate) {
     display.show(
         quorate.context(),
         () -> {
-          ReleaseView release =
-              ReleaseView.list(releases).stream()
+          Release release =
+              releases.list().stream()
                   .filter(each -> number == null || each.number() == number)
                   .findFirst()
                   .orElseThrow(
@@ -217,8 +214,10 @@ public record ConfigCommand(QuorateCommand quorate) {
                                   + path
                                   + " has no release"
                                   + (number == null ? "" : " " + number)));
-          return new ReleaseView.Details(
-              release, ConfigDiff.of(releases, releases.changes(release.number())));
+          return new ReleaseView(
+              releases.root(),
+              release,
+              ConfigDiff.of(releases, releases.changes(release.number())));
         });
   }
 
@@ -247,7 +246,6 @@ public record ConfigCommand(QuorateCommand quorate) {
         quorate, releases, undo ? releases.undo(number) : releases.rollbackTo(number));
   }
 
-  @KeepsData
   @Command(
       name = "status",
       header = "Show which process runs which release",
@@ -413,7 +411,6 @@ public record ConfigCommand(QuorateCommand quorate) {
     releases(path).purge("");
   }
 
-  @KeepsData
   @Command(
       name = "watch",
       header = "Keep a value in a file",

@@ -186,11 +186,9 @@ final class ConfigWatch {
       withdrawAndReload(); // after a crash of the machine, even if no server answers
       ClientOptions options = quorate.client;
       QuorateClient client =
-          options.isInShell()
-              ? options.connect()
-              : options.connect(
-                  QuorateClient.builder(options.servers())
-                      .clientName(name == null ? QuorateClientBuilder.defaultClientName() : name));
+          options.connect(
+              QuorateClient.builder(options.servers())
+                  .clientName(name == null ? QuorateClientBuilder.defaultClientName() : name));
       client.get(path); // the reader would wait forever for a wrong path or a missing permission
       Quorate.on(client).identify(application, labels);
       stop.arm();

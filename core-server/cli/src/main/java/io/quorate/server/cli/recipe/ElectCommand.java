@@ -5,7 +5,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.supervision.ChildProcess;
@@ -33,8 +32,7 @@ import picocli.CommandLine.Parameters;
           + " QUORATE_ELECTION contains the path, and QUORATE_FENCING_TOKEN a number that grows"
           + " with each term."
     })
-@Traits(group = Traits.Group.LOCKS, connection = Traits.Connection.OWN, logs = true)
-@KeepsData
+@Traits(group = Traits.Group.LOCKS, logs = true)
 public final class ElectCommand extends SupervisingCommand {
   /** The next leader waits this much longer than the grace time, for SIGKILL to take effect. */
   private static final Duration HAND_OVER_MARGIN = Duration.ofSeconds(10);

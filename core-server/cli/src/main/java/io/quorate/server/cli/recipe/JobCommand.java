@@ -8,7 +8,6 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.job.internal.JobState;
 import io.quorate.recipes.job.internal.JobZnodes;
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
@@ -105,7 +104,6 @@ public record JobCommand(QuorateCommand quorate) {
     return millis >= JobState.NEVER ? "never" : Instant.ofEpochMilli(millis).toString();
   }
 
-  @KeepsData
   @Command(
       name = "list",
       header = "List the jobs with their last results",
@@ -116,7 +114,6 @@ public record JobCommand(QuorateCommand quorate) {
     list.show(quorate, KIND);
   }
 
-  @KeepsData
   @Command(
       name = "show",
       header = "Show the last runs of a job",
@@ -127,7 +124,6 @@ public record JobCommand(QuorateCommand quorate) {
     display.show(quorate.context(), () -> new Details(require(path)));
   }
 
-  @KeepsData
   @Command(
       name = "run",
       header = "Run a job now",
@@ -156,7 +152,6 @@ public record JobCommand(QuorateCommand quorate) {
     }
   }
 
-  @KeepsData
   @Command(
       name = "pause",
       header = "Pause a job",
@@ -168,7 +163,6 @@ public record JobCommand(QuorateCommand quorate) {
     turn(path, JobZnodes.PAUSED);
   }
 
-  @KeepsData
   @Command(
       name = "resume",
       header = "Resume a paused job",

@@ -3,7 +3,6 @@ package io.quorate.server.cli.recipe;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.supervision.ChildProcess;
@@ -32,8 +31,7 @@ import picocli.CommandLine.Parameters;
           + " of the command, or 1 if the lock was not available in time, was lost, or was"
           + " released by --yield."
     })
-@Traits(group = Traits.Group.LOCKS, connection = Traits.Connection.OWN, logs = true)
-@KeepsData
+@Traits(group = Traits.Group.LOCKS, logs = true)
 public final class LockCommand extends SupervisingCommand {
   @Parameters(index = "0", paramLabel = "PATH", description = "Path of the lock.")
   private String path = "/";

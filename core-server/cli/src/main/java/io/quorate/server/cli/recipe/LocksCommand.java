@@ -5,7 +5,6 @@ import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.report.SickCandidate;
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
@@ -32,7 +31,6 @@ import picocli.CommandLine.Mixin;
           + " WAITERS includes the calls that wait inside clients."
     })
 @Traits(group = Traits.Group.LOCKS)
-@KeepsData
 public final class LocksCommand extends Subcommand {
 
   private static final RecipeSearch.Kind<Lock> KIND =
@@ -91,11 +89,6 @@ public final class LocksCommand extends Subcommand {
       return lines.stream().map(TextTable::printable).toList();
     }
 
-    boolean isElection() {
-      return kind.equals("election")
-          || requests.stream().anyMatch(it -> it.kind().equals(LockRequest.LEADERSHIP));
-    }
-
     List<List<String>> rows() {
       List<WhoCommand.Request> holders =
           requests.stream().filter(WhoCommand.Request::holds).toList();
@@ -127,7 +120,7 @@ public final class LocksCommand extends Subcommand {
     }
   }
 
-  static List<String> table(List<Lock> locks) {
+  private static List<String> table(List<Lock> locks) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("PATH", "KIND", "HOLDER", "TOKEN", "HELD-FOR", "WAITERS"));
     locks.forEach(lock -> rows.addAll(lock.rows()));

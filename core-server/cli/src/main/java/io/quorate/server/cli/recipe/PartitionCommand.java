@@ -2,7 +2,6 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.recipes.group.internal.Division;
 import io.quorate.recipes.internal.ZnodeReader;
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.TextTable;
@@ -31,7 +30,6 @@ public record PartitionCommand(QuorateCommand quorate) {
    */
   record Partitioner(String path, SortedMap<String, String> owners) {}
 
-  @KeepsData
   @Command(
       name = "list",
       header = "List the items with their owners",

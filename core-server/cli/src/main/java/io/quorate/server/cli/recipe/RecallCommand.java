@@ -2,7 +2,6 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.internal.lock.GrantedRequest;
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
@@ -26,7 +25,6 @@ import picocli.CommandLine.Parameters;
           + " holder uses another library."
     })
 @Traits(group = Traits.Group.LOCKS)
-@KeepsData
 public final class RecallCommand extends Subcommand {
 
   @Parameters(paramLabel = "PATH", description = "Path of the lock, the semaphore or the election.")

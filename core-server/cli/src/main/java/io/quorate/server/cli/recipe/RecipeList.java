@@ -7,7 +7,7 @@ import picocli.CommandLine.Parameters;
 
 /** The arguments and the output of the commands that list the recipes at or below a path. */
 final class RecipeList {
-  @Parameters(paramLabel = "PATH", defaultValue = "/", description = QuorateCommand.ROOT)
+  @Parameters(paramLabel = "PATH", defaultValue = "/", description = "Default: /")
   private String path = "/";
 
   @Mixin private final Display display = new Display();

@@ -12,7 +12,6 @@ import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.TextTable;
-import io.quorate.server.cli.znode.RequestWindow;
 import io.quorate.server.cli.znode.Subtree;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +29,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The locks, queues or configurations at and below a path. The recipes recognise their own znodes.
+ * The locks, jobs or configurations at and below a path. The recipes recognise their own znodes.
  *
  * @param exists whether the path exists
  * @param found in the order of their paths
@@ -113,7 +112,6 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
         CompletableFuture<Optional<T>> result =
             RemoteTree.read(client, tree -> kind.inspection().apply(tree, path));
         window.add(
-            RequestWindow.READ_BYTES,
             () -> {
               try {
                 client.join(result).ifPresent(recipe -> found.put(path, recipe));

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
           + " the instance drains before the command is ended. When the command exits, the instance"
           + " is removed, and this process returns the exit code of the command."
     })
-@Traits(group = Traits.Group.RECIPES, connection = Traits.Connection.OWN, logs = true)
+@Traits(group = Traits.Group.RECIPES, logs = true)
 public final class RegisterCommand extends SupervisingCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the service.")
   private String service = "";

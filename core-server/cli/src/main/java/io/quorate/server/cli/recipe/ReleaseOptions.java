@@ -238,12 +238,8 @@ final class ReleaseOptions {
 
   private static RolloutStatus await(Rollout rollout, StopSignal stop) throws InterruptedException {
     CompletableFuture<?> end = rollout.awaitAsync();
-    try {
-      while (!end.isDone() && !stop.isRequested()) {
-        stop.pause();
-      }
-    } catch (InterruptedException e) {
-      stop.request(); // Ctrl-C in the shell, whose session would keep the rollout alive
+    while (!end.isDone() && !stop.isRequested()) {
+      stop.pause();
     }
     if (!end.isDone()) {
       rollout.abort();

@@ -1,85 +1,52 @@
 package io.quorate.server.cli.recipe;
 
-import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.config.Releases;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.config.Release;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.TextTable;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A release as {@code config history} and {@code config show} print it.
+ * A release with its changes, as {@code config show} prints it.
  *
- * @param outside whether a plain write made the change
- * @param forced whether the writer skipped the checks and the stages
+ * @param path the keys of the release are relative to this path
  */
-record ReleaseView(
-    long number,
-    String zxid,
-    long timeMillis,
-    String author,
-    String message,
-    String commit,
-    boolean outside,
-    boolean forced,
-    boolean rollback,
-    List<String> withoutEvidence,
-    List<String> paths) {
-  private static final List<String> HEADINGS =
-      List.of("RELEASE", "STORED", "AUTHOR", "COMMIT", "VALUES", "MESSAGE");
-
-  static List<ReleaseView> list(Releases releases) throws InterruptedException {
-    return releases.list().stream()
-        .map(
-            each ->
-                new ReleaseView(
-                    each.number(),
-                    Zxid.format(each.zxid()),
-                    each.timeMillis(),
-                    each.author(),
-                    each.message(),
-                    each.commit(),
-                    each.isOutside(),
-                    each.isForced(),
-                    each.isRollback(),
-                    each.withoutEvidence(),
-                    each.keys().stream().map(releases::pathOf).toList()))
+record ReleaseView(String path, Release release, List<ConfigDiff> changes) implements Display.View {
+  @Override
+  public List<String> lines() {
+    return Stream.concat(
+            new History(path, List.of(release)).lines().stream(),
+            changes.stream().flatMap(ConfigDiff::lines))
         .toList();
   }
 
-  private List<String> row() {
-    String text =
-        ((outside ? "(outside a release) " : "")
-                + (forced ? "(forced) " : "")
-                + (rollback ? "(rollback) " : "")
-                + (withoutEvidence.isEmpty()
-                    ? ""
-                    : "(unproven: " + String.join(", ", withoutEvidence) + ") ")
-                + (outside ? "" : message))
-            .strip();
-    return List.of(
-        String.valueOf(number),
-        Display.time(timeMillis),
-        author,
-        commit.replaceFirst("^(\\p{XDigit}{10})\\p{XDigit}++", "$1"),
-        paths.size() == 1 ? paths.get(0) : paths.size() + " values",
-        text);
-  }
+  /** The releases at or below a path, as {@code config history} prints them. */
+  record History(String path, List<Release> releases) implements Display.View {
+    private static final List<String> HEADINGS =
+        List.of("RELEASE", "STORED", "AUTHOR", "COMMIT", "VALUES", "MESSAGE");
 
-  record History(List<ReleaseView> releases) implements Display.View {
     @Override
     public List<String> lines() {
-      return TextTable.lines(HEADINGS, releases, ReleaseView::row);
+      return TextTable.lines(HEADINGS, releases, this::row);
     }
-  }
 
-  record Details(ReleaseView release, List<ConfigDiff> changes) implements Display.View {
-    @Override
-    public List<String> lines() {
-      return Stream.concat(
-              new History(List.of(release)).lines().stream(),
-              changes.stream().flatMap(ConfigDiff::lines))
-          .toList();
+    private List<String> row(Release release) {
+      List<String> keys = release.keys();
+      String unproven = "(unproven: " + String.join(", ", release.withoutEvidence()) + ") ";
+      String text =
+          (release.isOutside() ? "(outside a release) " : "")
+              + (release.isForced() ? "(forced) " : "")
+              + (release.isRollback() ? "(rollback) " : "")
+              + (release.withoutEvidence().isEmpty() ? "" : unproven)
+              + (release.isOutside() ? "" : release.message());
+      return List.of(
+          String.valueOf(release.number()),
+          Display.time(release.timeMillis()),
+          release.author(),
+          release.commit().replaceFirst("^(\\p{XDigit}{10})\\p{XDigit}++", "$1"),
+          keys.size() == 1 ? ZnodePath.pathOf(path, keys.get(0)) : keys.size() + " values",
+          text.strip());
     }
   }
 }

@@ -6,7 +6,6 @@ import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.internal.RemoteTree;
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.Display;
@@ -32,7 +31,6 @@ import picocli.CommandLine.Parameters;
           + " path do not exclude each other."
     })
 @Traits(group = Traits.Group.LOCKS)
-@KeepsData
 public final class WhoCommand extends Subcommand {
   private static final List<String> HEADINGS =
       List.of("STATE", "KIND", "CLIENT", "SESSION", "TOKEN", "QUEUED", "REQUESTED");

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     header = "Issue and renew TLS certificates",
     footer = "quorate certificate issue billing",
     description = "Issues and renews certificates with the authority of quorate init.")
-@Traits(group = Traits.Group.SECURITY, connection = Traits.Connection.NONE)
+@Traits(group = Traits.Group.SECURITY, connects = false)
 public record CertificateCommand(QuorateCommand quorate) {
 
   @Command(

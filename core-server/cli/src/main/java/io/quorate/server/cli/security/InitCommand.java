@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
           + " configuration for each server, and tokens for an admin, backups and monitoring.",
       "It needs no network, and starts nothing. See docs/install.md."
     })
-@Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE)
+@Traits(group = Traits.Group.SERVERS, connects = false)
 public final class InitCommand extends Subcommand {
   private static final ServerConfig DEFAULTS = ServerConfig.defaults();
   private static final List<String> USERS = List.of("admin", "backup", "monitoring");

@@ -85,7 +85,7 @@ public record TenantCommand(QuorateCommand quorate) {
     List<String> row() {
       Stream<String> numbers =
           Stream.of(znodes, znodesMax, bytes, bytesMax, attachedBytes, attachedBytesMax)
-              .map(QuotaCommand::text);
+              .map(TenantCommand::number);
       return Stream.of(Stream.of(name), numbers, Stream.of(String.join("; ", owners)))
           .flatMap(it -> it)
           .toList();
@@ -283,7 +283,7 @@ public record TenantCommand(QuorateCommand quorate) {
     String path = tenant.path();
     List<Acl> acl = Access.masked(client.getAcl(path).acl());
     QuotaLimits limits = tenant.limitsOf(path);
-    QuotaLimits used = QuotaCommand.read(client, SystemPaths.QUOTAS + path + SystemPaths.USAGE);
+    QuotaLimits used = tenant.usageOf(path);
     List<String> owners = identities(acl, Acl.ALL);
     long attached = 0;
     long room = 0;
@@ -321,8 +321,12 @@ public record TenantCommand(QuorateCommand quorate) {
         .toList();
   }
 
+  private static String number(long value) {
+    return value == NONE ? "-" : Long.toString(value);
+  }
+
   private static String usage(long used, long max) {
-    return QuotaCommand.text(used) + (max == NONE ? ", no limit" : " of " + max);
+    return number(used) + (max == NONE ? ", no limit" : " of " + max);
   }
 
   private static String nameOf(String argument) {

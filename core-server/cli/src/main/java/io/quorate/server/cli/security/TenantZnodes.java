@@ -2,8 +2,10 @@ package io.quorate.server.cli.security;
 
 import static io.quorate.server.cli.security.AclEdits.with;
 import static io.quorate.server.cli.security.AclEdits.withoutAnyone;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorate.client.CreateOptions;
+import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
 import io.quorate.client.Op;
@@ -251,8 +253,7 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
 
   private void create(String path, List<Acl> acl, UnaryOperator<QuotaLimits> limits)
       throws InterruptedException {
-    List<Op> ops =
-        QuotaCommand.changes(client, SystemPaths.QUOTAS + path, limits.apply(limitsOf(path)));
+    List<Op> ops = quotaChanges(path, limits.apply(limitsOf(path)));
     ops.add(Op.create(path, null, CreateOptions.DEFAULT.withAcl(acl)));
     client.multi(ops);
   }
@@ -261,12 +262,43 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
     QuotaLimits old = limitsOf(path);
     QuotaLimits wanted = limits.apply(old);
     if (!wanted.equals(old)) {
-      client.multi(QuotaCommand.changes(client, SystemPaths.QUOTAS + path, wanted));
+      client.multi(quotaChanges(path, wanted));
     }
   }
 
+  /** Returns the operations for one transaction, so that a refused change leaves no znodes. */
+  private List<Op> quotaChanges(String path, QuotaLimits limits) throws InterruptedException {
+    String quota = SystemPaths.QUOTAS + path;
+    List<Op> ops = new ArrayList<>();
+    for (String at = quota; client.exists(at).isEmpty(); at = ZnodePath.parent(at)) {
+      ops.add(0, Op.create(at, null));
+    }
+    if (client.exists(quota + SystemPaths.USAGE).isEmpty()) {
+      ops.add(Op.create(quota + SystemPaths.USAGE, "count=0,bytes=0".getBytes(US_ASCII)));
+    }
+    boolean isNew = client.exists(quota + SystemPaths.LIMITS).isEmpty();
+    byte[] text = limits.encode();
+    ops.add(
+        isNew
+            ? Op.create(quota + SystemPaths.LIMITS, text)
+            : Op.set(quota + SystemPaths.LIMITS, text));
+    return ops;
+  }
+
   QuotaLimits limitsOf(String path) throws InterruptedException {
-    return QuotaCommand.read(client, SystemPaths.QUOTAS + path + SystemPaths.LIMITS);
+    return readQuota(SystemPaths.QUOTAS + path + SystemPaths.LIMITS);
+  }
+
+  QuotaLimits usageOf(String path) throws InterruptedException {
+    return readQuota(SystemPaths.QUOTAS + path + SystemPaths.USAGE);
+  }
+
+  private QuotaLimits readQuota(String znode) throws InterruptedException {
+    try {
+      return QuotaLimits.parse(client.get(znode).data());
+    } catch (NoNodeException | NoAuthException e) { // the usage needs READ on the subtree
+      return QuotaLimits.parse(null);
+    }
   }
 
   /** Deletes the tenant and its service. Its configuration stays, without its readers. */

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
       "Prints a line for auth.users.file, with the hash of a password or a token.",
       "Asks for the password, or reads it from standard input."
     })
-@Traits(group = Traits.Group.SECURITY, connection = Traits.Connection.NONE)
+@Traits(group = Traits.Group.SECURITY, connects = false)
 public final class UserCommand extends Subcommand {
   private static final int PASSWORD_CHARS_MIN = 8;
 

@@ -1,4 +1,4 @@
-/** The commands init, certificate, user, whoami, tenant and quota. */
+/** The commands init, certificate, user, whoami and tenant. */
 @NullMarked
 package io.quorate.server.cli.security;
 

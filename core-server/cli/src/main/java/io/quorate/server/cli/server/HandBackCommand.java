@@ -3,7 +3,6 @@ package io.quorate.server.cli.server;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.ProgressLine;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.config.ZooImage;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Option;
       "Exit codes: 0 ZooKeeper can start; 1 refused, and nothing was changed; 69 a directory is in"
           + " use or cannot be written; 78 the configuration is invalid."
     })
-@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.NONE)
+@Traits(group = Traits.Group.OPERATE, connects = false)
 public final class HandBackCommand extends Subcommand {
 
   @Option(
@@ -74,8 +73,8 @@ public final class HandBackCommand extends Subcommand {
     Path source = config.dataDir();
     var unused = found.checkDirectories(source);
     List<String> remarks = new ArrayList<>();
-    try (ProgressLine progress = new ProgressLine(context())) {
-      HandBack handBack = new HandBack(source, target, remarks::add, progress);
+    try {
+      HandBack handBack = new HandBack(source, target, remarks::add, context()::printPhase);
       if (dryRun) {
         handBack.rehearse();
       } else {

@@ -54,7 +54,7 @@ import picocli.CommandLine.Option;
           + " data directory cannot be used,",
       "70 if the server stopped itself, 78 if the configuration is invalid."
     })
-@Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE, logs = true)
+@Traits(group = Traits.Group.SERVERS, connects = false, logs = true)
 public final class ServerCommand implements Callable<Integer> {
   /** How long the first line of output waits for the role of the server. */
   private static final Duration ROLE_TIMEOUT = Duration.ofSeconds(1);

@@ -1,4 +1,4 @@
-/** The commands server and hand-back. */
+/** The commands server, import and hand-back. */
 @NullMarked
 package io.quorate.server.cli.server;
 

@@ -8,7 +8,6 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.access.AclText;
 import io.quorate.server.cli.command.DataInput;
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
@@ -29,11 +28,9 @@ import picocli.CommandLine.Option;
     footer = {"quorate create /greeting hello", "quorate create -p /app/eu/limit 100"},
     description = {
       "Creates a znode and prints its path.",
-      "With -e, the command runs until Ctrl-C and then deletes the znode. In quorate shell, it"
-          + " returns at once, and the znode exists until the shell ends."
+      "With -e, the command runs until Ctrl-C and then deletes the znode."
     })
 @Traits(group = Traits.Group.ZNODES)
-@KeepsData
 public final class CreateCommand extends Subcommand {
 
   @Mixin private final DataInput input = new DataInput();
@@ -101,13 +98,12 @@ public final class CreateCommand extends Subcommand {
             lifetime("--expire-after", expireAfter),
             /* createsParents= */ false);
     byte[] data = input.read(context());
-    boolean keepsSession = ephemeral && !quorate.client.isInShell();
-    if (keepsSession) {
+    if (ephemeral) {
       context().stop().arm();
     }
     QuorateClient connected = quorate.client.connect();
     quorate.print(create(connected, input.path(), data, options, parents));
-    if (keepsSession) {
+    if (ephemeral) {
       quorate.remark("ephemeral; Ctrl-C ends the session and removes it");
       AtomicBoolean lost = new AtomicBoolean();
       connected.onSessionLost(loss -> lost.set(true));

@@ -2,7 +2,6 @@ package io.quorate.server.cli.znode;
 
 import io.quorate.client.ZnodeAcl;
 import io.quorate.server.access.AclText;
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
@@ -21,7 +20,6 @@ import picocli.CommandLine.Parameters;
       "Without permission a, hashes of digests are shown as x."
     })
 @Traits(group = Traits.Group.SECURITY)
-@KeepsData
 public final class GetAclCommand extends Subcommand {
 
   @Parameters(paramLabel = "PATH")

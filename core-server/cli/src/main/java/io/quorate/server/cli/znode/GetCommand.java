@@ -1,7 +1,6 @@
 package io.quorate.server.cli.znode;
 
 import io.quorate.client.Znode;
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
@@ -17,7 +16,6 @@ import picocli.CommandLine.Parameters;
     footer = "quorate get /greeting",
     description = "Prints the data of a znode and a line end.")
 @Traits(group = Traits.Group.ZNODES)
-@KeepsData
 public final class GetCommand extends Subcommand {
 
   @Parameters(paramLabel = "PATH")

@@ -2,8 +2,6 @@ package io.quorate.server.cli.znode;
 
 import io.quorate.client.ChildrenPage;
 import io.quorate.client.QuorateClient;
-import io.quorate.server.cli.command.KeepsData;
-import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
@@ -23,10 +21,9 @@ import picocli.CommandLine.Parameters;
       "Children that are created or deleted while the command runs may or may not be listed."
     })
 @Traits(group = Traits.Group.ZNODES)
-@KeepsData
 public final class ListCommand extends Subcommand {
 
-  @Parameters(paramLabel = "PATH", defaultValue = "/", description = QuorateCommand.ROOT)
+  @Parameters(paramLabel = "PATH", defaultValue = "/", description = "Default: /")
   private String path = "";
 
   @Option(

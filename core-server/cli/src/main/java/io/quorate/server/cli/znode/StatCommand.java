@@ -1,6 +1,5 @@
 package io.quorate.server.cli.znode;
 
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
@@ -19,7 +18,6 @@ import picocli.CommandLine.Parameters;
     footer = "quorate stat /greeting",
     description = "Prints the stat of a znode, one field per line.")
 @Traits(group = Traits.Group.ZNODES)
-@KeepsData
 public final class StatCommand extends Subcommand {
 
   @Parameters(paramLabel = "PATH")

@@ -153,7 +153,7 @@ public record Subtree(QuorateClient client, String root) {
   }
 
   /** Returns whether a znode exists, even if the user cannot read it. */
-  public static boolean exists(QuorateClient client, String path) throws InterruptedException {
+  static boolean exists(QuorateClient client, String path) throws InterruptedException {
     try {
       return client.exists(path).isPresent();
     } catch (NoAuthException e) {

@@ -4,7 +4,6 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.client.WatchScope;
 import io.quorate.data.internal.Zxid;
-import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
@@ -23,7 +22,6 @@ import picocli.CommandLine.Parameters;
           + " CHILDREN_CHANGED, or RESYNC if changes may be missing."
     })
 @Traits(group = Traits.Group.ZNODES, logs = true)
-@KeepsData
 public final class WatchCommand extends Subcommand {
 
   @Parameters(paramLabel = "PATH")

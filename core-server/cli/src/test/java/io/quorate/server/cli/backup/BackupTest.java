@@ -15,19 +15,21 @@ import io.quorate.recipes.config.Release;
 import io.quorate.recipes.config.Releases;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.backup.SavedState;
+import io.quorate.server.backup.ServerHistory;
+import io.quorate.server.backup.Survivors;
+import io.quorate.server.base.Progress;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.FileAssertions;
-import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.node.CapturedState;
 import io.quorate.server.statemachine.StateDefect;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.transport.Await;
-import java.io.ByteArrayInputStream;
-import java.io.OutputStream;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +37,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The commands {@code backup}, {@code restore} and {@code diff}, with real servers. */
+/** The commands {@code backup} and {@code restore}, with real servers. */
 @Tag("slow")
 class BackupTest extends BackupFixture {
   @Test
@@ -71,14 +73,15 @@ class BackupTest extends BackupFixture {
     startEnsemble("old", 3);
 
     assertThat(restore.out())
-        .contains(digestText(before.digest()))
+        .contains(digestText(before.digest()), "The backup ends at 0x")
         .containsPattern("fencing tokens are greater than \\d+\\.");
     assertThat(restore.err().lines())
         .contains("Reading " + file + "...", "Writing " + path("old-1") + "...");
     NodeStatus after = awaitEqualStates();
     assertThat(after.digest()).isEqualTo(before.digest());
     assertThat(Zxid.epoch(after.appliedZxid())).isGreaterThan(Zxid.epoch(lastToken));
-    assertThat(asOperator(OK, "diff", file, url(3)).out()).isEmpty();
+    assertThat(run(OK, "restore", backup(3), "--dry-run").out())
+        .contains(digestText(before.digest()));
     assertThat(client(3).exists("/later")).isEmpty();
     Releases restored = new Releases(client(3), "/config");
     assertThat(restored.list()).containsExactly(second, first);
@@ -86,24 +89,13 @@ class BackupTest extends BackupFixture {
   }
 
   @Test
-  void backup_countsItsZnodesWhileTheyPass() throws Exception {
+  void backup_namesItsPhases() throws Exception {
     startEnsemble("old", 1);
-    createMany(client(1), "/orders", 600);
-    client(1).create("/over-several-blocks", new byte[700_000]);
-    long znodes = client(1).subtreeCount("/") + 1;
-    CommandRun backup = asOperator(OK, "backup", url(1), "-");
-    List<List<Long>> amounts = new ArrayList<>();
 
-    SavedState.copy(
-        new ByteArrayInputStream(backup.outBytes()),
-        "the backup",
-        OutputStream.nullOutputStream(),
-        (phase, unit) -> (done, total) -> amounts.add(List.of(done, total)));
+    CommandRun backup = asOperator(OK, "backup", url(1), "-");
 
     assertThat(backup.err())
         .containsSubsequence("Waiting for a backup from " + url(1), "Receiving ");
-    assertThat(amounts).hasSizeGreaterThan(2).endsWith(List.of(znodes, znodes));
-    assertThat(amounts.get(0).get(0)).isLessThan(znodes);
   }
 
   @Test
@@ -139,7 +131,10 @@ class BackupTest extends BackupFixture {
     stopAll();
     assertThat(run(FAILED, "restore", file, "--data-dir", path("old-1")).err())
         .contains("contains the data of a server");
-    run(OK, "diff", file, path("old-1"));
+    ServerHistory kept = Survivors.historyIn(directory.resolve("old-1"), Progress.NONE);
+    assertThat(kept.isComplete()).isTrue();
+    assertThat(run(OK, "restore", file, "--dry-run").out())
+        .contains(digestText(kept.state().digest()));
 
     byte[] bytes = Files.readAllBytes(Path.of(file));
     Files.write(directory.resolve("cut"), Arrays.copyOf(bytes, bytes.length - 1));
@@ -149,7 +144,6 @@ class BackupTest extends BackupFixture {
     for (String damaged : List.of(file, path("cut"), path("longer"), path("empty"))) {
       assertThat(run(FAILED, "restore", damaged, "--data-dir", path("new-1")).err())
           .contains(damaged + " is not an intact backup");
-      run(ExitCodes.UNREADABLE, "diff", damaged, path("old-1"));
     }
     assertThat(directory.resolve("new-1")).doesNotExist();
   }
@@ -237,31 +231,18 @@ class BackupTest extends BackupFixture {
   }
 
   @Test
-  void diff_namesEachDifferenceInTheOrderOfTheTree() throws Exception {
+  void downloadThatIsNotConfirmed_doesNotCountAsABackup() throws Exception {
     startEnsemble("old", 1);
-    QuorateClient client = client(1);
-    for (String path : List.of("/a", "/a/gone", "/a-b", "/acl", "/same")) {
-      client.create(path, null);
+    Path lastBackup = directory.resolve("old-1").resolve("last-backup");
+    URLConnection download = URI.create(url(1) + "/backup").toURL().openConnection();
+    download.setRequestProperty("Authorization", "Bearer secret-of-ops");
+    try (InputStream in = download.getInputStream()) {
+      assertThat(SavedState.read(in, "the download").state().digest())
+          .isEqualTo(awaitEqualStates().digest());
     }
-    String file = backup(1);
-    client.delete("/a/gone", WriteOp.ANY_VERSION);
-    client.create("/a/new", null);
-    client.set("/a-b", "password".getBytes(UTF_8), WriteOp.ANY_VERSION);
-    client.setAcl("/acl", Acl.READ_ONLY, WriteOp.ANY_VERSION);
-    String session = Zxid.format(client.sessionId());
+    assertThat(lastBackup).doesNotExist();
 
-    assertThat(asOperator(FAILED, "diff", file, url(1)).out().lines())
-        .satisfiesExactly(
-            line -> assertThat(line).startsWith("~ /a: cversion 1 -> 3, pzxid "),
-            line -> assertThat(line).isEqualTo("- /a/gone"),
-            line -> assertThat(line).isEqualTo("+ /a/new"),
-            line -> assertThat(line).startsWith("~ /a-b: data, version 0 -> 1, mzxid "),
-            line -> assertThat(line).isEqualTo("~ /acl: acl, aversion 0 -> 1"),
-            line -> assertThat(line).isEqualTo("~ session " + session));
-    closeClients();
-    assertThat(run(ExitCodes.UNREADABLE, "diff", file, path("old-1")).err()).contains("in use");
-    stopAll();
-    assertThat(run(FAILED, "diff", path("old-1"), file).out())
-        .contains("+ /a/gone", "+ session " + session);
+    backup(1);
+    assertThat(lastBackup).exists();
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.data.internal.Zxid;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.status.NodeStatus;
@@ -28,36 +27,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Damages each file of a data directory, a backup and an archive in each way. Either nothing is
- * lost, or the command fails.
+ * Damages each file of a data directory and a backup in each way. Either nothing is lost, or the
+ * command fails.
  */
 @Tag("slow")
 class DamagedFilesTest extends BackupFixture {
   private NodeStatus end;
 
-  /** Writes a backup, and then a log with or without snapshots. */
+  /** Writes a log with or without snapshots, and then a backup. */
   private void write(int znodes, int snapshotEvery) throws Exception {
-    settings =
-        settings.with(
-            "log.archive.dir",
-            directory.resolve("archive"),
-            "snapshot.every.commands",
-            snapshotEvery);
+    settings = settings.with("snapshot.every.commands", snapshotEvery);
     startEnsemble("data", 1);
-    backup(1);
     QuorateClient client = client(1);
     for (int i = 0; i < znodes; i += 10) {
       createMany(client, "/" + i, 10);
     }
     closeClients();
+    backup(1);
     end = awaitEqualStates();
     server(1).close();
-  }
-
-  private CommandRun restore(String... options) {
-    Stream<String> command =
-        Stream.of("restore", path("backup"), "--dry-run", "--archive", path("archive"));
-    return CommandRun.of("", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
   }
 
   private static byte[] zeroed(byte[] bytes, int from, int to) {
@@ -79,25 +67,6 @@ class DamagedFilesTest extends BackupFixture {
         .hasMessageContaining(newest.getFileName().toString());
   }
 
-  @Test
-  void archiveWithoutItsNewestSegment_isRefused_andTheMessageSaysWhereItEnds() throws Exception {
-    write(100, 100_000);
-    String last = Zxid.format(end.appliedZxid());
-    assertThat(restore().out()).contains("The archive ends at " + last + " (20");
-    List<Path> segments = segments("archive");
-    Path newest = segments.get(segments.size() - 1);
-    String left = Zxid.format(Long.parseLong(newest.getFileName().toString().substring(4, 20), 16));
-    Files.delete(newest);
-
-    assertThat(restore().exitCode()).isEqualTo(FAILED);
-    assertThat(restore().err()).contains("after " + left + " (20", "restore --at " + left);
-    assertThat(restore("--at", last).exitCode()).isEqualTo(FAILED);
-    assertThat(restore("--at", "2999-01-01T00:00:00Z").exitCode()).isEqualTo(FAILED);
-    assertThat(restore("--at", left).out()).contains("--at ends the restore at " + left + " (20");
-    assertThat(run(OK, "restore", path("backup"), "--dry-run").out())
-        .contains("The backup ends at 0x");
-  }
-
   @ParameterizedTest
   @CsvSource({"20, 100000", "140, 50"})
   void anyDamageOfAnyFile_losesNothingOrFails(int znodes, int snapshotEvery) throws Exception {
@@ -106,7 +75,7 @@ class DamagedFilesTest extends BackupFixture {
     Path data = directory.resolve("data-1");
     BooleanSupplier restoresAllOrFails =
         () -> {
-          CommandRun run = restore();
+          CommandRun run = CommandRun.of("", "restore", path("backup"), "--dry-run");
           return run.exitCode() == OK
               ? run.out().contains(digest)
               : !run.messages().isEmpty() && run.exitCode() != ExitCodes.INTERNAL;
@@ -118,7 +87,6 @@ class DamagedFilesTest extends BackupFixture {
 
     List<String> silent = new ArrayList<>(silentDamage(data, hasAllOrIsNotSound));
     silent.addAll(silentDamage(directory.resolve("backup"), restoresAllOrFails));
-    silent.addAll(silentDamage(directory.resolve("archive"), restoresAllOrFails));
 
     assertThat(silent).isEmpty();
   }

@@ -2,9 +2,16 @@ package io.quorate.server.cli.backup;
 
 import static io.quorate.server.cli.io.ExitCodes.FAILED;
 import static io.quorate.server.cli.io.ExitCodes.OK;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Znode;
+import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.Zxid;
+import io.quorate.server.backup.Survivors;
+import io.quorate.server.base.Progress;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.codec.CommandCodec;
@@ -20,8 +27,12 @@ import io.quorate.server.storage.file.StorageOptions;
 import io.quorate.server.transport.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,9 +41,7 @@ import org.junit.jupiter.api.Test;
 class RecoverTest extends BackupFixture {
   @Test
   void recover_warnsFirstAndThenFoundsAnEnsembleThatIgnoresSurvivors() throws Exception {
-    settings =
-        settings.with(
-            "snapshot.every.commands", "100", "log.archive.dir", directory.resolve("archive"));
+    settings = settings.with("snapshot.every.commands", "100");
     startEnsemble("old", 3);
     createMany(client(1), "/orders", 300);
     closeClients();
@@ -52,8 +61,6 @@ class RecoverTest extends BackupFixture {
         .contains(newest, "are a majority");
     delete("old-1");
     delete("old-2");
-    assertThat(run(FAILED, "recover", path("old-3"), "--archive", path("archive")).out())
-        .contains(newest);
     CommandRun warning = run(FAILED, "recover", path("old-3"), "--data-dir", path("new-1"));
     assertThat(warning.out())
         .contains(
@@ -84,6 +91,64 @@ class RecoverTest extends BackupFixture {
     assertThat(run(FAILED, "recover", path("old-3"), path("new-1")).err()).contains("one ensemble");
   }
 
+  @Tag("smoke")
+  @Test
+  void at_returnsTheStateOfEachMoment() throws Exception {
+    settings = settings.with("snapshot.every.commands", "100", "snapshots.kept", "100");
+    startEnsemble("old", 3);
+    QuorateClient client = client(1);
+    long first = client.create("/first", null).stat().czxid();
+    List<Long> created = createMany(client, "/orders", 300);
+    closeClients();
+
+    // A new leader and a restart add entries without commands.
+    int former = awaitEqualStates().replica().nodeId();
+    stop(former);
+    awaitEqualStates();
+    start("old", former);
+    awaitEqualStates();
+    client = client(1);
+    ZnodeStat good = client.set("/first", "good".getBytes(UTF_8), WriteOp.ANY_VERSION);
+    Await.until("the next millisecond", () -> System.currentTimeMillis() > good.mtimeMillis() + 1);
+    client.set("/first", "bad".getBytes(UTF_8), WriteOp.ANY_VERSION);
+    closeClients();
+    NodeStatus end = awaitEqualStates();
+    stopAll();
+
+    TreeMap<Long, Long> digestByTime = new TreeMap<>();
+    for (Map.Entry<Long, Applied> entry : applied.tailMap(first).entrySet()) {
+      assertThat(recoverAt(FAILED, Zxid.format(entry.getKey())).out())
+          .contains(digestText(entry.getValue().digest()));
+      digestByTime.put(entry.getValue().timeMillis(), entry.getValue().digest());
+    }
+    digestByTime.forEach(
+        (time, digest) ->
+            assertThat(recoverAt(FAILED, Instant.ofEpochMilli(time).toString()).out())
+                .contains(digestText(digest)));
+
+    long insideAnEntry =
+        created.stream().filter(zxid -> !applied.containsKey(zxid)).findFirst().orElseThrow();
+    long later = created.size() - 1L - created.indexOf(insideAnEntry);
+    assertThat(recoverAt(FAILED, Long.toString(insideAnEntry)).out())
+        .contains(", " + (end.znodes() - later) + " znodes");
+
+    assertThat(recoverAt(FAILED, "2001-01-01T00:00:00+01:00").err()).contains("found neither");
+    recoverAt(ExitCodes.USAGE, "2026-03-01T14:30:00");
+
+    String moment = Instant.ofEpochMilli(good.mtimeMillis()).toString();
+    recoverAt(OK, moment, "--data-dir", path("new-1"), "--accept-data-loss");
+    startEnsemble("new", 2);
+    Znode recovered = client(2).get("/first");
+    assertThat(recovered.data()).asString(UTF_8).isEqualTo("good");
+    assertThat(recovered.stat()).isEqualTo(good);
+  }
+
+  private CommandRun recoverAt(int exitCode, String moment, String... options) {
+    Stream<String> command =
+        Stream.of("recover", path("old-1"), path("old-2"), path("old-3"), "--at", moment);
+    return run(exitCode, Stream.concat(command, Stream.of(options)).toArray(String[]::new));
+  }
+
   @Test
   void damagedLog_isRecoveredUpToTheDamageWithAWarning() throws Exception {
     startEnsemble("old", 1);
@@ -96,7 +161,8 @@ class RecoverTest extends BackupFixture {
 
     assertThat(run(FAILED, "recover", path("old-1")).out())
         .contains("state at " + Zxid.format(damaged - 1), "follow a damaged or missing entry");
-    run(ExitCodes.UNREADABLE, "diff", path("old-1"), path("old-1"));
+    assertThat(Survivors.historyIn(directory.resolve("old-1"), Progress.NONE).isComplete())
+        .isFalse();
   }
 
   @Test

@@ -36,21 +36,6 @@ class MemberComparisonTest {
         .containsExactly("voter", shown);
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "2 | stream | 1,200 writes behind the leader",
-        "2 | snapshot | receives a snapshot",
-        "3 | stream | the leader has not added it yet"
-      })
-  void progress_tellsHowFarANewServerIs(int id, String state, String shown) {
-    ServerList list = ServerList.parse("server.1=zk1:2888:3888:participant\nversion=1");
-
-    assertThat(new MemberComparison(list, leaderWithPeer("observer", state, 1_201)).progressOf(id))
-        .isEqualTo(shown);
-  }
-
   /** The leader may have promoted the learner just before it applied the request. */
   @ParameterizedTest
   @CsvSource({"4, true", "6, false"})

@@ -16,8 +16,6 @@ import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.job.RecurringJob;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.Acquirable;
-import io.quorate.recipes.queue.Item;
-import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.embedded.EmbeddedEnsemble;
@@ -109,13 +107,12 @@ class RecipeCommandsTest {
     ann.semaphore("/all/pool", 3).withPermits(2).acquire();
     bob.semaphore("/all/pool", 3).acquire();
     ann.readWriteLock("/all/rw").readLock().acquire();
-    ann.queue("/all/queue", Codec.TEXT).put("item");
     ann.client()
         .multi(IntStream.range(0, 600).mapToObj(i -> Op.create("/all/leaf-" + i, null)).toList());
     succeed("create", "/all/hidden", "--acl", "world:anyone:c");
 
     assertThat(
-            succeed("locks", "/all/")
+            succeed("locks", "/all")
                 .replaceAll(" +\\d+ +up to \\w+", "")
                 .replaceAll(" +", " ")
                 .lines())
@@ -130,12 +127,12 @@ class RecipeCommandsTest {
     assertThat(succeed("locks", "--json", "/all"))
         .hasLineCount(1)
         .contains("\"token\":\"" + token + "\"", "\"unreadable\":[\"/all/hidden\"]");
-    for (String list : List.of("leader ls", "queue ls", "config ls")) {
+    for (String list : List.of("leader ls", "job ls", "config ls")) {
       assertThat(succeed((list + " /all").split(" ")))
           .as(list)
           .contains("not read all of /all/hidden");
     }
-    for (String list : List.of("locks", "leader ls", "queue ls", "config ls")) {
+    for (String list : List.of("locks", "leader ls", "job ls", "config ls")) {
       assertThat(run((list + " /absent").split(" ")).err())
           .as(list)
           .contains("/absent does not exist");
@@ -166,12 +163,10 @@ class RecipeCommandsTest {
   void commandsOnAParent_nameTheRecipesBelowIt() throws InterruptedException {
     ann.lock("/parent/lock").acquire();
     ann.leader("/parent/election", "a").start().await(TIMEOUT);
-    succeed("queue", "put", "/parent/queue", "item");
     succeed("config", "set", "/parent/config", "value");
 
     assertThat(succeed("who", "/parent"))
         .contains("Locks below it: /parent/election, /parent/lock");
-    assertThat(succeed("queue", "ls", "/parent")).containsPattern("\n/parent/queue +1 +0 +0 +0\n$");
     assertThat(succeed("config", "ls", "/parent")).containsPattern("\n/parent/config +0 +5 ");
     assertThat(succeed("service", "ls", "absent")).contains("There is no service absent");
     Map.of(
@@ -179,10 +174,6 @@ class RecipeCommandsTest {
             "/parent/lock",
             "leader depose /parent",
             "/parent/election",
-            "queue show /parent",
-            "/parent/queue",
-            "queue put /parent item",
-            "/parent/queue",
             "config get /parent",
             "/parent/config",
             "config delete /parent",
@@ -357,7 +348,6 @@ class RecipeCommandsTest {
   void textFromZnodes_cannotControlTheTerminal() throws InterruptedException {
     String hostile = "\033[2J\u009b1m\nforged\u202e";
     ann.leader("/hostile/election", hostile).start().await(TIMEOUT);
-    ann.queue("/hostile/queue", Codec.TEXT).put(hostile);
     succeed("config", "set", "/hostile/config", "harmless");
     succeed("config", "set", "/hostile/config", hostile);
 
@@ -366,7 +356,6 @@ class RecipeCommandsTest {
             List.of(
                 succeed("who", "/hostile/election"),
                 succeed("leader", "ls", "/hostile"),
-                succeed("queue", "show", "/hostile/queue"),
                 succeed("config", "show", "/hostile/config"),
                 succeed("leader", "depose", "/hostile/election")))
         .allSatisfy(out -> assertThat(out).contains("\\u001b[2J").matches("[ -~\n]*"));
@@ -380,7 +369,7 @@ class RecipeCommandsTest {
     ensemble.await("both", () -> who("/leaders/eu/billing").size() == 2);
 
     assertThat(succeed("leader", "ls", "/leaders"))
-        .hasLineCount(2)
+        .hasLineCount(3)
         .containsPattern("\n/leaders/eu/billing +election +a +\\d+ .* 1\n");
     assertThat(succeed("leader", "depose", "/leaders/eu/billing")).startsWith("asked client 'a'");
     second.await(TIMEOUT);
@@ -400,33 +389,6 @@ class RecipeCommandsTest {
     assertThat(depose.err()).contains("Curator");
     assertThat(succeed("leader", "ls", "/latch"))
         .containsPattern("\n/latch +election +host +\\d+ ");
-  }
-
-  @Test
-  void queue_takesItemsAndRepairsDeadLetters() throws InterruptedException {
-    WorkQueue<String> queue = ann.queue("/mail", Codec.TEXT).maxAttempts(1);
-    assertThat(run("queue", "show", "/mail").err()).contains("queue /mail does not exist");
-    String first = succeed("queue", "put", "/mail", "one").strip();
-    String second = succeed("queue", "put", "/mail", "two").strip();
-    for (String expected : List.of("one", "two")) {
-      try (Item<String> item = queue.poll(TIMEOUT)) {
-        assertThat(item.value()).isEqualTo(expected);
-        item.retry("no such user");
-      }
-    }
-    assertThat(succeed("queue", "show", "/mail"))
-        .containsPattern(first + " +1 .*no such user +one\n")
-        .contains(second);
-
-    succeed("queue", "delete", "/mail", second);
-    succeed("queue", "requeue", "/mail", first);
-    long requeued = queue.oldest().orElseThrow().sinceMillis();
-    ensemble.await("a later time", () -> System.currentTimeMillis() > requeued + 20);
-    queue.withPriority(9).put("urgent, but younger");
-
-    assertThat(succeed("queue", "show", "/mail"))
-        .containsPattern("\n/mail +2 +0 +0 +0\n\n.*\noldest .* one\n");
-    assertThat(run("queue", "requeue", "/mail", second).exitCode()).isEqualTo(ExitCodes.FAILED);
   }
 
   @Test

@@ -103,16 +103,7 @@ class SecretLeakTest {
   void plainSecret_isFound() throws Exception {
     assertThat(leaksOf(SECRET))
         .containsExactlyInAnyOrder(
-            "data",
-            "archive",
-            "backup",
-            "export",
-            "copy",
-            "log",
-            "errors",
-            "commands",
-            "http",
-            "console");
+            "data", "backup", "export", "copy", "log", "errors", "commands", "http", "console");
   }
 
   private List<String> leaksOf(String stored) throws Exception {
@@ -121,8 +112,7 @@ class SecretLeakTest {
         ServerConfig.of("server.id", 1, "data.dir", file("data"), "peer.port", port)
             .with("ensemble.servers", "1@127.0.0.1:" + port, "client.port", 0, "admin.port", 0)
             .with("auth.users.file", file("users"), "auth.operators", "user:ops")
-            .with("audit.file", file("audit"), "audit.reads", "on")
-            .with("log.archive.dir", Files.createDirectory(directory.resolve("archive")));
+            .with("audit.file", file("audit"), "audit.reads", "on");
     try (CapturedLog log = new CapturedLog()) {
       try (QuorateServer server =
           QuorateServer.start(
@@ -161,13 +151,13 @@ class SecretLeakTest {
         run("config", "history");
         run("config", "show", "/config", "1");
         run("config", "export", file("export"));
-        run("export", "/config");
+        run("get", DOCUMENT);
+        run("get", VALUE);
         run("backup", admin, file("backup"), "--token-file", file("token"));
-        Await.until("the archive", () -> contentOf("archive").contains(stored));
       }
       note("log", log.text());
     }
-    for (String place : List.of("data", "archive", "backup", "export", "copy", "audit")) {
+    for (String place : List.of("data", "backup", "export", "copy", "audit")) {
       assertThat(contentOf(place)).as(place).contains("password");
       note(place, contentOf(place));
     }

@@ -283,9 +283,7 @@ class AttachmentAccessTest {
 
     assertThat(run("rm -r " + tenant).err()).contains(tenant + "/config has a policy");
     assertThat(run("rm -r " + value).err()).contains(tenant + "/config has a policy");
-    CommandRun export = run("export /");
-    assertThat(export.out()).contains(tenant + "/beside").doesNotContain("zookeeper");
-    assertThat(export.err()).contains("left out the policy of " + tenant + "/config");
+    assertThat(run("list -R " + tenant).out()).contains(tenant + "/beside");
     assertThat(run("tenant remove -r " + tenant).err()).isEmpty();
     assertThat(as("admin").exists(Protection.ALL.folder(tenant))).isEmpty();
   }

@@ -279,13 +279,6 @@ class InitCommandTest {
       assertThat(as("admin/token", port, backup + "- --tls " + root.resolve("billing")).err())
           .contains("role operator");
       assertThat(old).exists();
-      assertThat(
-              as(
-                      "localhost/backup.token",
-                      port,
-                      "diff https://localhost:" + ports.get(1) + " " + old)
-                  .exitCode())
-          .isNotZero();
       assertThat(data.resolve("last-backup")).doesNotExist();
 
       String file =

@@ -30,6 +30,7 @@ import io.quorate.server.cli.znode.Subtree;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.security.Users;
+import io.quorate.server.statemachine.QuotaLimits;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -82,15 +83,12 @@ class TenantTest {
                 releases.undo(releases.newest()).publish();
               }),
           entry("configTree", (q, path) -> q.configTree(path).update(Map.of("a/b", "1"))),
-          entry("queue", TenantTest::putAndTake),
           entry(
               "register",
               (q, path) -> ready(q.register(path, "pay", Instance.at("h", 1)).start()::await)),
           entry(
               "persistentNode",
               (q, path) -> ready(q.persistentNode(path, Codec.TEXT, "a").start()::await)),
-          entry(
-              "group", (q, path) -> ready(q.group(path, Codec.TEXT).join("a", "b").start()::await)),
           entry(
               "partitioner",
               (q, path) -> {
@@ -108,15 +106,9 @@ class TenantTest {
                         .start()) {
                   q.client().join(ran.orTimeout(LONG.toSeconds(), TimeUnit.SECONDS));
                 }
-              }),
-          entry("atomicLong", (q, path) -> q.atomicLong(path).incrementAndGet()),
-          entry("atomicValue", (q, path) -> q.atomicValue(path, Codec.TEXT, "a").set("b")),
-          entry("ids", (q, path) -> q.ids(path, 10).next()),
-          entry("countDownLatch", (q, path) -> q.countDownLatch(path, 2).countDown()),
-          entry("barrier", (q, path) -> q.barrier(path).set()),
-          entry("doubleBarrier", (q, path) -> q.doubleBarrier(path, 1).enter(LONG)));
+              }));
 
-  private static final Set<String> CREATE_NOTHING = Set.of("nearCache", "treeCache", "discover");
+  private static final Set<String> CREATE_NOTHING = Set.of("treeCache", "discover");
 
   private EmbeddedEnsemble ensemble;
   private QuorateClient admin;
@@ -143,12 +135,6 @@ class TenantTest {
   private static void setTwice(Config<String> config) throws InterruptedException {
     config.set("a");
     config.set("b");
-  }
-
-  private static void putAndTake(Quorate quorate, String path) throws InterruptedException {
-    quorate.queue(path, Codec.TEXT).withDelay(LONG).put("later");
-    quorate.queue(path, Codec.TEXT).putAll(List.of("a", "b"));
-    assertThat(quorate.queue(path, Codec.TEXT).poll(LONG)).isNotNull();
   }
 
   private static Identity user(String name) {
@@ -183,12 +169,8 @@ class TenantTest {
   }
 
   private CommandRun run(String user, String line) {
-    return withInput("", user, line);
-  }
-
-  private CommandRun withInput(String input, String user, String line) {
     String[] args = (line + " --auth token:" + user).split(" ");
-    return CommandRun.withInput(input, ensemble.connectString(), args);
+    return CommandRun.of(ensemble.connectString(), args);
   }
 
   private void protect(String path, List<Acl> acl) throws InterruptedException {
@@ -243,7 +225,7 @@ class TenantTest {
     protect("/flat", OF_ANN);
     try (Quorate quorate = Quorate.on(client("ann", "/"))) {
       setTwice(quorate.config("/flat/config", Codec.TEXT));
-      putAndTake(quorate, "/flat");
+      quorate.lock("/flat").acquire(LONG).close();
 
       assertThatThrownBy(() -> quorate.lock("/missing/a/b").acquire(LONG))
           .isInstanceOf(NoAuthException.class)
@@ -286,27 +268,10 @@ class TenantTest {
     protect("/cli", OF_ANN);
 
     assertThat(
-            List.of(
-                run("ann", "create -p /cli/a/b/c x"),
-                run("ann", "config set /cli/config/a 1"),
-                withInput(
-                    "{\"path\":\"/\"}\n{\"path\":\"/a\"}\n", "ann", "import /cli/imported -")))
+            List.of(run("ann", "create -p /cli/a/b/c x"), run("ann", "config set /cli/config/a 1")))
         .allSatisfy(run -> assertThat(run.exitCode()).as(run.err()).isZero());
 
     assertAllBelongToAnn("/cli");
-  }
-
-  @Test
-  void exportAndImport_keepAnOpenZnodeBelowAProtectedOne() throws InterruptedException {
-    protect("/source", OF_ANN);
-    protect("/source/open", Acl.OPEN);
-    protect("/source/open/a", Acl.OPEN);
-    String export = run("admin", "export /source").out();
-
-    withInput(export, "admin", "import /copy -");
-
-    assertThat(admin.getAcl("/copy/open/a").acl()).isEqualTo(Acl.OPEN);
-    assertThat(run("admin", "export /copy").out()).isEqualTo(export);
   }
 
   @Test
@@ -410,7 +375,8 @@ class TenantTest {
     assertAllBelongToAnn("/billing/a");
     assertThatThrownBy(() -> ann.create("/b", new byte[1024]))
         .isInstanceOf(QuotaExceededException.class);
-    assertThat(run("ann", "quota rm /billing").err()).contains("not permitted");
+    String limits = "/zookeeper/quota/billing/zookeeper_limits";
+    assertThatThrownBy(() -> client("ann", "/").delete(limits)).isInstanceOf(NoAuthException.class);
     assertThat(run("admin", "tenant show billing").out().lines())
         .containsExactly(
             "path      /billing",
@@ -425,8 +391,12 @@ class TenantTest {
         .containsPattern("billing +2 +4 +5 +1024 +0 +37748736 +user:ann");
     assertThat(run("admin", "tenant list --json").out()).contains("\"owners\":[\"user:ann\"]");
 
-    assertThat(run("operator", "quota set /billing --count-hard 5").exitCode()).isZero();
-    assertThat(run("operator", "quota ls").out()).containsPattern("5 +- +1024 +- +- +/billing");
+    QuorateClient operator = client("operator", "/");
+    QuotaLimits raised = new QuotaLimits(QuotaLimits.NONE, QuotaLimits.NONE, 5, 1024);
+    operator.set(limits, raised.encode());
+    assertThat(QuotaLimits.parse(operator.get(limits).data())).isEqualTo(raised);
+    assertThatThrownBy(() -> operator.get("/zookeeper/quota/billing/zookeeper_stats"))
+        .isInstanceOf(NoAuthException.class);
 
     assertThat(run("admin", "tenant remove billing").err()).contains("Use --recursive");
     assertThat(run("admin", "tenant remove billing --recursive").exitCode()).isZero();

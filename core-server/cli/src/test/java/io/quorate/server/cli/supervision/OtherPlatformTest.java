@@ -23,7 +23,7 @@ class OtherPlatformTest {
   /** Returns an example of each command that takes a program. */
   static List<String> examples() {
     List<String> examples =
-        CommandTree.commands(false)
+        CommandTree.commands()
             .filter(
                 command ->
                     command.positionalParameters().stream()

@@ -111,10 +111,10 @@ class CommandsTest {
     Process bash = new ProcessBuilder("bash").start();
     try (OutputStream input = bash.getOutputStream()) {
       input.write(run("completion").outBytes());
-      String typed = "COMP_WORDS=(quorate queue re); COMP_CWORD=2; COMP_LINE='quorate queue re'\n";
+      String typed = "COMP_WORDS=(quorate job re); COMP_CWORD=2; COMP_LINE='quorate job re'\n";
       input.write((typed + "_complete_quorate; echo \"${COMPREPLY[@]}\"\n").getBytes(UTF_8));
     }
-    assertThat(bash.getInputStream().readAllBytes()).asString(UTF_8).isEqualTo("requeue\n");
+    assertThat(bash.getInputStream().readAllBytes()).asString(UTF_8).isEqualTo("resume\n");
   }
 
   @Test
@@ -160,32 +160,37 @@ class CommandsTest {
     assertThat(run("whoami", "--auth", "digest:ann:1").out()).contains("ip:127.0.0.1\n", "ann");
     assertThat(run("whoami", "--auth", "magic:1").exitCode()).isEqualTo(ExitCodes.FAILED);
 
+    String ann = "--auth=digest:ann:1";
+    String limits = "/zookeeper/quota/quota/zookeeper_limits";
+    String usage = "/zookeeper/quota/quota/zookeeper_stats";
+    String twoZnodes = "count=-1,bytes=-1=;countHardLimit=2";
     run("create", "/quota");
-    CommandRun shared = run("quota", "set", "--count-hard", "2", "/quota");
+    CommandRun shared = run("create", "-p", limits, twoZnodes);
     assertThat(shared.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(shared.err()).contains("expected the role operator");
-    run("set-acl", "--auth", "digest:ann:1", "/quota", "world:anyone:cdrw,auth::a");
-    CommandRun own = run("quota", "set", "--auth", "digest:ann:1", "--count-hard", "2", "/quota");
+    assertThat(shared.err()).contains("not permitted");
+    run("set-acl", ann, "/quota", "world:anyone:cdrw,auth::a");
+    run("create", ann, "-p", usage, "count=0,bytes=0");
+    CommandRun own = run("create", ann, limits, twoZnodes);
     assertThat(own.exitCode()).as(own.err()).isZero();
     assertThat(run("create", "/quota/a").exitCode()).isZero();
     assertThat(run("create", "/quota/b").err()).contains("a limit would be exceeded");
-    assertThat(run("quota", "ls").out()).containsPattern("- +2 +- +- +2 +0 +/quota\n");
-    assertThat(run("quota", "rm", "/quota", "--auth", "digest:ann:1").exitCode()).isZero();
+    assertThat(run("get", usage).out()).startsWith("count=2,bytes=0");
+    assertThat(run("rm", ann, limits).exitCode()).isZero();
     assertThat(run("create", "/quota/b").exitCode()).isZero();
-    assertThat(run("quota", "ls", "/quota").exitCode()).isEqualTo(ExitCodes.FAILED);
     assertThat(run("list", "--count", "/quota").out()).isEqualTo("2\n");
   }
 
+  /** A script runs {@code rm -r /kept/$NAME} with an empty variable. */
   @Test
-  void refusedQuota_leavesNothingBehind() {
-    run("create", "/refused");
+  void rm_refusesAPathThatDoesNotEndWithAName() {
+    run("create", "-p", "/kept/a/b");
 
-    assertThat(run("quota", "set", "--count-hard", "2", "/refused").exitCode())
-        .isEqualTo(ExitCodes.FAILED);
-    assertThat(run("quota", "set", "--count-hard", "2", "/refused/none").exitCode())
-        .isEqualTo(ExitCodes.FAILED);
+    for (String path : List.of("/kept/", "/kept//", "/kept/.", "/kept/a/..")) {
+      assertThat(run("rm", "-r", path).exitCode()).as(path).isEqualTo(ExitCodes.USAGE);
+    }
 
-    assertThat(run("stat", "/zookeeper/quota/refused").exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run("rm", "-r", "/kept/").err()).contains("If you mean /kept,");
+    assertThat(run("stat", "/kept/a/b").exitCode()).isZero();
   }
 
   @Test
@@ -195,6 +200,14 @@ class CommandsTest {
     CommandRun both =
         CommandRun.of(NOBODY, "--connect", "127.0.0.1:1", "sync", "--connect", connect);
     assertThat(both.exitCode()).as("the one after the command wins").isZero();
+  }
+
+  @Test
+  void serverThatDoesNotAnswer_errorNamesTheOptionForOtherServers() {
+    CommandRun get = CommandRun.of(NOBODY, "get", "/a", "--timeout", "500ms");
+
+    assertThat(get.exitCode()).isEqualTo(ExitCodes.UNAVAILABLE);
+    assertThat(get.err()).contains(NOBODY, "--connect or QUORATE_CONNECT");
   }
 
   @Test
@@ -259,30 +272,11 @@ class CommandsTest {
               create --ttl 0s /x              | 64 | --ttl: expected 1ms or more
               create --acl world:anyone:z /x  | 64 | expected permissions out of cdrwa, found "z"
               set-acl / nobody                | 64 | expected SCHEME:ID:PERMISSIONS, found "nobody"
-              quota                           | 64 | Usage: quorate quota
-              quota set --count-hard 3 x      | 64 | x
-              quota set --count-hard 3 /x//   | 64 | /x//
-              quota set --count-hard 3 /zookeeper/quota | 64 | nothing below /zookeeper is limited
-              quota set --count-hard 1000000000000000000 /x | 64 | expected 0 to 999999999999999999
-              quota rm x                      | 64 | x
-              quota set --count-hard 9 /no/ne | 1  | znode /no/ne does not exist
-              quota ls /no/ne                 | 1  | znode /no/ne does not exist
-              quota rm /no/ne                 | 1  | znode /no/ne does not exist
-              quota ls /                      | 1  | znode / has no quota
-              quota rm /                      | 1  | znode / has no quota
-              quota set /                     | 64 | a limit is missing
-              quota set --count-hard -7 /     | 64 | --count-hard: expected 0 to 999999999999999999
+              tenant                          | 64 | Usage: quorate tenant
               sync --auth pass-word           | 64 | --auth: expected SCHEME:CREDENTIAL
               sync --auth-file src            | 64 | quorate sync: src:
               import --zookeeper-data / --data-dir pom.xml | 69 | pom.xml
-              restore /none --at 0x100000001 --dry-run | 64 | --at needs --archive
-              import /x                       | 64 | expected either [--overwrite] PATH FILE
-              import /x - --dry-run           | 64 | expected either [--overwrite] PATH FILE
-              import /x - --zookeeper-data /  | 64 | expected either [--overwrite] PATH FILE
-              import x -                      | 64 | invalid path x
-              import /x no-such-file         | 64 | no-such-file: no such file or directory
-              import /x -                     | 1  | standard input: expected znodes, found none
-              export /none                    | 1  | /none: no such znode
+              import --dry-run                | 64 | Missing required option
               sync --auth-file no-such-file  | 64 | quorate sync: no-such-file: no such file or directory
               ensemble --dir pom.xml/x        | 69 | pom.xml
               create --acl world:anyone:r,digest:ann:r /x | 1 | entry 2 of the access control list, digest:ann,

@@ -102,10 +102,10 @@ async function problemOf(response, isProbe) {
   const { code, detail } = await response.json();
   if (isProbe) setOffline(false);
   // A view that has reached a limit is expensive, so it must not be repeated soon.
-  return { problem: detail, transient, pauseMillis: code === 'limit-reached' ? PAUSE_MILLIS_MAX : 0 };
+  return { problem: detail, code, transient, pauseMillis: code === 'limit-reached' ? PAUSE_MILLIS_MAX : 0 };
 }
 
-/** Resolves to { data, problem, pauseMillis, transient }. Never rejects. */
+/** Resolves to { data, problem, code, pauseMillis, transient }. Never rejects. */
 export async function call(method, body, authorization) {
   const token = !authorization && shared.token;
   const headers = {
@@ -155,11 +155,12 @@ export function useApi(method, parameters = {}, everyMillis = 2000) {
     async function load(isFirst) {
       const isHeld = shared.paused || document.hidden || (method !== 'overview' && document.querySelector(IN_USE));
       const wanted = isFirst || failures > 0 || !isHeld;
-      const { data, problem, transient, nowMillis, pauseMillis = 0 } = wanted ? await call(address) : {};
+      const { data, problem, code, transient, nowMillis, pauseMillis = 0 } = wanted ? await call(address) : {};
       if (ended) return;
       if (data && everyMillis > 0) loadTimes.set(self, Date.now());
       if (wanted) {
-        setState((last) => ({ ...(data ? { data, nowMillis } : last.address === address && last), address, problem }));
+        const answer = { address, problem, code };
+        setState((last) => ({ ...(data ? { data, nowMillis } : last.address === address && last), ...answer }));
       }
       failures = transient ? failures + 1 : 0;
       if (failures > 0 || everyMillis > 0) {

@@ -12,7 +12,6 @@ import { Job, Jobs, Partitioner, Partitioners } from './jobs.js';
 import { Leaders, Lock, Locks } from './locks.js';
 import { Overview } from './overview.js';
 import { EditingSwitch, Heading, Icon, Notice, RECIPES, html, number, to } from './parts.js';
-import { Queue, Queues } from './queues.js';
 import { Rollout } from './rollouts.js';
 import { SearchBox } from './search.js';
 import { Service, Services } from './services.js';
@@ -56,8 +55,6 @@ const VIEWS = new Map([
   ['processes', [Processes, 'configuration']],
   ['rollouts', [Rollouts, 'configuration']],
   ['rollout', [Rollout, 'configuration']],
-  ['queues', [Queues, 'queues']],
-  ['queue', [Queue, 'queues']],
   ['clients', [Clients, 'clients']],
   ['client', [Client, 'clients']],
   ['tree', [Tree, 'tree']],

@@ -31,9 +31,9 @@ const PERIODS = [
   ['360', 'Last 6 hours'],
 ];
 const TRAFFIC = [
-  ['', 'Without lock and queue traffic'],
+  ['', 'Without lock traffic'],
   ['events', 'Only events of services and jobs'],
-  ['shown', 'With lock and queue traffic'],
+  ['shown', 'With lock traffic'],
 ];
 const RECENT_MAX = 8;
 const RECENT_EVERY_MILLIS = 4000;
@@ -48,7 +48,7 @@ export function Changes({ parameters }) {
       ['who', 'Client or address'],
       ['operation', 'Operation', OPERATIONS],
       ['minutes', 'Time', PERIODS],
-      ['traffic', 'Lock requests, queue items and histories', TRAFFIC],
+      ['traffic', 'Lock requests and histories', TRAFFIC],
     ]} />
     <${Loaded} result=${result}>${({ rows, more, truncatedAtMillis }) => html`
       <section class="journal"><${Rows} rows=${rows} pageSizes=${[25, 10]} /></section>

@@ -48,8 +48,8 @@ export function Clients({ parameters, overview }) {
     <//>
     <${Loaded} result=${result}>${({ total, matching, addresses, sessions }) =>
       total === 0
-        ? html`<section><${Empty} icon="clients" title="No client is connected." code="quorate shell">
-          Each connected client has a session, which appears here. Open one:
+        ? html`<section><${Empty} icon="clients" title="No client is connected.">
+          Each connected client has a session, which appears here.
         <//></section>`
         : html`
       <${Section} title="Addresses with the most sessions"
@@ -89,7 +89,7 @@ export function Client({ parameters: { id } }) {
   return html`<${Heading} title=${name || `Session ${id}`} parent=${[to('clients'), 'Clients']}>
       ${name && html`<a class="quiet" href=${to('clients', { q: name })}>All sessions with this name</a>`}
     <//>
-    <${Loaded} result=${result}>${({ session: { timeoutMillis, connection }, owned, watches, truncated }) => html`
+    <${Loaded} result=${result}>${({ session: { timeoutMillis, connection }, owned, truncated }) => html`
       <section><${Facts} facts=${[
         ['Application', work.data && html`<${ApplicationLink} name=${work.data.name} />`],
         ['Session', html`<span class="data">${id}</span>`],
@@ -108,17 +108,14 @@ export function Client({ parameters: { id } }) {
               server ${connection.server}</a>, <${Ago} millis=${connection.sinceMillis} />`,
         ],
         ['Requests', connection && number(connection.requests)],
+        ['Watches', connection && number(connection.watches)],
         ['Timeout', duration(timeoutMillis)],
       ]} /></section>
       <${Loaded} result=${work}>${(it) => html`<${Work} ...${it} />`}<//>
-      ${truncated && html`<${Notice}>Some paths are left out, because they are too many or too long.<//>`}
-      <div class="halves">
-        <${Paths} title="Ephemeral znodes" paths=${owned} /><${Paths} title="Watches" paths=${watches} />
-      </div>`}<//>
+      ${truncated && html`<${Notice}>Some paths are left out, because they are too many.<//>`}
+      <${Section} title="Ephemeral znodes">
+        <${Table} rows=${owned} id=${(path) => path} pageSizes=${[10, 2]}
+          columns=${[['Path', (path) => html`<span class="path">${path}</span> <${TreeLink} path=${path} />`]]} />
+      <//>`}<//>
     <${RecentChanges} filter=${{ who: id, environment: '' }} />`;
 }
-
-const Paths = ({ title, paths }) => html`<${Section} title=${title}>
-  <${Table} rows=${paths} id=${(path) => path} pageSizes=${[10, 2]}
-    columns=${[['Path', (path) => html`<span class="path">${path}</span> <${TreeLink} path=${path} />`]]} />
-<//>`;

@@ -20,7 +20,7 @@ import {
   toRecipe,
   usePages,
 } from './parts.js';
-import { ProcessTable, RolloutBars, RolloutLists } from './rollouts.js';
+import { Policies, ProcessTable, RolloutBars } from './rollouts.js';
 
 const { useEffect, useRef, useState } = preactHooks;
 
@@ -199,7 +199,7 @@ export const Processes = ({ parameters, ...rest }) => html`<${Frame} ...${rest} 
 <//>`;
 
 export const Rollouts = (props) => html`<${Frame} ...${props}>
-  ${({ root }) => html`<${RolloutLists} root=${root} />`}
+  ${({ root }) => html`<${Policies} root=${root} />`}
 <//>`;
 
 // ---- releases

@@ -7,7 +7,6 @@ const { useEffect, useRef, useState } = preactHooks;
 
 /** Makes a previewed change through the HTTP API. */
 async function send({ action, path, data, inheritedAcl, revision }) {
-  if (action === 'REQUEUE') return call('v1/queues/requeue', { path });
   const write = (method, body) => call(`v1/znodes/${method}`, body);
   if (action === 'DELETE') return write('delete', { path, ifRevision: revision });
   const value = { path, valueBase64: data ?? '' };

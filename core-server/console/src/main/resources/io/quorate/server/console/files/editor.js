@@ -4,7 +4,6 @@ import { Latest } from './configs.js';
 import { DraftBars, GitOwns, drafts, setDraft } from './drafts.js';
 import { Badge, Difference, Heading, Loaded, Note, Notice, Section, TreeLink, html, to } from './parts.js';
 import { ProcessCounts, RolloutBars } from './rollouts.js';
-import { Watchers } from './tree.js';
 
 const { useEffect, useRef, useState } = preactHooks;
 
@@ -78,8 +77,7 @@ function Value({ path, stored }) {
       html`<${Conflict} path=${path} draft=${draft}
         stored=${stored} resolve=${(text) => change(text, fresh)} />`
     }
-    <${Note}>${exists && html`Watched by <${Watchers} path=${path} />. `}
-      For a secret, paste the output of <code>quorate config encrypt</code>.<//>
+    <${Note}>For a secret, paste the output of <code>quorate config encrypt</code>.<//>
   <//>`;
 }
 

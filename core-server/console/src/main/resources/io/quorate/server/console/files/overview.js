@@ -101,7 +101,7 @@ function Numbers({ overview: { servers, sessions, znodes, warnings, leader }, su
           note: tone === 'good' ? 'healthy' : count(warnings.length, 'warning'),
         },
     { label: 'Clients', value: number(sessions), note: `${number(writes)} writes/s`, href: to('clients') },
-    ...['LOCK', 'SERVICE', 'QUEUE'].map(ofRecipes),
+    ...['LOCK', 'SERVICE'].map(ofRecipes),
     { label: 'Memory', value: percent(memory), note: count(znodes, 'znode'), href: to('tree') },
   ]} />`;
 }
@@ -134,9 +134,7 @@ function Attention({ warnings, summary: { data, problem }, old }) {
     })),
   ].sort((one, other) => other.severe - one.severe);
   const [shown, pager] = usePages(all, [8, 4]);
-  const gaps = problem
-    ? [`Locks, services, configuration and queues were not checked. ${problem}`]
-    : (data?.gaps ?? []);
+  const gaps = problem ? [`Locks, services and configuration were not checked. ${problem}`] : (data?.gaps ?? []);
   const row = (tone, text, next, link, key) => html`<li key=${key} class=${tone}>
     <${Icon} name=${tone} /><div><p><strong>${text}</strong></p> <p class="note">${next}</p></div>${link}
   </li>`;
@@ -150,11 +148,7 @@ function Attention({ warnings, summary: { data, problem }, old }) {
             ? row('unknown', 'This check is incomplete.', gaps.join(' '))
             : data &&
               all.length === 0 &&
-              row(
-                'good',
-                'Nothing needs attention.',
-                'The servers, locks, services, configurations and queues were checked.',
-              )
+              row('good', 'Nothing needs attention.', 'The servers, locks, services and configurations were checked.')
       }
     </ul>
     ${!data && !problem && html`<p class="note loading">Loading…</p>`}

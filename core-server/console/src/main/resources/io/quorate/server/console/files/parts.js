@@ -16,7 +16,6 @@ export const RECIPES = {
   PARTITIONER: { list: 'partitions', one: 'partitioner', title: 'Partitions' },
   SERVICE: { list: 'services', one: 'service', title: 'Services' },
   CONFIG: { list: 'configuration', one: 'config', title: 'Configuration' },
-  QUEUE: { list: 'queues', one: 'queue', title: 'Queues' },
 };
 
 // ---- formats
@@ -86,7 +85,6 @@ const ICONS = {
   partitions: 'M3 3h14v14H3zM10 3v14M3 10h14',
   services: 'M3 3.50h14v5H3zM3 11.50h14v5H3zM6 6h1M6 14h1',
   configuration: 'M3 6h7M14 6h3M3 14h3M10 14h7M10 6a2 2 0 1 0 4 0 2 2 0 0 0-4 0M6 14a2 2 0 1 0 4 0 2 2 0 0 0-4 0',
-  queues: 'M3 5v10M6.5 5v10M10 5v10M13 10h5M15.5 7.5 18 10l-2.5 2.5',
   clients: 'M3 4h14v9H3zM7 17h6M10 13v4',
   tree: 'M3 3h6v4H3zM12 8h5v3.50h-5zM12 14h5v3.50h-5zM6 7v8.75h6M6 9.75h6',
   changes: 'M3 10a7 7 0 1 0 14 0 7 7 0 0 0-14 0M10 6v4l3 2',

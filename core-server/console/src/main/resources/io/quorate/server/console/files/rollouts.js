@@ -2,7 +2,6 @@
 import { call, reload, useApi, useShared } from './api.js';
 import { Differences, ValueLinks, drafts, sentDrafts, setDraft } from './drafts.js';
 import {
-  Ago,
   ApplicationLink,
   Badge,
   ClientLink,
@@ -26,7 +25,6 @@ import {
 const { useEffect, useState } = preactHooks;
 
 const LIVE_MILLIS = 500;
-const JOURNAL_EVERY_MILLIS = 5000;
 const LARGE_MARKS_MAX = 100;
 
 /** The writer publishes only so many paths and marks. */
@@ -142,22 +140,13 @@ export function RolloutBars({ root }) {
   ${data?.policies[root] && html`<${Notice}>A policy requires the stages ${data.policies[root]}.<//>`}`;
 }
 
-export const RolloutLists = ({ root }) => html`<${Section} title="Ended rollouts">
-    <${Loaded} result=${useApi('ended', { root }, JOURNAL_EVERY_MILLIS)}>${(rows) => html`
-      <${Table} rows=${rows} empty="The journal of this server has none." columns=${[
-        ['Rollout', (row) => html`<${RolloutLink} root=${root} rollout=${row.rollout} />`, 'name'],
-        ['Outcome', (row) => html`<${Progress} rollout=${row.rollout} />`, 'short'],
-        ['Client', (row) => row.writer, 'name'],
-        ['Time', (row) => html`<${Ago} millis=${row.timeMillis} />`],
-        ['Reason', (row) => row.rollout.reason, 'wide'],
-      ]} />`}<//>
-  <//>
-  <${Section} title="Policies"><${Loaded} result=${useApi('rollouts', { root })}>${({ policies }) => html`
+export const Policies = ({ root }) => html`<${Section} title="Policies">
+  <${Loaded} result=${useApi('rollouts', { root })}>${({ policies }) => html`
     <${Table} rows=${Object.entries(policies)} empty="None. Set one with “quorate config policy”." columns=${[
       ['Path', ([path]) => path, 'data'],
       ['Stages', ([, stages]) => stages, 'wide'],
     ]} />`}<//>
-  <//>`;
+<//>`;
 
 // ---- one rollout
 
@@ -165,8 +154,19 @@ export function Rollout({ parameters: { root = '/config', id } }) {
   const [ended, setEnded] = useState();
   const result = useApi('rollout', { root, id }, ended === id ? 0 : LIVE_MILLIS);
   const status = result.data;
+  const isGone = result.code === 'not-found';
   useEffect(() => setEnded(status?.phase === 'ended' && id), [status]);
-  return html`<${Heading} title=${titleOf(status ?? { id })} parent=${[to('rollouts', { root }), `Rollouts of ${root}`]}
+  const title = titleOf(status ?? { id });
+  const parent = [to('rollouts', { root }), `Rollouts of ${root}`];
+  if (isGone) {
+    return html`<${Heading} title=${title} parent=${parent}>
+        <${Actions} root=${root} status=${{ id, phase: 'ended' }} />
+      <//>
+      <${Notice}>
+        This rollout is not running. The <a href=${to('releases', { root })}>releases</a> show whether it was stored.
+      <//>`;
+  }
+  return html`<${Heading} title=${title} parent=${parent}
       badge=${status && html`<${Progress} rollout=${status} />`}>
       ${status && html`<${Actions} root=${root} status=${status} />`}
     <//>

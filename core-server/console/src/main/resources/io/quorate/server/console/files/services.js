@@ -17,7 +17,6 @@ import {
   number,
 } from './parts.js';
 import { Missing, RecipeDetail, RecipeList, pathColumn, pathOf } from './recipes.js';
-import { Watchers } from './tree.js';
 
 const TONES = { UP: 'good', DEGRADED: 'weak', DOWN: 'bad' };
 
@@ -125,7 +124,7 @@ function Instances({ service }) {
 const Shown = ({ rows, total }) =>
   total > rows.length && html`<${Note}>The table has only ${rows.length} of ${number(total)} entries.<//>`;
 
-const Callers = ({ service: { path, callers, callerCount } }) => html`<${Section} title="Callers">
+const Callers = ({ service: { callers, callerCount } }) => html`<${Section} title="Callers">
   <${Table} rows=${callers} id=${(caller) => callers.indexOf(caller)} pageSizes=${[10, 3]}
     empty="No caller has reported." columns=${[
       ['Caller', ({ name, session }) => html`<${ClientLink} id=${session} name=${name} />`],
@@ -133,5 +132,4 @@ const Callers = ({ service: { path, callers, callerCount } }) => html`<${Section
       ['Since', (caller) => html`<${Ago} millis=${caller.sinceMillis} />`, 'extra'],
     ]} />
   <${Shown} rows=${callers} total=${callerCount} />
-  <${Note}>Watched by <${Watchers} path=${path} />.<//>
 <//>`;

@@ -26,7 +26,6 @@ import {
 
 const { useEffect, useRef, useState } = preactHooks;
 
-const WATCHERS_NAMED_MAX = 10;
 const BRANCH_EVERY_MILLIS = 4000;
 
 /** Each open level costs a request, and a path can have thousands of levels. */
@@ -176,18 +175,6 @@ const EditData = ({ path, value: { isText, data } }) =>
   data != null &&
   html`<${EditButton} edit=${{ title: 'Edit', action: 'SET', path, data, asks: true }}>Edit data<//>`;
 
-export function Watchers({ path }) {
-  const watchers = useApi('watchers', { path }, BRANCH_EVERY_MILLIS).data;
-  if (!watchers) return 'unknown';
-  return watchers.length === 0
-    ? 'nobody'
-    : html`${watchers
-        .slice(0, WATCHERS_NAMED_MAX)
-        .map((session, index) => html`${index > 0 && ', '}<${ClientLink} id=${session.id} name=${session.name} />`)}${
-        watchers.length > WATCHERS_NAMED_MAX && ' and others'
-      }`;
-}
-
 function Details({ znode: { row, stat, value, acl, quotas, owner, ownerName, recipe } }) {
   const { path } = row;
   const tools = html`<div class="buttons">
@@ -219,7 +206,6 @@ function Details({ znode: { row, stat, value, acl, quotas, owner, ownerName, rec
       ['Expires', stat.expiresAtMillis > 0 && new Date(stat.expiresAtMillis).toLocaleString('en-GB')],
       ['Children', number(row.children)],
       ['Subtree', `${count(row.znodes, 'znode')}, ${bytes(row.bytes)}`],
-      ['Watched by', html`<${Watchers} path=${path} />`],
       ['Access control list', acl.map(inWords).join('; ')],
       ...quotas.map((quota) => [`Quota of ${quota.path}`, describe(quota)]),
     ]} />

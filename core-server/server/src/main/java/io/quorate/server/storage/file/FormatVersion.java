@@ -36,9 +36,7 @@ final class FormatVersion {
             + cause.getMessage()
             + " in "
             + file
-            + ". Nothing was changed. Start that version, or use an empty directory. To move the"
-            + " znodes, run \"quorate export\" with that version and \"quorate import\" with this"
-            + " one",
+            + ". Nothing was changed. Start that version, or use an empty directory",
         cause);
   }
 

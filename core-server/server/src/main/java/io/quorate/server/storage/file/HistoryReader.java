@@ -1,6 +1,5 @@
 package io.quorate.server.storage.file;
 
-import io.quorate.data.internal.Zxid;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.storage.Disk;
@@ -14,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the snapshots and log segments in a directory of a server or of an archive. It changes
- * nothing and keeps no file open. Not thread-safe.
+ * Reads the snapshots and log segments of a stopped server. It changes nothing and keeps no file
+ * open. Not thread-safe.
  */
 public final class HistoryReader {
   private static final int BATCH_BYTES = 1 << 20;
@@ -31,21 +30,18 @@ public final class HistoryReader {
 
   private long offset;
 
-  /**
-   * @throws StorageException if the directory does not exist
-   */
-  public HistoryReader(Path directory) {
+  private HistoryReader(Path directory) {
     this.directory = directory;
     disk = RealDisk.openReadOnly(directory);
   }
 
-  /** Opens the history with this id in a data directory. */
+  /**
+   * Opens the history with this id in a data directory.
+   *
+   * @throws StorageException if the history does not exist
+   */
   public static HistoryReader of(Path dataDirectory, long historyId) {
     return new HistoryReader(dataDirectory.resolve(Layout.history(historyId)));
-  }
-
-  public Path directory() {
-    return directory;
   }
 
   /** Returns the file of a snapshot. */
@@ -56,22 +52,18 @@ public final class HistoryReader {
   /**
    * Returns about 1 MiB of the entries that follow an entry, in order. The list is empty if the log
    * does not have that entry, or if the next one is missing or damaged.
-   *
-   * @param upToZxid no later entry is returned. If a server writes to the directory, this zxid must
-   *     have been applied there before the call.
    */
-  public List<LogEntry> after(EpochBoundary previous, long upToZxid) throws IOException {
+  public List<LogEntry> after(EpochBoundary previous) throws IOException {
     List<LogEntry> entries = new ArrayList<>();
     SegmentScan segment = segmentAt(previous.lastZxid());
     if (segment == null || !seek(segment, previous)) {
       return entries;
     }
-    // A server replaces the file when it cuts or repairs its log, but the offsets stay the same.
     try (Disk.File file = disk.open(segment.name())) {
       EpochBoundary last = previous;
       for (long end = offset + BATCH_BYTES; offset < end; ) {
         LogEntry entry = EntryRecord.read(file, offset, last.lastZxid(), last.chainHash());
-        if (entry == null || entry.zxid() > upToZxid) {
+        if (entry == null) {
           break;
         }
         entries.add(entry);
@@ -95,26 +87,8 @@ public final class HistoryReader {
     return true;
   }
 
-  /** Whether the directory has a segment that contains or contained entries. */
-  public boolean hasEntries() throws IOException {
-    return !Layout.segments(disk, Layout.ROOT).isEmpty() && continuesAfter(Zxid.NONE);
-  }
-
-  /** Returns the zxid that an archive once reached; {@link Zxid#NONE} if it is not known. */
-  long markedEnd() throws IOException {
-    if (!disk.list(Layout.ROOT).contains(Layout.END)) {
-      return Zxid.NONE;
-    }
-    try (Disk.File file = disk.open(Layout.END)) {
-      return EndMark.read(file, 0);
-    }
-  }
-
   /** Whether the files show that entries after this zxid existed, even if they are damaged. */
   public boolean continuesAfter(long zxid) throws IOException {
-    if (markedEnd() > zxid) {
-      return true;
-    }
     List<Long> segments = Layout.segments(disk, Layout.ROOT);
     if (segments.isEmpty()) {
       return false;
@@ -128,29 +102,6 @@ public final class HistoryReader {
     boolean endIsLost =
         segment.findings().stream().anyMatch(each -> each.consequence() == Consequence.REFUSED);
     return last > zxid || (endIsLost && last == zxid);
-  }
-
-  /** Returns the position before the oldest readable segment; null if there is none. */
-  @Nullable EpochBoundary first() throws IOException {
-    for (long predecessor : Layout.segments(disk, Layout.ROOT)) {
-      SegmentScan segment = scan(predecessor);
-      if (segment != null) {
-        return new EpochBoundary(predecessor, segment.header().predecessorHash());
-      }
-    }
-    return null;
-  }
-
-  /** Returns the last entry of the newest readable segment; null if there is none. */
-  @Nullable EpochBoundary last() throws IOException {
-    List<Long> segments = Layout.segments(disk, Layout.ROOT);
-    for (int i = segments.size() - 1; i >= 0; i--) {
-      SegmentScan segment = scan(segments.get(i));
-      if (segment != null) {
-        return new EpochBoundary(segment.entries().lastZxid(), segment.entries().lastHash());
-      }
-    }
-    return null;
   }
 
   /** Returns the segment that would contain the entry after a zxid. */

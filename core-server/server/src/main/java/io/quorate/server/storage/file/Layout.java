@@ -21,9 +21,6 @@ final class Layout {
   /** Exists after the data was handed back to ZooKeeper. It contains a text for the operator. */
   static final String RETIRED = "retired";
 
-  /** In an archive: a {@link EndMark} with the zxid of the newest entry. */
-  static final String END = "end";
-
   static final String ORPHANED = ".orphaned";
   private static final Pattern HISTORY = Pattern.compile("history-([1-9][0-9]{0,17})");
   private static final Pattern CUT = Pattern.compile("cut-([1-9][0-9]{0,17})");
@@ -31,7 +28,7 @@ final class Layout {
   private static final Pattern SNAPSHOT = Pattern.compile("snap-([0-7][0-9a-f]{15})\\.snap");
 
   private static final Pattern UNFINISHED =
-      Pattern.compile("(superblock|identity|incoming|end|(cut|log|snap)-.*)\\.tmp");
+      Pattern.compile("(superblock|identity|incoming|(cut|log|snap)-.*)\\.tmp");
 
   private Layout() {}
 

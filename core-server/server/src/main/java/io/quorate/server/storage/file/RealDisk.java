@@ -163,10 +163,6 @@ public final class RealDisk implements Disk, AutoCloseable {
     }
   }
 
-  Path directory() {
-    return root;
-  }
-
   /** Refuses names outside the directory. */
   private Path path(String name) {
     Path path = root.resolve(name).normalize();

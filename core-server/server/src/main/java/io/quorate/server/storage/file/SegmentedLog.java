@@ -265,14 +265,6 @@ final class SegmentedLog {
     }
   }
 
-  /** Forgets all segments except the last one, but keeps their files. */
-  void closeOlderSegments() throws IOException {
-    while (segments.size() > 1) {
-      segments.remove(0).close();
-    }
-    identifiers.purgeUpTo(newestSegment());
-  }
-
   private LogSegment last() {
     return segments.get(segments.size() - 1);
   }

@@ -2,14 +2,14 @@ package io.quorate.server.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.fuzz.Damage;
+import io.quorate.server.fuzz.FuzzInput;
 import io.quorate.server.fuzz.FuzzTarget;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.storage.StorageException;
 import java.util.Collections;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /**
  * Fuzzes a data directory with a superblock, an identity, segments and snapshots. Up to three files
@@ -41,13 +41,15 @@ public final class DirectoryTarget implements FuzzTarget {
   }
 
   @Override
-  public String name() {
-    return sealed ? "directory-sealed" : "directory";
-  }
-
-  @Override
-  public int casesInBuild() {
-    return 120;
+  public List<byte[]> seeds() {
+    if (!sealed) {
+      return FuzzInput.randomSeeds(120, 200);
+    }
+    SimDisk disk = prepare().disk;
+    List<String> names = disk.files();
+    return IntStream.range(0, names.size())
+        .mapToObj(i -> FuzzInput.seed(disk.content(names.get(i)), 0, 0, i, 0))
+        .toList();
   }
 
   @Override
@@ -56,19 +58,16 @@ public final class DirectoryTarget implements FuzzTarget {
   }
 
   @Override
-  public boolean run(Damage damage) {
-    SplittableRandom random = damage.random();
-    SimDisk disk = new SimDisk(random::nextLong);
-    Bench bench = new Bench(disk);
-    List<LogEntry> entries = bench.entries(ENTRIES, 100);
-    prepare(bench, entries);
-    if (random.nextInt(8) == 0) {
+  public boolean run(FuzzInput input) {
+    Bench bench = prepare();
+    SimDisk disk = bench.disk;
+    List<LogEntry> entries = new Bench(1).entries(ENTRIES, 100);
+    if (input.oneIn(8)) {
       // Delete at most one file, because only the snapshots reveal a lost end of the log.
-      disk.remove(damage.pick(disk.files()));
+      disk.remove(input.pick(disk.files()));
     }
-    int files = random.nextInt(1, FILES_MAX + 1);
-    for (int i = 0; i < files; i++) {
-      damageFile(disk, damage);
+    for (int left = input.below(FILES_MAX); left >= 0; left--) {
+      damageFile(disk, input, left == 0);
     }
     CheckReport report = StoreChecker.check(disk);
     assertThat(report.summary().lines()).isNotEmpty();
@@ -88,7 +87,9 @@ public final class DirectoryTarget implements FuzzTarget {
     return true;
   }
 
-  private static void prepare(Bench bench, List<LogEntry> entries) {
+  private static Bench prepare() {
+    Bench bench = new Bench(1);
+    List<LogEntry> entries = bench.entries(ENTRIES, 100);
     FileStorage storage = bench.storage();
     storage.recover();
     storage.saveHardState(Bench.hardState(2));
@@ -99,16 +100,17 @@ public final class DirectoryTarget implements FuzzTarget {
     storage.append(entries.subList(ENTRIES - 5, ENTRIES));
     storage.sync();
     bench.disk.kill();
+    return bench;
   }
 
-  private void damageFile(SimDisk disk, Damage damage) {
+  private void damageFile(SimDisk disk, FuzzInput input, boolean isLast) {
     List<String> names = disk.files();
-    String name = damage.pick(names);
-    if (damage.random().nextInt(20) == 0) {
-      disk.put(name, disk.content(damage.pick(names)));
+    String name = input.pick(names);
+    if (input.oneIn(20)) {
+      disk.put(name, disk.content(input.pick(names)));
       return;
     }
-    byte[] damaged = damage.of(disk.content(name), names.stream().map(disk::content).toList());
+    byte[] damaged = sealed && isLast ? input.rest() : input.damage(disk.content(name));
     disk.put(name, sealed ? Seals.seal(name, damaged) : damaged);
   }
 
@@ -148,10 +150,5 @@ public final class DirectoryTarget implements FuzzTarget {
     assertThat(Bench.hashes(again)).isEqualTo(expected);
     assertThat(again.holes()).hasSameSizeAs(recovered.holes());
     assertThat(again.hardState()).isEqualTo(recovered.hardState());
-  }
-
-  @Override
-  public String toString() {
-    return name();
   }
 }

@@ -95,15 +95,17 @@ class GoldenFormatTest {
   }
 
   @Test
-  void olderBackupAndArchive_areNotTakenForDamaged(@TempDir Path archive) throws IOException {
+  void olderBackupAndLog_areNotTakenForDamaged(@TempDir Path data) throws IOException {
     SimDisk disk = load(golden(FORMAT_0));
     String history = Layout.history(1);
+    Path copy = Files.createDirectory(data.resolve(history));
     for (String name : disk.list(history)) {
-      Files.write(archive.resolve(name), disk.content(Layout.path(history, name)));
+      Files.write(copy.resolve(name), disk.content(Layout.path(history, name)));
     }
-    HistoryReader reader = new HistoryReader(archive);
+    HistoryReader reader = HistoryReader.of(data, 1);
 
-    assertThatThrownBy(reader::hasEntries).hasMessageContainingAll("Another version", VERSIONS);
+    assertThatThrownBy(() -> reader.continuesAfter(0))
+        .hasMessageContainingAll("Another version", VERSIONS);
     try (InputStream backup = Files.newInputStream(reader.snapshot(entries.get(2).zxid()))) {
       assertThatThrownBy(() -> SavedState.read(backup, "backup"))
           .hasMessageContainingAll("Another version", VERSIONS);

@@ -2,23 +2,22 @@ package io.quorate.server.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.fuzz.Damage;
+import io.quorate.server.fuzz.FuzzInput;
 import io.quorate.server.fuzz.FuzzTarget;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.replication.SnapshotMeta;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Fuzzes a snapshot file that arrives from another server in pieces of any size. Half of the files
  * have valid checksums. The existing log must stay unchanged until the snapshot is accepted.
  */
 public final class ReceivedSnapshotTarget implements FuzzTarget {
-  private final List<byte[]> valid;
-
-  public ReceivedSnapshotTarget() {
+  @Override
+  public List<byte[]> seeds() {
     Bench bench = new Bench(1);
     FileStorage storage = bench.storage();
     storage.recover();
@@ -27,26 +26,18 @@ public final class ReceivedSnapshotTarget implements FuzzTarget {
     storage.sync();
     Bench.snapshot(storage, entries.get(0));
     Bench.snapshot(storage, entries.get(2));
-    valid =
-        List.of(
-            Bench.snapshotFile(storage, entries.get(0).zxid()),
-            Bench.snapshotFile(storage, entries.get(2).zxid()));
+    return Stream.of(0, 2)
+        .map(
+            i -> FuzzInput.seed(Bench.snapshotFile(storage, entries.get(i).zxid()), i / 2, 100 * i))
+        .toList();
   }
 
   @Override
-  public String name() {
-    return "received-snapshot";
-  }
-
-  @Override
-  public int casesInBuild() {
-    return 300;
-  }
-
-  @Override
-  public boolean run(Damage damage) {
-    byte[] file = damage.of(valid);
-    if (damage.random().nextBoolean()) {
+  public boolean run(FuzzInput input) {
+    boolean sealed = input.oneIn(2);
+    int pieceBytesMax = input.below(256);
+    byte[] file = input.rest();
+    if (sealed) {
       Seals.sealSnapshot(ByteBuffer.wrap(file));
     }
     Bench bench = new Bench(1);
@@ -56,9 +47,10 @@ public final class ReceivedSnapshotTarget implements FuzzTarget {
     storage.append(entries);
     storage.sync();
     storage.stageBegin();
-    int piece = 1 + damage.random().nextInt(file.length + 1);
-    for (int from = 0; from < file.length; from += piece) {
-      storage.stagePiece(from, Arrays.copyOfRange(file, from, Math.min(file.length, from + piece)));
+    int offset = 0;
+    for (byte[] piece : FuzzInput.pieces(file, pieceBytesMax)) {
+      storage.stagePiece(offset, piece);
+      offset += piece.length;
     }
     SnapshotMeta meta = storage.stageSeal();
     if (meta == null) {
@@ -72,10 +64,5 @@ public final class ReceivedSnapshotTarget implements FuzzTarget {
     assertThat(switched.snapshot()).isEqualTo(meta);
     assertThat(bench.storage().recover().snapshot()).isEqualTo(meta);
     return true;
-  }
-
-  @Override
-  public String toString() {
-    return name();
   }
 }

@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -115,7 +116,7 @@ class ClientBytesTest {
         feed(channel, first, 0, first.length);
         ClientConnection connection = inbox.nextOpened();
         assertThat(inbox.nextMessage()).isEqualTo(OPEN);
-        connection.send(new ServerMessage.SessionOpened(1, new byte[16], 5_000, 1, 16, 1));
+        connection.send(new ServerMessage.SessionOpened(1, new byte[16], 5_000, 1, 16, 1, 0));
         connection.flush();
         channel.runPendingTasks();
         for (int from = 0; from < second.length; from += size) {
@@ -138,7 +139,7 @@ class ClientBytesTest {
     feed(channel, first, 0, first.length);
     ClientConnection connection = inbox.nextOpened();
     assertThat(inbox.nextMessage()).isEqualTo(OPEN);
-    connection.send(new ServerMessage.SessionOpened(1, new byte[16], 5_000, 1, 16, 1));
+    connection.send(new ServerMessage.SessionOpened(1, new byte[16], 5_000, 1, 16, 1, 0));
     connection.flush();
     ClientSocket socket = channel.pipeline().get(ClientSocket.class);
     WriteOp large = new WriteOp.SetData("/a", new byte[100_000], WriteOp.ANY_VERSION);
@@ -163,7 +164,7 @@ class ClientBytesTest {
     EmbeddedChannel channel = channel();
     channel.freezeTime();
     feed(channel, Framing.magic(), 0, Framing.MAGIC_BYTES);
-    byte[] request = RawClient.frames(new ClientMessage.StatusQuery(1));
+    byte[] request = RawClient.frames(new ClientMessage.StatusQuery(1, OptionalInt.empty()));
     feed(channel, request, 0, request.length);
     ClientConnection connection = inbox.nextOpened();
     inbox.nextMessage();

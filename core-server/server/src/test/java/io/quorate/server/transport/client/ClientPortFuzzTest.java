@@ -52,7 +52,7 @@ class ClientPortFuzzTest {
     ClientConnection connection = port.inbox.nextOpened();
     assertThat(port.inbox.nextMessage()).isEqualTo(OPEN);
     connection.send(
-        new ServerMessage.SessionOpened(7, new byte[Framing.SECRET_BYTES], 5_000, 7, 100, 1));
+        new ServerMessage.SessionOpened(7, new byte[Framing.SECRET_BYTES], 5_000, 7, 100, 1, 0));
     connection.flush();
     assertThat(client.read()).isInstanceOf(ServerMessage.SessionOpened.class);
     return connection;

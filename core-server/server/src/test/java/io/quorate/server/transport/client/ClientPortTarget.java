@@ -14,7 +14,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.FaultHandler;
 import io.quorate.server.config.Need;
-import io.quorate.server.fuzz.Damage;
+import io.quorate.server.fuzz.FuzzInput;
 import io.quorate.server.fuzz.FuzzTarget;
 import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.request.ClientConnection;
@@ -22,6 +22,7 @@ import io.quorate.server.transport.RecordedFaults;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Fuzzes a connection of the client port from its first byte, with and without a session, in pieces
@@ -33,8 +34,6 @@ public final class ClientPortTarget implements FuzzTarget {
 
   private final ClientProtocol other;
   private final List<byte[]> beginnings = new ArrayList<>();
-  private final List<byte[]> messages =
-      ExampleMessages.ofClients().map(message -> RawClient.frames(message)).toList();
 
   /**
    * @param other serves the connections that are not native
@@ -49,25 +48,24 @@ public final class ClientPortTarget implements FuzzTarget {
   }
 
   @Override
-  public String name() {
-    return "client-port";
+  public List<byte[]> seeds() {
+    return Stream.concat(
+            beginnings.stream().map(bytes -> FuzzInput.seed(bytes, 0, 3)),
+            ExampleMessages.ofClients()
+                .map(message -> FuzzInput.seed(RawClient.frames(message, message), 1, 50)))
+        .toList();
   }
 
   @Override
-  public int casesInBuild() {
-    return 600;
-  }
-
-  @Override
-  public boolean run(Damage damage) throws ProtocolException {
+  public boolean run(FuzzInput input) throws ProtocolException {
     try (RecordedFaults faults = new RecordedFaults()) {
-      boolean taken = run(damage, faults);
+      boolean taken = run(input, faults);
       faults.assertNone();
       return taken;
     }
   }
 
-  private boolean run(Damage damage, FaultHandler faults) throws ProtocolException {
+  private boolean run(FuzzInput input, FaultHandler faults) throws ProtocolException {
     RecordingInbox inbox = new RecordingInbox(Runnable::run);
     PortMeters meters = new PortMeters(new ServerMeters(new SimpleMeterRegistry(), 1));
     ClientPort port = new ClientPort(inbox, TestClientPort.security(), meters, faults);
@@ -76,13 +74,13 @@ public final class ClientPortTarget implements FuzzTarget {
     channel.config().setAllocator(memory);
     ProtocolDetector detector = new ProtocolDetector(port, other, () -> null);
     channel.pipeline().addLast(detector.firstHandler(() -> Admission.ADMITTED, Need.OFF));
-    boolean session = damage.random().nextBoolean();
+    boolean session = input.oneIn(2);
+    int pieceBytesMax = input.below(256);
     if (session) {
-      feed(channel, beginnings.get(0), damage);
+      feed(channel, beginnings.get(0), pieceBytesMax);
       openSession(inbox, channel);
     }
-    byte[] conversation = together(damage.pick(messages), damage.pick(messages));
-    feed(channel, damage.of(session ? conversation : damage.pick(beginnings), messages), damage);
+    feed(channel, input.rest(), pieceBytesMax);
     boolean refused = readRefusal(channel);
     channel.finishAndReleaseAll();
     inbox.assertLegal();
@@ -103,19 +101,19 @@ public final class ClientPortTarget implements FuzzTarget {
     ClientConnection connection = inbox.nextOpened();
     assertThat(inbox.nextMessage()).isEqualTo(OPEN);
     connection.send(
-        new ServerMessage.SessionOpened(7, new byte[Framing.SECRET_BYTES], 5_000, 7, 100, 1));
+        new ServerMessage.SessionOpened(7, new byte[Framing.SECRET_BYTES], 5_000, 7, 100, 1, 0));
     connection.flush();
     channel.runPendingTasks();
     ByteBuf opened = channel.readOutbound();
     opened.release();
   }
 
-  private static void feed(EmbeddedChannel channel, byte[] bytes, Damage damage) {
-    for (int from = 0; from < bytes.length && channel.isOpen(); ) {
-      int length = 1 + damage.random().nextInt(bytes.length - from);
-      channel.writeInbound(channel.alloc().buffer(length).writeBytes(bytes, from, length));
-      channel.runPendingTasks();
-      from += length;
+  private static void feed(EmbeddedChannel channel, byte[] bytes, int pieceBytesMax) {
+    for (byte[] piece : FuzzInput.pieces(bytes, pieceBytesMax)) {
+      if (channel.isOpen()) {
+        channel.writeInbound(channel.alloc().buffer(piece.length).writeBytes(piece));
+        channel.runPendingTasks();
+      }
     }
   }
 
@@ -132,10 +130,5 @@ public final class ClientPortTarget implements FuzzTarget {
       out.release();
     }
     return refusals > 0;
-  }
-
-  @Override
-  public String toString() {
-    return name();
   }
 }

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClientPortTest {
   private static final ClientMessage OPEN = new ClientMessage.OpenSession(5_000, "test");
   private static final ServerMessage OPENED =
-      new ServerMessage.SessionOpened(7, new byte[Framing.SECRET_BYTES], 5_000, 7, 100, 1);
+      new ServerMessage.SessionOpened(7, new byte[Framing.SECRET_BYTES], 5_000, 7, 100, 1, 0);
 
   /** Short deadlines. The first one is long enough to survive a pause of the test's thread. */
   private static final Object[] SOON = {
@@ -190,7 +191,7 @@ class ClientPortTest {
   void connectionWithoutASession_mayNotBeIdleForEver() throws IOException {
     try (TestClientPort port = new TestClientPort(SOON);
         RawClient client = port.connect()) {
-      client.begin(new ClientMessage.StatusQuery(1));
+      client.begin(new ClientMessage.StatusQuery(1, OptionalInt.empty()));
       ClientConnection connection = port.inbox.nextOpened();
       port.inbox.nextMessage();
       connection.send(answer(1));

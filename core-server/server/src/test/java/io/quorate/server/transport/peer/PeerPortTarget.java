@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.server.config.EnsembleConfig;
-import io.quorate.server.fuzz.Damage;
+import io.quorate.server.fuzz.FuzzInput;
 import io.quorate.server.fuzz.FuzzTarget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -35,13 +35,8 @@ public final class PeerPortTarget implements FuzzTarget {
   }
 
   @Override
-  public String name() {
-    return "peer-port";
-  }
-
-  @Override
-  public int casesInBuild() {
-    return 800;
+  public List<byte[]> seeds() {
+    return FuzzInput.randomSeeds(200, 100);
   }
 
   /** Records the calls that the transport would receive. */
@@ -76,7 +71,7 @@ public final class PeerPortTarget implements FuzzTarget {
   }
 
   @Override
-  public boolean run(Damage damage) {
+  public boolean run(FuzzInput input) {
     Heard heard = new Heard();
     PeerHandshake acceptor =
         PeerHandshake.acceptor(1, TestPeer.SECRET, new byte[PeerHandshake.NONCE_BYTES], id -> true);
@@ -85,7 +80,7 @@ public final class PeerPortTarget implements FuzzTarget {
     channel.config().setAllocator(memory);
     channel.pipeline().addLast(new PeerConnection(channel, heard, acceptor, false, CONFIG));
     channel.pipeline().fireChannelActive();
-    boolean harmless = converse(channel, damage, heard);
+    boolean harmless = converse(channel, input, heard);
     boolean refused = heard.ended > 0;
     channel.finishAndReleaseAll();
     assertThat(heard.failures).isEmpty();
@@ -98,14 +93,14 @@ public final class PeerPortTarget implements FuzzTarget {
   }
 
   /** Runs the conversation, and returns whether the handshake was undamaged. */
-  private boolean converse(EmbeddedChannel channel, Damage damage, Heard heard) {
-    boolean damagedHandshake = damage.random().nextBoolean();
-    boolean damagedHello = damagedHandshake && damage.random().nextBoolean();
+  private boolean converse(EmbeddedChannel channel, FuzzInput input, Heard heard) {
+    boolean damagedHandshake = input.oneIn(2);
+    boolean damagedHello = damagedHandshake && input.oneIn(2);
     PeerHandshake dialler = RawPeer.dialler(3, 1, TestPeer.SECRET, 5);
     byte[] hello = dialler.opening();
     boolean harmless =
-        feed(channel, RawPeer.preamble(), damage, false)
-            && feed(channel, RawPeer.frames(hello), damage, damagedHello);
+        feed(channel, RawPeer.preamble(), input, false)
+            && feed(channel, RawPeer.frames(hello), input, damagedHello);
     ByteBuf out = channel.readOutbound();
     out.release(); // the preamble
     out = channel.readOutbound();
@@ -113,17 +108,17 @@ public final class PeerPortTarget implements FuzzTarget {
     if (proof == null) {
       return false;
     }
-    harmless &= feed(channel, RawPeer.frames(proof), damage, damagedHandshake && !damagedHello);
+    harmless &= feed(channel, RawPeer.frames(proof), input, damagedHandshake && !damagedHello);
     if (heard.authenticated == 0 || damagedHandshake) {
       return harmless;
     }
     byte[] sent = RawPeer.frames(bodies.toArray(new byte[0][]));
-    byte[] damaged = damage.of(sent, bodies);
-    boolean sealed = damage.random().nextBoolean();
+    byte[] damaged = input.damage(sent);
+    boolean sealed = input.oneIn(2);
     if (sealed) {
       seal(damaged);
     }
-    feed(channel, damaged, damage);
+    feed(channel, damaged, input.below(256));
     if (begins(damaged, sent)) {
       assertThat(heard.received).hasSameSizeAs(bodies);
     }
@@ -145,22 +140,22 @@ public final class PeerPortTarget implements FuzzTarget {
   }
 
   /** Feeds these bytes, possibly damaged. Returns whether they were unchanged. */
-  private boolean feed(EmbeddedChannel channel, byte[] valid, Damage damage, boolean damaged) {
-    byte[] bytes = damaged ? damage.of(valid, bodies) : valid;
-    if (damaged && damage.random().nextBoolean()) {
+  private static boolean feed(
+      EmbeddedChannel channel, byte[] valid, FuzzInput input, boolean damaged) {
+    byte[] bytes = damaged ? input.damage(valid) : valid;
+    if (damaged && input.oneIn(2)) {
       seal(bytes);
     }
-    feed(channel, bytes, damage);
+    feed(channel, bytes, input.below(256));
     return begins(bytes, valid);
   }
 
-  /** In pieces of any size. */
-  private static void feed(EmbeddedChannel channel, byte[] bytes, Damage damage) {
-    for (int from = 0; from < bytes.length && channel.isOpen(); ) {
-      int length = 1 + damage.random().nextInt(bytes.length - from);
-      channel.writeInbound(channel.alloc().buffer(length).writeBytes(bytes, from, length));
-      channel.runPendingTasks();
-      from += length;
+  private static void feed(EmbeddedChannel channel, byte[] bytes, int pieceBytesMax) {
+    for (byte[] piece : FuzzInput.pieces(bytes, pieceBytesMax)) {
+      if (channel.isOpen()) {
+        channel.writeInbound(channel.alloc().buffer(piece.length).writeBytes(piece));
+        channel.runPendingTasks();
+      }
     }
   }
 
@@ -189,10 +184,5 @@ public final class PeerPortTarget implements FuzzTarget {
     assertThat(frame.skipBytes(4).readableBytes()).isEqualTo(body.length);
     frame.readBytes(body).release();
     return body;
-  }
-
-  @Override
-  public String toString() {
-    return name();
   }
 }

@@ -13,6 +13,7 @@ import io.quorate.server.config.Need;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.Settings;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -173,7 +175,16 @@ public final class ZooCfg {
 
   /** Returns the {@code dataDir} of a file, whatever else it says. */
   public static Path dataDirIn(Path file) {
-    return Path.of(fileAt(file).values().getOrDefault("dataDir", ""));
+    return withValidPaths(file, () -> Path.of(fileAt(file).values().getOrDefault("dataDir", "")));
+  }
+
+  private static <T> T withValidPaths(Path file, Supplier<T> reader) {
+    try {
+      return reader.get();
+    } catch (InvalidPathException e) {
+      throw ConfigException.ofFile(
+          file, "paths that this system can open", String.valueOf(e.getMessage()));
+    }
   }
 
   private static Map<String, String> systemProperties() {
@@ -196,6 +207,10 @@ public final class ZooCfg {
    * @param file need not exist
    */
   private Translated translate(Path file) {
+    return withValidPaths(file, () -> translateSettings(file));
+  }
+
+  private Translated translateSettings(Path file) {
     Path dataDir = directory("dataDir");
     Path dataLogDir = cfg.get("dataLogDir") == null ? null : directory("dataLogDir");
     if (cfg.lineOf("dataLogDir") > 0) { // the image sets one for all its users

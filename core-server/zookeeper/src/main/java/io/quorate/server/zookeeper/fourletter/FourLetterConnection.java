@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * word, such as a line end, are ignored.
  *
  * <p>A client can close its side after the word, like {@code nc -N}, and still read the answer.
+ * With TLS, that needs version 1.3 and the JDK's engine.
  *
  * <p>Confined to the event loop.
  */

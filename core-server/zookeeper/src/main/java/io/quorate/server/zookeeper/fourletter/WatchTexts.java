@@ -100,7 +100,7 @@ final class WatchTexts {
         return false;
       }
       lastId = next.get(0).id();
-      paths = new LinkedHashSet<>(server.watches().pathsOf(lastId, Integer.MAX_VALUE)).iterator();
+      paths = new LinkedHashSet<>(server.watches().pathsOf(lastId)).iterator();
       if (paths.hasNext()) {
         format.begin(next.get(0).sessionId(), text);
       }

@@ -4,8 +4,6 @@ import java.util.Locale;
 
 /** A file is damaged. */
 final class DamageException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   /**
    * @param offset of the damaged part in the uncompressed file
    * @param format what was expected and found

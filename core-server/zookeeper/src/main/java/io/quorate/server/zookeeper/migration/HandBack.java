@@ -100,7 +100,7 @@ public final class HandBack {
         StateExport export = examine(view);
         // ZooKeeper does not discard a history that ends with the counter 0, even if it lost.
         long zxid = view.zxid() + 1;
-        var unused = progress.begin("Writing " + target.data(), Progress.BYTES);
+        progress.begin("Writing " + target.data());
         files.stopBoth(RealDisk.retiredFile(source), zxid);
         files.replace(export, zxid, history.hardState().epoch());
         remarks.accept(
@@ -180,7 +180,7 @@ public final class HandBack {
   }
 
   private StateExport examine(StateView view) {
-    var unused = progress.begin("Examining the znodes", "znodes");
+    progress.begin("Examining the znodes");
     StateExport export = new StateExport(view);
     export.remarks().forEach(remarks);
     remarks.accept("ZooKeeper ignores Quorate's users and roles, and all settings quorate.*");

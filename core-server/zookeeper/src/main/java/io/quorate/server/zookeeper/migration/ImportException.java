@@ -5,8 +5,6 @@ package io.quorate.server.zookeeper.migration;
  * written.
  */
 public final class ImportException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   ImportException(String message) {
     super(message);
   }

@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** A server would start without data that ZooKeeper has. The message lists the operator's steps. */
 public final class ImportRequiredException extends IOException {
-  private static final long serialVersionUID = 1L;
-
   public ImportRequiredException(String message) {
     super(message);
   }

@@ -1,7 +1,5 @@
 package io.quorate.server.zookeeper.migration;
 
-import io.quorate.server.base.Progress;
-import io.quorate.server.storage.file.MeteredInput;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,11 +49,11 @@ final class LogFileReader implements AutoCloseable {
    *
    * @param grows whether ZooKeeper may be writing the file. An incomplete record is then its end
    */
-  LogFileReader(Path file, boolean grows, Progress progress) throws IOException, DamageException {
+  LogFileReader(Path file, boolean grows) throws IOException, DamageException {
     this.file = file;
     this.grows = grows;
     length = Files.size(file);
-    stream = new BufferedInputStream(MeteredInput.open(file, progress));
+    stream = new BufferedInputStream(Files.newInputStream(file));
     in = new RecordInput(stream);
     boolean read = false;
     try {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.ZnodePath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -85,6 +86,16 @@ final class RecordInput {
   String string() throws IOException, DamageException {
     byte[] bytes = buffer();
     return bytes == null ? "" : new String(bytes, UTF_8);
+  }
+
+  /** Reads the path of a znode below the root. */
+  String childPath() throws IOException, DamageException {
+    long at = offset;
+    String path = string();
+    if (!path.startsWith(ZnodePath.ROOT) || path.equals(ZnodePath.ROOT)) {
+      throw new DamageException(at, "expected a path below the root, found \"%s\"", path);
+    }
+    return path;
   }
 
   /** Reads the size of a list; 0 for null. */

@@ -2,12 +2,11 @@ package io.quorate.server.zookeeper.migration;
 
 import io.quorate.data.Acl;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.server.base.Progress;
-import io.quorate.server.storage.file.MeteredInput;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +59,7 @@ final class SnapshotFileReader {
    * @throws DamageException if the file is damaged
    * @throws ImportException if its compression is not supported
    */
-  static Content read(Path file, Progress progress) throws IOException, DamageException {
+  static Content read(Path file) throws IOException, DamageException {
     String name = String.valueOf(file.getFileName());
     if (name.endsWith(".snappy")) {
       throw new ImportException(
@@ -68,8 +67,7 @@ final class SnapshotFileReader {
               + ": expected an uncompressed snapshot or one compressed by gzip, found Snappy. Start"
               + " ZooKeeper once with snapshot.compression.method=gz, so that it writes a new one");
     }
-    try (InputStream raw =
-            new BufferedInputStream(MeteredInput.open(file, progress), BUFFER_BYTES);
+    try (InputStream raw = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
         InputStream stream =
             name.endsWith(".gz")
                 ? new BufferedInputStream(new GZIPInputStream(raw, BUFFER_BYTES), BUFFER_BYTES)

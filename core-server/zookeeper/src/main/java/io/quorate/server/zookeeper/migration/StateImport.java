@@ -77,11 +77,20 @@ public final class StateImport {
    * Converts the data. The argument cannot be used afterwards.
    *
    * @param nowMillis the wall clock, from which log time continues
-   * @throws ImportException if Quorate does not support some of the data; names the znodes
+   * @throws ImportException if the data is impossible, or Quorate does not support some of it;
+   *     names the znodes
    */
   public static Result of(ZooKeeperData data, long nowMillis) {
     requireSupported(data);
-    return new StateImport(data).run(nowMillis);
+    try {
+      return new StateImport(data).run(nowMillis);
+    } catch (IllegalArgumentException e) {
+      throw new ImportException(
+          "expected a state that ZooKeeper can reach, found that "
+              + e.getMessage()
+              + ". Use the data directory of another server of that ensemble",
+          e);
+    }
   }
 
   /**
@@ -187,6 +196,9 @@ public final class StateImport {
       return "expected at most %d bytes of data, found %d"
           .formatted(DataLimits.DATA_BYTES_MAX, data.length);
     }
+    if (znode.session() != 0 && !znode.children.isEmpty()) {
+      return "expected an ephemeral znode without children, found " + znode.children.size();
+    }
     if (!TreeLimits.isPathPossible(path)) {
       return "expected a valid path of at most %d characters and %d names, found %d characters"
           .formatted(TreeLimits.PATH_CHARS_MAX, TreeLimits.DEPTH_MAX, path.length());
@@ -208,6 +220,7 @@ public final class StateImport {
             0,
             0,
             znode.session(),
+            0,
             0,
             0);
     ZnodeTerms terms =

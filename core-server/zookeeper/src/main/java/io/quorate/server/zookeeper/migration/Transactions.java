@@ -68,7 +68,7 @@ final class Transactions {
     }
     switch (code) {
       case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> create(header, code, in);
-      case DELETE, DELETE_CONTAINER -> tree.delete(in.string(), header.zxid());
+      case DELETE, DELETE_CONTAINER -> tree.delete(in.childPath(), header.zxid());
       case SET_DATA, RECONFIG -> setData(header, in);
       case SET_ACL -> setAcl(in);
       case CREATE_SESSION -> tree.openSession(header.session(), in.int32());
@@ -87,7 +87,7 @@ final class Transactions {
 
   private void create(Header header, OpCode type, RecordInput in)
       throws IOException, DamageException {
-    String path = in.string();
+    String path = in.childPath();
     SourceZnode znode = new SourceZnode();
     znode.data = in.buffer();
     znode.acl = in.acl();
@@ -116,7 +116,7 @@ final class Transactions {
     if (in.peek(1).hasRemaining() && !hasOnlyDigestLeft(in)) {
       int count = in.count();
       for (int i = 0; i < count; i++) {
-        tree.delete(in.string(), header.zxid());
+        tree.delete(in.childPath(), header.zxid());
       }
     }
     tree.endSession(header.session(), header.zxid());

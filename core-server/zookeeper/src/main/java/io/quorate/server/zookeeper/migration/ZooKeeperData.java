@@ -131,7 +131,7 @@ public final class ZooKeeperData {
 
   private void verify() throws IOException {
     checkLogCoversSnapshot();
-    var unused = progress.begin("Verifying the digest of the znodes", "znodes");
+    progress.begin("Verifying the digest of the znodes");
     checkDigest();
     acceptedEpoch = ZooKeeperFiles.epoch(directory, ZooKeeperFiles.ACCEPTED_EPOCH);
     currentEpoch = ZooKeeperFiles.epoch(directory, ZooKeeperFiles.CURRENT_EPOCH);
@@ -166,8 +166,9 @@ public final class ZooKeeperData {
   private void readNewestSnapshot(List<Numbered> snapshots) throws IOException {
     List<String> damaged = new ArrayList<>();
     for (Numbered snapshot : snapshots) {
+      progress.begin("Reading " + snapshot.file());
       try {
-        SnapshotFileReader.Content content = SnapshotFileReader.read(snapshot.file(), progress);
+        SnapshotFileReader.Content content = SnapshotFileReader.read(snapshot.file());
         tree = content.tree();
         lastZxid = snapshot.zxid();
         SourceDigest stated = content.digest();
@@ -212,7 +213,8 @@ public final class ZooKeeperData {
   /** Returns false if the last record has been cut off, or one of the snapshots must be read. */
   private boolean readLog(Path file, boolean grows, List<Numbered> snapshots) throws IOException {
     Transactions applied = new Transactions(tree);
-    try (LogFileReader reader = new LogFileReader(file, grows, progress)) {
+    progress.begin("Reading " + file);
+    try (LogFileReader reader = new LogFileReader(file, grows)) {
       if (place != null && place.file().equals(file)) {
         reader.skipTo(place.offset());
         byte[] again = reader.next();

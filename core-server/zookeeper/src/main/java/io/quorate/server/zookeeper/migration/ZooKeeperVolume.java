@@ -76,7 +76,7 @@ public record ZooKeeperVolume(Path data, @Nullable Path log) {
               + " their data. Or accept the loss with --accept-gaps");
     }
     read.remarks().forEach(remarks);
-    var unused = progress.begin("Converting the znodes", "znodes");
+    progress.begin("Converting the znodes");
     StateImport.Result imported = StateImport.of(read, System.currentTimeMillis());
     imported.remarks().forEach(remarks);
     if (target != null) {

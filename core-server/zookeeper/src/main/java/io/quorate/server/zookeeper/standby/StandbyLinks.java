@@ -57,9 +57,7 @@ final class StandbyLinks implements AutoCloseable {
   record Question(byte[] bytes, CompletableFuture<byte[]> answer) {}
 
   /** A server has not answered. The comparison can begin again. */
-  static final class LostException extends IOException {
-    private static final long serialVersionUID = 1L;
-  }
+  static final class LostException extends IOException {}
 
   private final EventLoops loops;
   private final NettyPeerTransport transport;

@@ -188,6 +188,21 @@ class ZooCfgTest {
         .isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"dataDir", "dynamicConfigFile", "ssl.keyStore.location"})
+  void pathWithANulCharacter_isRefused(String key) {
+    assertThatThrownBy(() -> read("secureClientPort=2281\ndataDir=a\n" + key + "=a\0b"))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("paths that this system can open");
+  }
+
+  @Test
+  void dataDirWithANulCharacter_isRefusedByTheStatusCommandToo() throws IOException {
+    Path file = ZooCfgFiles.write(directory.resolve("zoo.cfg"), "dataDir=a\0b");
+
+    assertThatThrownBy(() -> ZooCfg.dataDirIn(file)).isInstanceOf(ConfigException.class);
+  }
+
   /** ZooKeeper's zoo_sample.cfg without its comments. */
   @Test
   void sampleFile_isAServerAlone() throws IOException {

@@ -40,7 +40,7 @@ public final class SourceServer implements AutoCloseable {
   }
 
   /** Writes a snapshot now. */
-  void snapshot() throws IOException {
+  public void snapshot() throws IOException {
     server.takeSnapshot();
   }
 

@@ -52,6 +52,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Goal: an ensemble imports the data of a real ZooKeeper exactly, and reports damaged files.
@@ -435,6 +437,29 @@ class ZooKeeperDataTest {
     assertThat(state.apply(id - 1, NOW, open).answer()).isInstanceOf(OpResult.Done.class);
     assertThat(state.apply(id, NOW, open).answer()).isInstanceOf(OpResult.Failure.class);
     assertThat(state.sessions().all()).extracting("timeoutMillis").containsExactly(9000L, 4321L);
+  }
+
+  /** Jazzer has found such files. Their checksums are right. */
+  @ParameterizedTest
+  @CsvSource({
+    "a, 1000, expected a path below the root",
+    "/, 1000, expected a path below the root",
+    "/e/child, 1000, /e: expected an ephemeral znode without children",
+    "/zookeeper/quota, 1000, is built in",
+    "/a, 0, is invalid"
+  })
+  void impossibleTransactions_areRefusedWithAReason(String path, int timeoutMillis, String reason)
+      throws IOException {
+    long session = 1L << 56;
+    try (Log log = new Log(directory)) {
+      log.append(session, ZooDefs.OpCode.createSession, new CreateSessionTxn(timeoutMillis), null);
+      log.append(session, ZooDefs.OpCode.create, create("/e", true, 1), null);
+      log.append(session, ZooDefs.OpCode.create, create(path, true, 2), null);
+    }
+
+    assertThatThrownBy(() -> read(directory))
+        .isInstanceOf(ImportException.class)
+        .hasMessageContaining(reason);
   }
 
   private static CreateTxn create(String path, boolean ephemeral, int creationsOfParent) {

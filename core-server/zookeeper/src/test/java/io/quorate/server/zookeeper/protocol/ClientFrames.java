@@ -174,6 +174,7 @@ public final class ClientFrames {
         aversion,
         ephemeralOwner,
         dataLength,
-        numChildren);
+        numChildren,
+        0);
   }
 }

@@ -16,7 +16,7 @@ public final class ExampleFrames {
   private static final byte[] DATA = "data".getBytes(UTF_8);
   private static final List<Acl> ACL =
       List.of(new Acl(Acl.ALL, Identity.ANYONE), new Acl(Acl.READ, new Identity("digest", "a:x")));
-  private static final ZnodeStat STAT = new ZnodeStat(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
+  private static final ZnodeStat STAT = new ZnodeStat(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 0);
 
   /** A request and its answer. */
   public record Example(ZooKeeperRequest request, ZooKeeperReply reply) {

@@ -75,7 +75,7 @@ import org.junit.jupiter.api.Test;
 class RecordsTest {
   private static final byte[] DATA = {1, 2, 3};
   private static final byte[] PASSWORD = new byte[16];
-  private static final ZnodeStat STAT = new ZnodeStat(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
+  private static final ZnodeStat STAT = new ZnodeStat(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 0);
   private static final Stat THEIR_STAT = new Stat(1, 2, 4, 5, 6, 7, 8, 9, 10, 11, 3);
   private static final List<Acl> ACL =
       List.of(new Acl(31, Identity.ANYONE), new Acl(1, new Identity("digest", "a:b")));

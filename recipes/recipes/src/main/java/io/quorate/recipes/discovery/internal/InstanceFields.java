@@ -11,11 +11,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.recipes.Codec;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,12 +30,11 @@ final class InstanceFields {
           .build();
 
   /** The names that an object may contain only once, at any level. */
-  private static final Set<String> KNOWN =
-      Set.of(
-          ("name id address port sslPort uriSpec parts value variable enabled payload scheme zone"
-                  + " weight health draining attributes registration warmth registrationTimeUTC"
-                  + " serviceType process")
-              .split(" "));
+  private static final Map<String, Integer> KNOWN =
+      numbered(
+          "name id address port sslPort uriSpec parts value variable enabled payload scheme zone"
+              + " weight health draining attributes registration warmth registrationTimeUTC"
+              + " serviceType process");
 
   /** A part of Curator's {@code uriSpec}. */
   record UriPart(String value, boolean isVariable) {}
@@ -69,6 +67,14 @@ final class InstanceFields {
 
   private InstanceFields(JsonParser parser) {
     this.parser = parser;
+  }
+
+  private static Map<String, Integer> numbered(String names) {
+    Map<String, Integer> numbers = new HashMap<>();
+    for (String name : names.split(" ", -1)) {
+      numbers.put(name, numbers.size());
+    }
+    return Map.copyOf(numbers);
   }
 
   /**
@@ -120,7 +126,7 @@ final class InstanceFields {
   }
 
   private void readAll() throws IOException {
-    Set<String> seen = new HashSet<>();
+    BitSet seen = new BitSet();
     for (String field = nextField(seen); field != null; field = nextField(seen)) {
       switch (field) {
         case "name" -> name = anyText();
@@ -162,7 +168,7 @@ final class InstanceFields {
     if (!isObject("uriSpec")) {
       return;
     }
-    Set<String> seen = new HashSet<>();
+    BitSet seen = new BitSet();
     for (String field = nextField(seen); field != null; field = nextField(seen)) {
       if (!field.equals("parts")) {
         parser.skipChildren();
@@ -179,7 +185,7 @@ final class InstanceFields {
   private UriPart readUriPart() throws IOException {
     String value = "";
     boolean isVariable = false;
-    Set<String> seen = new HashSet<>();
+    BitSet seen = new BitSet();
     for (String field = nextField(seen); field != null; field = nextField(seen)) {
       switch (field) {
         case "value" -> value = text();
@@ -193,12 +199,16 @@ final class InstanceFields {
   /**
    * Moves to the next field that is not null, and returns its name; null at the end of the object.
    *
-   * @param seen the earlier names of the object
+   * @param seen the numbers of the {@link #KNOWN} names that the object has had
    */
-  private @Nullable String nextField(Set<String> seen) throws IOException {
+  private @Nullable String nextField(BitSet seen) throws IOException {
     for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
-      if (KNOWN.contains(field) && !seen.add(field)) {
-        throw twice(field);
+      Integer number = KNOWN.get(field);
+      if (number != null) {
+        if (seen.get(number)) {
+          throw twice(field);
+        }
+        seen.set(number);
       }
       if (parser.nextToken() != JsonToken.VALUE_NULL) {
         return field;

@@ -18,15 +18,16 @@ import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.ZnodeReader;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -80,8 +81,8 @@ public final class Roster {
    */
   private final List<String> folders;
 
-  /** By the name of their znodes. */
-  private final TreeMap<String, Slot> slots = new TreeMap<>();
+  /** By the name of their znodes. The first load adds them in order, so sorting is cheap. */
+  private final Map<String, Slot> slots = new LinkedHashMap<>();
 
   /** The ids of the registered znodes that the reader may not read. */
   private final Set<String> unreadable = new HashSet<>();
@@ -99,33 +100,27 @@ public final class Roster {
 
     Instances.@Nullable Entry entry;
 
-    /** The processes of the instance with this id. */
-    final TreeSet<Worker> workers = new TreeSet<>(WORKER_ORDER);
+    /** The processes of the instance with this id. Most have one, so a tree would waste memory. */
+    final List<Worker> workers = new ArrayList<>(1);
 
-    Optional<Worker> worker(String name) {
-      Decoded registered = znodes[REGISTERED];
-      Decoded found = registered != null ? registered : znodes[MISSING];
-      InstancePayload.Registered own = found == null ? null : found.own();
-      return found == null || own == null
-          ? Optional.empty()
-          : Optional.of(
-              new Worker(
-                  name,
-                  new Instances.Entry(
-                      own.instance(),
-                      found.stat(),
-                      own.registration(),
-                      own.client(),
-                      registered == null,
-                      null,
-                      found.stat().mtimeMillis())));
+    void add(Worker worker) {
+      workers.add(-Collections.binarySearch(workers, worker, WORKER_ORDER) - 1, worker);
+    }
+
+    void remove(Worker worker) {
+      workers.remove(Collections.binarySearch(workers, worker, WORKER_ORDER));
+    }
+
+    Optional<Worker> worker() {
+      Decoded found = znodes[REGISTERED] != null ? znodes[REGISTERED] : znodes[MISSING];
+      return Optional.ofNullable(found == null ? null : found.own());
     }
 
     Instances.@Nullable Entry combine() {
       if (workers.isEmpty()) {
         return null;
       }
-      Instances.Entry best = workers.first().state();
+      Instances.Entry best = workers.get(0).state();
       Decoded stored = znodes[OVERRIDE];
       TrafficOverride override = stored == null ? null : stored.override();
       return override == null || !applies(override)
@@ -141,7 +136,7 @@ public final class Roster {
     }
 
     private boolean applies(TrafficOverride override) {
-      boolean areAllMissing = workers.first().state().missing();
+      boolean areAllMissing = workers.get(0).state().missing();
       return workers.stream()
           .takeWhile(it -> areAllMissing || !it.state().missing())
           .limit(Workers.READ_MAX)
@@ -169,42 +164,7 @@ public final class Roster {
 
   /** Has neither value if the data is invalid. */
   private record Decoded(
-      ZnodeStat stat,
-      InstancePayload.@Nullable Registered own,
-      @Nullable TrafficOverride override) {
-    Decoded brief() {
-      return new Decoded(
-          stat,
-          own == null
-              ? null
-              : new InstancePayload.Registered(
-                  withoutTexts(own.instance()), RecipePaths.sha256(own.registration()), ""),
-          override == null
-              ? null
-              : new TrafficOverride(
-                  RecipePaths.sha256(override.registration()),
-                  override.draining(),
-                  override.weight(),
-                  "-",
-                  ""));
-    }
-
-    private static Instance withoutTexts(Instance full) {
-      String host = full.host().length() <= HOST_CHARS_MAX ? full.host() : "";
-      return new Instance(
-          full.id(),
-          host,
-          full.port(),
-          "tcp",
-          "",
-          full.weight(),
-          full.health(),
-          full.draining(),
-          Map.of(),
-          "",
-          full.warmth());
-    }
-  }
+      ZnodeStat stat, @Nullable Worker own, @Nullable TrafficOverride override) {}
 
   /**
    * Creates an empty roster.
@@ -398,6 +358,7 @@ public final class Roster {
             invalid.add(name);
           }
         });
+    entries.sort(Comparator.comparing(it -> it.instance().id()));
     return new Instances(entries, List.copyOf(invalid), zxid);
   }
 
@@ -406,7 +367,7 @@ public final class Roster {
   }
 
   /**
-   * Takes over one znode, in logarithmic time.
+   * Takes over one znode, without reading the other instances.
    *
    * @param znode null if it does not exist
    * @return null if the znode does not describe an instance
@@ -427,26 +388,66 @@ public final class Roster {
       try {
         decoded =
             folder == OVERRIDE
-                ? new Decoded(znode.stat(), null, OVERRIDE_CODEC.decode(data))
-                : new Decoded(znode.stat(), InstancePayload.read(id, data), null);
+                ? new Decoded(znode.stat(), null, override(data))
+                : new Decoded(
+                    znode.stat(), worker(name, data, znode.stat(), folder == MISSING), null);
       } catch (CodecException e) {
         decoded = new Decoded(znode.stat(), null, null);
         problem = e;
       }
     }
     Slot slot = slots.computeIfAbsent(id, absent -> new Slot());
-    Slot named = slots.computeIfAbsent(name, absent -> new Slot());
-    named.worker(name).ifPresent(slot.workers::remove);
-    named.znodes[folder] = isBrief && decoded != null ? decoded.brief() : decoded;
-    named.worker(name).ifPresent(slot.workers::add);
+    Slot named = name.equals(id) ? slot : slots.computeIfAbsent(name, absent -> new Slot());
+    named.worker().ifPresent(slot::remove);
+    named.znodes[folder] = decoded;
+    named.worker().ifPresent(slot::add);
     Instances.Entry was = slot.entry;
     slot.entry = slot.combine();
     if (znode == null || problem != null) {
       Stream.of(name, id)
           .forEach(it -> slots.computeIfPresent(it, (key, now) -> now.isEmpty() ? null : now));
     }
-    InstancePayload.Registered own = decoded == null ? null : decoded.own();
-    return new Change(id, was, slot.entry, own != null && own.instance().draining(), problem);
+    Worker own = decoded == null ? null : decoded.own();
+    boolean drains = own != null && own.state().instance().draining();
+    return new Change(id, was, slot.entry, drains, problem);
+  }
+
+  private Worker worker(String name, byte[] data, ZnodeStat stat, boolean isMissing) {
+    InstancePayload.Registered own = InstancePayload.read(Workers.idOf(name), data);
+    return new Worker(
+        name,
+        new Instances.Entry(
+            isBrief ? withoutTexts(own.instance()) : own.instance(),
+            stat,
+            isBrief ? RecipePaths.sha256(own.registration()) : own.registration(),
+            isBrief ? "" : own.client(),
+            isMissing,
+            null,
+            stat.mtimeMillis()));
+  }
+
+  private TrafficOverride override(byte[] data) {
+    TrafficOverride full = OVERRIDE_CODEC.decode(data);
+    return isBrief
+        ? new TrafficOverride(
+            RecipePaths.sha256(full.registration()), full.draining(), full.weight(), "-", "")
+        : full;
+  }
+
+  private static Instance withoutTexts(Instance full) {
+    String host = full.host().length() <= HOST_CHARS_MAX ? full.host() : "";
+    return new Instance(
+        full.id(),
+        host,
+        full.port(),
+        "tcp",
+        "",
+        full.weight(),
+        full.health(),
+        full.draining(),
+        Map.of(),
+        "",
+        full.warmth());
   }
 
   private static Instance overridden(Instance own, TrafficOverride override) {

@@ -49,7 +49,8 @@ public abstract class AbstractGrant implements Grant {
   /** Whether the owner has called a method that releases this grant. */
   private volatile boolean givenBack;
 
-  private volatile boolean metered;
+  /** Whether the application has this grant, or is about to get it. */
+  volatile boolean metered;
 
   /** Keeps the session from the loss until the release, because the work may still run. */
   private volatile @Nullable Subscription keptSession;
@@ -75,17 +76,11 @@ public abstract class AbstractGrant implements Grant {
    */
   abstract CompletableFuture<Void> giveBack();
 
-  /**
-   * Counts this grant in the meters until it ends.
-   *
-   * @param listed whether it is also in the {@link GrantRegistry}
-   */
-  final void track(boolean listed) {
+  /** Counts this grant in the meters, and lists it in the {@link GrantRegistry}, until it ends. */
+  final void track() {
     metered = true;
     closeAtEnd(meters.held());
-    if (listed) {
-      closeAtEnd(GrantRegistry.of(client).add(this));
-    }
+    closeAtEnd(GrantRegistry.of(client).add(this));
   }
 
   /** Closes something when the grant ends, or now if it is over. */

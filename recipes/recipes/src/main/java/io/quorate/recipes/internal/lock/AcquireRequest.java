@@ -38,7 +38,6 @@ public final class AcquireRequest {
   Duration maxHold = Duration.ZERO;
   byte @Nullable [] data;
   byte @Nullable [] directoryData;
-  boolean listed = true;
 
   /**
    * @param what for messages, such as "lock /locks/a"
@@ -69,12 +68,6 @@ public final class AcquireRequest {
   /** Sets the time after which the ensemble takes the grant back; zero for never. */
   public AcquireRequest maxHold(Duration longest) {
     this.maxHold = longest;
-    return this;
-  }
-
-  /** Keeps the grant out of the {@link GrantRegistry}, because only the recipe itself uses it. */
-  public AcquireRequest unlisted() {
-    this.listed = false;
     return this;
   }
 
@@ -153,6 +146,6 @@ public final class AcquireRequest {
 
   /** Writes the first data to a directory that was created as a parent. */
   CompletableFuture<@Nullable Void> fillDirectory(QuorateClient client) {
-    return Parents.create(client, List.of(directory), directoryData, CreateMode.CONTAINER);
+    return Parents.create(client, directory, directoryData);
   }
 }

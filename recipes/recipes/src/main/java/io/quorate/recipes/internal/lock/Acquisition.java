@@ -267,7 +267,7 @@ final class Acquisition {
     mine.changed = false;
     // The directory is read after the names. Requests that have left since only make the decision
     // more careful.
-    CompletableFuture<List<String>> names = Futures.names(untimed.childrenAsync(request.directory));
+    CompletableFuture<List<String>> names = LockQueue.names(untimed, request.directory);
     CompletableFuture<QueueListing> listing =
         request.directoryData == null
             ? names.thenApply(read -> new QueueListing(read, null, false))
@@ -317,13 +317,7 @@ final class Acquisition {
     mine.stopWatching();
     ZnodeGrant grant =
         new ZnodeGrant(
-            client,
-            request.directory,
-            mine.znode,
-            mine.znode.czxid(),
-            holdUntil,
-            granted.atRelease(),
-            request.meters);
+            client, request.directory, mine.znode, holdUntil, granted.atRelease(), request.meters);
     grant.takeOver(mine.presence);
     if (granted.wakesNext()) {
       grant.wakeNext(request.dataFor(client, 0));

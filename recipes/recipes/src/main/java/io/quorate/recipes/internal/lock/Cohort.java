@@ -93,7 +93,7 @@ final class Cohort extends LocalQueue<LockOptions, TurnGrant> {
     }
     Waiter<LockOptions, TurnGrant> first = first();
     if (first != null && present.canServe(first)) {
-      grant(first, present.nextGrant(first.client), true);
+      grant(first, present.nextGrant(first.client));
     } else if (!present.staysCachedFor(first)) {
       turn = null;
       lastGrants = present.grants();

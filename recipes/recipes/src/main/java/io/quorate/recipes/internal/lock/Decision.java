@@ -6,13 +6,9 @@ import java.util.List;
 
 /** What a {@link QueuePolicy} decides about a request in a queue. */
 public sealed interface Decision {
-  /** Grants the request, together with these operations. */
-  static Decision grant(List<Op> ops) {
-    return new Granted(ops, List.of(), false);
-  }
-
+  /** Grants the request without further operations. */
   static Decision grant() {
-    return grant(List.of());
+    return new Granted(List.of(), List.of(), false);
   }
 
   /** Decides again when the child with this name changes. */

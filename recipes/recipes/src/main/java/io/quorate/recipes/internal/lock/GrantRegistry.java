@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** The grants that the application holds, whichever recipe they come from. Thread-safe. */
 public final class GrantRegistry {
@@ -48,12 +47,6 @@ public final class GrantRegistry {
     if (atPath != null && atPath.remove(grant) != null && atPath.isEmpty()) {
       held.remove(grant.path());
     }
-  }
-
-  /** Records that the work under a grant goes on under its replacement. */
-  synchronized void continueUnder(
-      AbstractGrant next, AbstractGrant former, @Nullable Thread thread) {
-    next.assign(thread == null ? former.work().thread() : thread, former.work().stop());
   }
 
   /** Returns the grants that have not ended. The safe time of some may have passed. */

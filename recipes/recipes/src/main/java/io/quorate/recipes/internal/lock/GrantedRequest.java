@@ -23,8 +23,6 @@ import java.util.concurrent.CompletableFuture;
 public record GrantedRequest(String path, Znode znode, QueueEntry entry, boolean listens) {
   /** An operator's request has changed nothing. The message says why, and what to do next. */
   public static final class RefusedException extends QuorateException {
-    private static final long serialVersionUID = 1L;
-
     RefusedException(String message) {
       super(message);
     }

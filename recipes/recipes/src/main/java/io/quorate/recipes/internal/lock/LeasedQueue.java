@@ -55,7 +55,7 @@ public final class LeasedQueue {
   }
 
   /** Returns whether a path has the form of a request for any lock or leadership. */
-  public static boolean isRequest(String znode) {
+  private static boolean isRequest(String znode) {
     return !RequestNames.aliasesOf(ZnodePath.name(znode)).isEmpty();
   }
 

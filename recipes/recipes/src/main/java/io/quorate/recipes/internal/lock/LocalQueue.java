@@ -140,12 +140,12 @@ abstract class LocalQueue<R, G extends AbstractGrant> {
     return waiters.remove(waiter);
   }
 
-  final void grant(Waiter<R, G> waiter, G grant, boolean listed) {
+  final void grant(Waiter<R, G> waiter, G grant) {
     progressNanos = client.spi().nanoTime();
     remove(waiter);
     queues.defer(
         () -> {
-          grant.track(listed);
+          grant.track();
           waiter.succeed(grant);
         });
   }

@@ -81,7 +81,11 @@ public final class LockObservation {
         acquired.stream().map(grant -> Long.toString(grant.fencingToken())).collect(joining(","));
     logFailure(() -> hold.highCardinalityKeyValue("token", tokens).start());
     holding.set(true);
-    follow(acquired);
+    grants = acquired;
+    for (AbstractGrant grant : acquired) {
+      grant.observation = this;
+      grant.onLost(loss -> end());
+    }
   }
 
   /**
@@ -91,15 +95,6 @@ public final class LockObservation {
   public void grantedInCallback(List<AbstractGrant> acquired) {
     try (Subscription scope = scope(caller)) {
       granted(acquired);
-    }
-  }
-
-  /** Sets the grants that end the hold. This runs no handler, so any thread can call it. */
-  void follow(List<AbstractGrant> current) {
-    grants = current;
-    for (AbstractGrant grant : current) {
-      grant.observation = this;
-      grant.onLost(loss -> end());
     }
   }
 

@@ -4,6 +4,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.ZnodeReader;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -283,12 +285,50 @@ public final class LockQueue {
 
   /** Reads the queue at a path from the servers. It is empty if the znode is missing. */
   public static CompletableFuture<LockQueue> read(QuorateClient client, String path) {
-    return RemoteTree.read(client, tree -> inspect(tree, path));
+    return names(client, path)
+        .thenCompose(names -> RemoteTree.read(client, tree -> inspect(tree, path, names)));
+  }
+
+  /**
+   * Lists the children of a path, so that no earlier request is missing. The list is empty if the
+   * znode is missing.
+   *
+   * <p>A writer of Curator that becomes a reader can move to an earlier page, so one pass can miss
+   * both its names. It moves only once, so one of two passes finds it.
+   */
+  static CompletableFuture<List<String>> names(QuorateClient client, String path) {
+    return Futures.orIfGone(
+        client
+            .childrenAsync(path)
+            .thenCompose(
+                first ->
+                    first.atOneInstant()
+                        ? CompletableFuture.completedFuture(first.names())
+                        : client
+                            .childrenAsync(path)
+                            .thenApply(second -> withWritersOf(first.names(), second.names()))),
+        List.of());
+  }
+
+  /** Adds the writers of an earlier pass that may have become readers during the later one. */
+  private static List<String> withWritersOf(List<String> earlier, List<String> later) {
+    Set<String> names = new LinkedHashSet<>(later);
+    for (String name : earlier) {
+      QueueEntry entry = QueueEntry.parse(name);
+      if (entry != null && entry.isRequest() && entry.type() == RequestType.CURATOR_WRITER) {
+        names.add(name);
+      }
+    }
+    return List.copyOf(names);
   }
 
   /** Reads the queue at a path. It is empty if the znode is missing. */
   public static LockQueue inspect(ZnodeReader tree, String path) {
-    LockQueue queue = of(tree.children(path));
+    return inspect(tree, path, tree.children(path));
+  }
+
+  private static LockQueue inspect(ZnodeReader tree, String path, List<String> names) {
+    LockQueue queue = of(names);
     if (queue.permits() > 0) {
       queue = queue.withLimit(limitAt(tree, path));
     }

@@ -83,7 +83,7 @@ public final class RequestNames {
   /** Returns the label of a request of any library, or null for another name. */
   static @Nullable String labelOf(String name) {
     String label = SequentialNames.prefix(name);
-    return label == null || isAliasLabel(label) || RecipePaths.isInternal(name) ? null : label;
+    return label == null || isAliasLabel(label) ? null : label;
   }
 
   /** Returns the label of a request for permits, as in {@code permits-3-0000000042}. */

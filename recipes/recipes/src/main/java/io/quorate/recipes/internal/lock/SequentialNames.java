@@ -1,8 +1,6 @@
 package io.quorate.recipes.internal.lock;
 
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -70,31 +68,8 @@ public final class SequentialNames {
         + digits;
   }
 
-  /** A sequential znode. */
-  public record Numbered(String name, int number) {}
-
-  /** Returns the sequential znodes that have this prefix, in the order of their creation. */
-  public static List<Numbered> inOrder(String prefix, List<String> names) {
-    List<Numbered> found = new ArrayList<>();
-    for (String name : names) {
-      Integer number = number(prefix, name);
-      if (number != null) {
-        found.add(new Numbered(name, number));
-      }
-    }
-    if (!found.isEmpty()) {
-      found.sort(orderAround(found.get(0).number(), Numbered::number));
-    }
-    return found;
-  }
-
   /** Orders by numbers that are within half of the circle from {@code origin}. */
   static <T> Comparator<T> orderAround(int origin, ToIntFunction<T> number) {
     return Comparator.comparingInt(each -> number.applyAsInt(each) - origin);
-  }
-
-  /** Whether {@code number} was given out before {@code other}. */
-  public static boolean isBefore(int number, int other) {
-    return number - other < 0;
   }
 }

@@ -14,6 +14,8 @@ final class TurnGrant extends AbstractGrant {
     super(owner, znode.path(), znode.node, token, znode.meters);
     this.turn = turn;
     this.znode = znode;
+    // A loss can come before track, and must keep the session for the work all the same.
+    metered = true;
   }
 
   @Override

@@ -115,7 +115,7 @@ final class Window extends LocalQueue<AcquireRequest, ZnodeGrant> {
       update(
           () -> {
             if (requests.remove(this)) {
-              grant(waiter, grant, waiter.request.listed);
+              grant(waiter, grant);
             } else {
               var unused = grant.release();
             }

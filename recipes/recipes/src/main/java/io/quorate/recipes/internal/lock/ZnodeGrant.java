@@ -2,21 +2,16 @@ package io.quorate.recipes.internal.lock;
 
 import io.github.resilience4j.retry.Retry;
 import io.quorate.client.Deadline;
-import io.quorate.client.GrantLostException;
 import io.quorate.client.Op;
 import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLoss;
-import io.quorate.data.CreateMode;
-import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
-import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Retries;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,16 +29,13 @@ public final class ZnodeGrant extends AbstractGrant {
   private final OwnZnode presence;
   private final CompletableFuture<Void> released = new CompletableFuture<>();
   private final AtomicBoolean removing = new AtomicBoolean();
-  private volatile @Nullable Deadline holdUntil;
-
-  /** While this client replaces the znode, its deletion is no loss. */
-  private volatile boolean moving;
+  private final @Nullable Deadline holdUntil;
 
   /**
-   * Creates a grant for an existing znode. Call {@link #begin()} before you pass it on.
+   * Creates a grant for an existing znode, whose czxid is the fencing token. Call {@link #begin()}
+   * before you pass it on.
    *
    * @param path see {@link Grant#path}
-   * @param token the czxid of the znode, or of an earlier one that it replaces
    * @param holdUntil the end of the grant, see {@link #holdUntil}; null for no end
    * @param atRelease operations for the transaction that deletes the znode
    */
@@ -51,11 +43,10 @@ public final class ZnodeGrant extends AbstractGrant {
       QuorateClient client,
       String path,
       Ephemeral node,
-      long token,
       @Nullable Deadline holdUntil,
       List<Op> atRelease,
       RecipeMeters meters) {
-    super(client.spi().onIoThread(), path, node, token, meters);
+    super(client.spi().onIoThread(), path, node, node.czxid(), meters);
     this.holdUntil = holdUntil;
     this.atRelease = List.copyOf(atRelease);
     this.presence = new OwnZnode(client, node, null, this::onGone);
@@ -72,7 +63,7 @@ public final class ZnodeGrant extends AbstractGrant {
 
   /** Starts to notice the end of the grant. */
   public void begin() {
-    track(true);
+    track();
     watch();
   }
 
@@ -86,9 +77,8 @@ public final class ZnodeGrant extends AbstractGrant {
   private void watch() {
     closeAtEnd(presence);
     closeAtEnd(client.onSessionLost(this::onSessionLost));
-    Deadline hold = holdUntil;
-    if (hold != null) {
-      endAt(hold);
+    if (holdUntil != null) {
+      closeAtEnd(client.spi().schedule(holdUntil.remaining(), this::onHoldExpired));
     }
     if (client.sessionId() != node.sessionId()) {
       // The session ended before this listened.
@@ -96,18 +86,6 @@ public final class ZnodeGrant extends AbstractGrant {
     } else {
       presence.readSoon();
     }
-  }
-
-  /** Changes when the grant ends by itself, see {@link #holdUntil}. */
-  public void endAt(Deadline until) {
-    holdUntil = until;
-    Runnable expire =
-        () -> {
-          if (until.equals(holdUntil)) {
-            onHoldExpired();
-          }
-        };
-    closeAtEnd(client.spi().schedule(until.remaining(), expire));
   }
 
   /** See {@link OwnZnode#show}. */
@@ -145,9 +123,6 @@ public final class ZnodeGrant extends AbstractGrant {
   }
 
   private void onGone() {
-    if (moving) {
-      return;
-    }
     if (hasExpired()) {
       // The ensemble deletes the znode then. Its event can arrive before the local timer runs.
       onHoldExpired();
@@ -204,73 +179,11 @@ public final class ZnodeGrant extends AbstractGrant {
   @Override
   Deadline deadline() {
     Deadline session = presence.safeUntil();
-    Deadline hold = holdUntil;
-    return hold != null && hold.isBefore(session) ? hold : session;
+    return holdUntil != null && holdUntil.isBefore(session) ? holdUntil : session;
   }
 
   /** Returns whether the longest time to hold it has passed. */
   private boolean hasExpired() {
-    Deadline hold = holdUntil;
-    return hold != null && hold.hasPassed();
-  }
-
-  /**
-   * Replaces the znode by another one, in one transaction. This grant is then over, and the result
-   * takes its place, with the same token. If the transaction fails, this grant goes on unless it is
-   * lost. The future completes on the I/O thread. Ending it early releases the result.
-   *
-   * @param thread works under the new grant; null for the owner of this one
-   */
-  public CompletableFuture<ZnodeGrant> moveTo(
-      String newNode, byte @Nullable [] data, @Nullable Thread thread) {
-    CompletableFuture<ZnodeGrant> moved = new CompletableFuture<>();
-    List<Op> ops = new ArrayList<>();
-    ops.add(guard());
-    ops.add(Op.delete(node.path()));
-    ops.add(Op.create(newNode, data, CreateMode.EPHEMERAL));
-    // Aliases have the czxid of their request, so even those that keep their names are replaced.
-    node.aliases().forEach(alias -> ops.add(Op.delete(alias.path())));
-    for (String alias : RequestNames.aliasesOf(ZnodePath.name(newNode))) {
-      String aliasPath = ZnodePath.child(ZnodePath.parent(newNode), alias);
-      ops.add(Op.create(aliasPath, data, CreateMode.EPHEMERAL));
-    }
-    moving = true;
-    Futures.then(
-        client.spi().withoutRequestTimeout().multiAsync(ops),
-        client.spi().executor(),
-        answer -> onMoved(Ephemeral.of(answer.created(2)), thread, moved),
-        failure -> {
-          moving = false;
-          presence.read();
-          moved.completeExceptionally(failure);
-        });
-    return moved;
-  }
-
-  private void onMoved(
-      Ephemeral there, @Nullable Thread thread, CompletableFuture<ZnodeGrant> moved) {
-    long token = fencingToken();
-    ZnodeGrant grant = new ZnodeGrant(client, path(), there, token, holdUntil, atRelease, meters);
-    grant.presence.limitSafeTime(presence.safeUntil(), grant::onUnconfirmed);
-    grant.begin();
-    GrantRegistry.of(client).continueUnder(grant, this, thread);
-    if (!end()) {
-      // It was released or lost in the meantime, which did not delete the new znode.
-      grant.close();
-      moved.completeExceptionally(
-          new GrantLostException(
-              node.path() + " was released or lost while it moved", node.path(), 0, token, 0));
-      return;
-    }
-    released.complete(null);
-    LockObservation observed = observation;
-    if (observed != null) {
-      observation = null;
-      observed.follow(List.of(grant));
-    }
-    if (!moved.complete(grant)) {
-      // The release can run observation handlers, which must stay off the I/O thread.
-      client.spi().newSerialExecutor("the release of " + path()).execute(grant::close);
-    }
+    return holdUntil != null && holdUntil.hasPassed();
   }
 }

@@ -110,8 +110,7 @@ class BreakTest extends EnsembleFixture {
         FakeClient.of(withExists(client("holder"), (znode, watches) -> new CompletableFuture<>()));
     CompletableFuture<GrantLoss> loss = new CompletableFuture<>();
     Grant grant = lock(deaf, "lock").acquire(LONG).onLost(loss::complete);
-    Grant reader =
-        Quorate.on(deaf).readWriteLock(path + "-rw").writeLock().acquire(LONG).downgrade();
+    Grant reader = Quorate.on(deaf).readWriteLock(path + "-rw").readLock().acquire(LONG);
     QuorateClient other = client("other");
     Grant watching = lock(other, "cached").acquire(LONG);
     CompletableFuture<Boolean> overlap =

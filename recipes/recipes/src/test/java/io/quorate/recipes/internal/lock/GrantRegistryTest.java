@@ -3,21 +3,15 @@ package io.quorate.recipes.internal.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantInfo;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.MultiGrant;
-import io.quorate.recipes.queue.Item;
-import io.quorate.recipes.queue.QueueConsumer;
-import io.quorate.recipes.queue.WorkQueue;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -28,19 +22,12 @@ class GrantRegistryTest extends EnsembleFixture {
 
   @Test
   void grantsOfAllRecipes_areListedWhileTheyAreHeld() throws InterruptedException {
-    MeterRegistry meters = new SimpleMeterRegistry();
-    Quorate quorate = Quorate.on(client(ensemble.clientBuilder("holder").meters(meters)));
-    WorkQueue<String> queue = quorate.queue(path + "/queue", Codec.TEXT);
-    queue.put("work");
-    WorkQueue<String> idle = quorate.queue(path + "/idle", Codec.TEXT);
+    Quorate quorate = Quorate.on(client("holder"));
 
     try (Grant lock = quorate.lock(path + "/lock").acquire(LONG);
         Grant permit = quorate.semaphore(path + "/permits", 2).acquire(LONG);
         MultiGrant both = quorate.lockAll(path + "/a", path + "/b").acquire(LONG);
-        LeaderLatch leader = quorate.leader(path + "/leader", "me").start();
-        Item<String> item = queue.poll(LONG);
-        QueueConsumer consumer = idle.consumer(Runnable::run, work -> {}).start()) {
-      await("the consumer to work for all", () -> held(meters, "queue-line") > 0);
+        LeaderLatch leader = quorate.leader(path + "/leader", "me").start()) {
       long term = leader.await(LONG).fencingToken();
 
       assertThat(quorate.grants())
@@ -50,8 +37,7 @@ class GrantRegistryTest extends EnsembleFixture {
               permit.path(),
               both.grants().get(0).path(),
               both.grants().get(1).path(),
-              path + "/leader",
-              item.path());
+              path + "/leader");
       assertThat(quorate.grants())
           .extracting(GrantInfo::fencingToken)
           .contains(lock.fencingToken(), term);
@@ -60,10 +46,6 @@ class GrantRegistryTest extends EnsembleFixture {
     }
 
     assertThat(quorate.grants()).isEmpty();
-  }
-
-  private static int held(MeterRegistry meters, String recipe) {
-    return meters.get("quorate.recipes.held").tag("recipe", recipe).longTaskTimer().activeTasks();
   }
 
   @Test

@@ -2,7 +2,11 @@ package io.quorate.recipes.internal.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Goal: the names of a queue determine its holders, and what each other request waits for. */
@@ -52,6 +56,61 @@ class LockQueueTest {
 
     assertThat(holders(kazoo, "~delay.5000_0000000003")).containsExactly(kazoo);
     assertThat(holders(kazoo, "~hold.lock-0000000003", "~hold.zk.__lock__0000000004")).isEmpty();
+  }
+
+  /** Adds the aliases of Quorate's requests. */
+  private static LockQueue queue(Set<String> persistent, int limit, String... requests) {
+    List<String> names = new ArrayList<>(List.of(requests));
+    Stream.of(requests).map(RequestNames::aliasesOf).forEach(names::addAll);
+    return LockQueue.of(names, persistent, limit);
+  }
+
+  @Test
+  void persistentChild_isNoRequest_butAPersistentPlaceholderBlocks() {
+    String nested = "order-0000000001";
+    String placeholder = "~delay.5000_0000000001";
+    String request = "lock-0000000002";
+
+    assertThat(queue(Set.of(), 0, nested, request).grants(request)).isFalse();
+    assertThat(queue(Set.of(nested), 0, nested, request).grants(request)).isTrue();
+    assertThat(queue(Set.of(placeholder), 0, placeholder, request).grants(request)).isFalse();
+    assertThat(queue(Set.of(), 0).grants(request)).isFalse();
+  }
+
+  @Test
+  void permitsAndLocksAtOnePath_doNotWaitForEachOther() {
+    LockQueue queue =
+        queue(Set.of(), 2, "permits-2-0000000001", "lock-0000000002", "permits-1-0000000005");
+
+    assertThat(queue.holders())
+        .extracting(QueueEntry::name)
+        .containsExactly("permits-2-0000000001", "lock-0000000002");
+    assertThat(queue.only(LockQueue.Group.PERMITS).requests()).hasSize(2);
+  }
+
+  @Test
+  void onlyACachedHolder_getsTimeToYield() {
+    LockQueue cached = queue(Set.of(), 0, "cached-lock-0000000001", "cached-lock-0000000004");
+    LockQueue plain = queue(Set.of(), 0, "lock-0000000001");
+
+    assertThat(cached.requests())
+        .map(cached::minimumWaitFor)
+        .containsExactly(LockQueue.TIME_TO_YIELD, Duration.ZERO);
+    assertThat(plain.requests()).map(plain::minimumWaitFor).containsExactly(Duration.ZERO);
+  }
+
+  @Test
+  void participant_isOutrankedOnlyByAHigherRankBehindIt() {
+    LockQueue queue =
+        queue(
+            Set.of(),
+            0,
+            RequestNames.ranked(1, true, 7) + "0000000000",
+            RequestNames.ranked(2, true, 7) + "0000000005",
+            RequestNames.ranked(2, true, 7) + "0000000010",
+            "participant-0000000015");
+
+    assertThat(queue.requests()).map(queue::isOutranked).containsExactly(true, false, false, false);
   }
 
   @Test

@@ -90,7 +90,6 @@ class LossRaceTest extends EnsembleFixture {
             late,
             own.path(),
             own,
-            own.czxid(),
             null,
             List.of(),
             new RecipeMeters(client.spi().meters(), "test"));
@@ -111,8 +110,7 @@ class LossRaceTest extends EnsembleFixture {
     AtomicLong now = new AtomicLong(client.spi().nanoTime());
     Deadline holdUntil = Deadline.after(Duration.ofDays(1), now::get);
     RecipeMeters meters = new RecipeMeters(client.spi().meters(), "test");
-    ZnodeGrant grant =
-        new ZnodeGrant(client, own.path(), own, own.czxid(), holdUntil, List.of(), meters);
+    ZnodeGrant grant = new ZnodeGrant(client, own.path(), own, holdUntil, List.of(), meters);
     grant.begin();
     BlockingQueue<GrantLoss> losses = new LinkedBlockingQueue<>();
     grant.onLost(losses::add);
@@ -121,25 +119,6 @@ class LossRaceTest extends EnsembleFixture {
     get(client.deleteAsync(own.path()));
 
     assertThat(take(losses).cause()).isEqualTo(GrantLoss.Cause.HOLD_EXPIRED);
-  }
-
-  @Test
-  void grantThatCouldNotMove_stillNoticesItsEnd() throws Exception {
-    QuorateClient client = client("owner");
-    get(client.createAsync("/taken", null));
-    Ephemeral own = Ephemeral.of(get(client.createAsync("/own", null, CreateMode.EPHEMERAL)));
-    RecipeMeters meters = new RecipeMeters(client.spi().meters(), "test");
-    ZnodeGrant grant =
-        new ZnodeGrant(client, own.path(), own, own.czxid(), null, List.of(), meters);
-    grant.begin();
-    BlockingQueue<GrantLoss> losses = new LinkedBlockingQueue<>();
-    grant.onLost(losses::add);
-
-    assertThat(grant.moveTo("/taken", null, null)).failsWithin(LONG);
-    assertThat(grant.isHeld()).isTrue();
-    get(client.deleteAsync(own.path()));
-
-    assertThat(take(losses).cause()).isEqualTo(GrantLoss.Cause.ZNODE_DELETED);
   }
 
   @Test

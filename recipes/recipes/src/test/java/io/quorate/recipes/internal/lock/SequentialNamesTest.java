@@ -40,10 +40,10 @@ class SequentialNamesTest {
 
   @Test
   void numbersAcrossTheWrap_keepTheirOrder() {
-    assertThat(SequentialNames.isBefore(1, 2)).isTrue();
-    assertThat(SequentialNames.isBefore(2, 1)).isFalse();
-    assertThat(SequentialNames.isBefore(Integer.MAX_VALUE, Integer.MIN_VALUE)).isTrue();
-    assertThat(SequentialNames.isBefore(Integer.MIN_VALUE + 5, Integer.MAX_VALUE - 5)).isFalse();
+    List<Integer> numbers = List.of(Integer.MAX_VALUE, Integer.MIN_VALUE, Integer.MIN_VALUE + 5);
+
+    assertThat(numbers)
+        .isSortedAccordingTo(SequentialNames.orderAround(Integer.MAX_VALUE - 5, Integer::intValue));
   }
 
   @Test

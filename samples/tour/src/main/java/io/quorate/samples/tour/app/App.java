@@ -103,7 +103,6 @@ final class App {
       case "leader" -> new Reporting();
       case "config" -> new Configuring();
       case "rollout" -> Pool::play;
-      case "queue" -> new Packing();
       case "discovery" -> new PayService();
       default -> throw new IllegalArgumentException("no part in act " + act);
     };

@@ -39,7 +39,7 @@ public final class Attending {
     this.client = client;
     this.out = out;
     this.mistaken = mistaken;
-    this.watch = client.watch(ROOT, WatchScope.RECURSIVE, this::changed).onResync(this::readAnew);
+    this.watch = client.watch(ROOT, WatchScope.RECURSIVE, this::changed);
     this.reading =
         client
             .createAsync(ROOT, null)
@@ -69,6 +69,10 @@ public final class Attending {
 
   /** What comes before the answer to a read is in that answer. */
   private synchronized void changed(ZnodeEvent event) {
+    if (event.type() == ZnodeEvent.Type.RESYNC) {
+      readAnew();
+      return;
+    }
     if (!read || event.path().equals(ROOT)) {
       return;
     }

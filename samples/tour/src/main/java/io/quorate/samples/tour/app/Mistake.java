@@ -11,7 +11,6 @@ public enum Mistake {
   GUARD("leader"),
   FALLBACK("config"),
   HEALTH("rollout"),
-  ACK("queue"),
   REST("discovery"),
   WATCH("membership");
 

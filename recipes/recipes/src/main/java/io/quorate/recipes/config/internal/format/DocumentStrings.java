@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Properties;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.reader.StreamReader;
@@ -26,6 +28,12 @@ import org.yaml.snakeyaml.tokens.Token;
 /** Replaces strings in a valid document, and keeps the rest of its text. */
 public final class DocumentStrings {
   private static final JsonFactory JSON = new JsonFactory();
+
+  /** Other white space of Unicode is a part of a value. */
+  private static final String YAML_SPACE = " \t\r\n\u0085\u2028\u2029";
+
+  private static final Pattern JSON_STRING =
+      Pattern.compile("[ \\t\\r\\n]*+\"[^\"\\\\\\x00-\\x20]*+\"[ \\t\\r\\n]*+");
 
   private final String text;
   private final UnaryOperator<String> change;
@@ -60,7 +68,8 @@ public final class DocumentStrings {
     if (Documents.hasUtf16Mark(document)) {
       return UTF_16;
     }
-    return new String(document, UTF_8).indexOf('\uFFFD') < 0 ? UTF_8 : ISO_8859_1;
+    boolean isUtf8 = Arrays.equals(new String(document, UTF_8).getBytes(UTF_8), document);
+    return isUtf8 ? UTF_8 : ISO_8859_1;
   }
 
   public static Properties properties(String text) {
@@ -74,7 +83,7 @@ public final class DocumentStrings {
   }
 
   private void inText() throws IOException {
-    if (text.strip().matches("\"[^\"\\\\\\s]*+\"")) {
+    if (JSON_STRING.matcher(text).matches()) {
       inJson(); // one string, as Json.of(String.class) stores it
     } else {
       visit(0, text.length(), text, changed -> changed);
@@ -104,8 +113,16 @@ public final class DocumentStrings {
         int start = text.offsetByCodePoints(0, scalar.getStartMark().getIndex());
         int end = text.offsetByCodePoints(0, scalar.getEndMark().getIndex());
         // A block scalar includes its line ends.
-        int length = text.substring(start, end).stripTrailing().length();
-        visit(start, start + length, scalar.getValue(), changed -> quote(changed, true));
+        while (YAML_SPACE.indexOf(text.charAt(end - 1)) >= 0) {
+          end--;
+        }
+        int next = end;
+        while (next < text.length() && YAML_SPACE.indexOf(text.charAt(next)) >= 0) {
+          next++;
+        }
+        // The parser allows no tab after a quote.
+        String space = text.substring(end, next).replace('\t', ' ');
+        visit(start, next, scalar.getValue(), changed -> quote(changed, true) + space);
       }
     }
   }

@@ -100,7 +100,8 @@ public final class Documents {
     String text = stripped(data);
     boolean isJson =
         JSON_START.matcher(text).lookingAt()
-            && text.chars().noneMatch(c -> c < '\t' || c == '\uFFFD'); // binary data
+            && text.chars().noneMatch(c -> c < '\t') // binary data
+            && DocumentStrings.charsetOf(data).equals(UTF_8);
     return isJson ? Format.JSON : Format.TEXT;
   }
 
@@ -114,13 +115,10 @@ public final class Documents {
    * @throws DocumentSyntaxException if the new value is broken
    */
   public static void check(String key, byte @Nullable [] before, byte @Nullable [] after) {
-    if (after == null) {
+    if (after == null || isEncryptedAsAWhole(textOf(after))) {
       return;
     }
     String text = stripped(after);
-    if (isEncryptedAsAWhole(text)) {
-      return;
-    }
     boolean hasBracket =
         text.startsWith("[") || (text.startsWith("{") && !PLACEHOLDER.matcher(text).lookingAt());
     switch (formatOf(key, after)) {
@@ -136,6 +134,21 @@ public final class Documents {
   }
 
   /**
+   * Checks a value, and returns the format in which its secrets must be escaped.
+   *
+   * @throws DocumentSyntaxException if the value is broken
+   */
+  public static Format checkedFormatOf(String key, byte[] data) {
+    check(key, null, data);
+    String text = textOf(data);
+    Format format = isEncryptedAsAWhole(text) ? Format.TEXT : formatOf(key, data);
+    if (format == Format.PROPERTIES) {
+      checkProperties(key, text); // Spring's charset hides the escapes of UTF-16.
+    }
+    return format;
+  }
+
+  /**
    * Returns the texts of a value by field, such as {@code pool.size}. The empty field stands for a
    * value that is no document, or that cannot be parsed. The map is empty for null, and is mutable.
    */
@@ -143,7 +156,7 @@ public final class Documents {
     if (data == null) {
       return new TreeMap<>();
     }
-    String text = withoutMark(new String(data, DocumentStrings.charsetOf(data)));
+    String text = textOf(data);
     Map<String, String> whole = new TreeMap<>(Map.of("", text.strip()));
     try {
       return switch (formatOf(key, data)) {
@@ -199,6 +212,10 @@ public final class Documents {
       }
     }
     return String.join(".", names);
+  }
+
+  private static String textOf(byte[] data) {
+    return withoutMark(new String(data, DocumentStrings.charsetOf(data)));
   }
 
   private static String stripped(byte[] data) {

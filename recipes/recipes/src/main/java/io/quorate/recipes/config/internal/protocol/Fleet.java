@@ -25,7 +25,6 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads who runs which configuration, and the rollouts and policies. Applications use the methods
@@ -34,19 +33,18 @@ import org.jspecify.annotations.Nullable;
 public final class Fleet {
   private static final int PATHS_MAX = 10;
   private static final int MARKS_MAX = 1_500;
-
-  /** The console reads outcomes from the journal of its server, which keeps no larger data. */
-  private static final int OUTCOME_BYTES_MAX = 32 << 10;
-
   private static final int LINE_CHARS_MAX = 2_500;
   private static final Codec<RolloutStatus> JSON = Places.json(RolloutStatus.class);
-  private static final Reports<RolloutStatus> PROGRESS =
+
+  /** The progress that the writers of rollouts show to other clients. */
+  public static final Reports<RolloutStatus> PROGRESS =
       new Reports<>(
           Topics.ROLLOUTS,
           Codec.of(
               "a progress",
               JSON::encode,
               bytes -> copy(JSON.decode(bytes), Texts::reason, true, MARKS_MAX)));
+
   private static final Codec<Stages> STAGES = Places.json(Stages.class);
   private static final Reports<Stages> POLICIES =
       new Reports<>(
@@ -107,16 +105,6 @@ public final class Fleet {
         .sorted(Comparator.comparingLong(it -> it.stat().czxid()))
         .map(it -> copy(it.value(), places::relative, true, MARKS_MAX))
         .toList();
-  }
-
-  /**
-   * {@return the status in a znode; empty unless it is the progress of a rollout}
-   *
-   * @param path the path of any znode
-   * @param data its data
-   */
-  public static Optional<RolloutStatus> progressIn(String path, byte @Nullable [] data) {
-    return Topics.ROLLOUTS.has(path) ? Reports.decode(PROGRESS.codec(), data) : Optional.empty();
   }
 
   /** Returns the protection that stands for a policy. */
@@ -185,10 +173,7 @@ public final class Fleet {
    * @param isOpen whether all of them may read the values, which the texts can quote
    */
   public static byte[] progressOf(RolloutStatus status, Places places, boolean isOpen) {
-    byte[] data = JSON.encode(copy(status, places::absolute, isOpen, MARKS_MAX));
-    return status.phase() == RolloutStatus.Phase.ENDED && data.length > OUTCOME_BYTES_MAX
-        ? JSON.encode(copy(status, places::absolute, isOpen, 0))
-        : data;
+    return JSON.encode(copy(status, places::absolute, isOpen, MARKS_MAX));
   }
 
   /** Returns a status for a list of rollouts. */

@@ -151,6 +151,6 @@ record ConfigCandidate(
    */
   static Znode valueOf(byte[] data, long zxid, long millis) {
     return new Znode(
-        data, new ZnodeStat(zxid, zxid, zxid, millis, millis, 1, 0, 0, 0, data.length, 0), zxid);
+        data, new ZnodeStat(zxid, zxid, zxid, millis, millis, 1, 0, 0, 0, data.length, 0, 0), zxid);
   }
 }

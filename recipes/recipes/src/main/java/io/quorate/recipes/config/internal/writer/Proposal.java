@@ -177,11 +177,8 @@ public final class Proposal {
 
   /** Writes an entry that ends with the rollout. A failure does not matter. */
   void show(String entry, byte[] data) {
-    // The label makes the journal of the console keep the last progress.
-    var unused =
-        untimed.multiAsync(
-            Op.label(entry, "progress", ""),
-            entries.contains(entry) ? Op.set(entry, data) : create(entry, data));
+    Op write = entries.contains(entry) ? Op.set(entry, data) : create(entry, data);
+    var unused = untimed.multiAsync(write);
   }
 
   /** Returns whether this client may write an entry. */

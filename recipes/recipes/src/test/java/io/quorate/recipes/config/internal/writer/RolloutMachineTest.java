@@ -596,6 +596,35 @@ class RolloutMachineTest {
   }
 
   @Test
+  void eachStage_needsItsOwnApproval() {
+    add("vets", 4);
+    begin(Mode.STAGED, Stages.parse("1,2,100%").withApproval());
+
+    for (int canaries = 1; canaries <= 2; canaries++) {
+      runTo(Phase.WAITING);
+      assertThat(chosen()).hasSize(canaries);
+      machine.approved();
+    }
+
+    runTo(Phase.STORING);
+  }
+
+  /** The step {@code DECIDE} tells the readers that the release is about to be stored. */
+  @Test
+  void onlyTheLastQuestionOfTheLastStage_decides() {
+    add("vets", 2);
+    begin("1,100%");
+    List<Step> steps = new ArrayList<>();
+
+    for (Phase phase : List.of(Phase.ASKING, Phase.CONFIRMING, Phase.APPLYING, Phase.CONFIRMING)) {
+      runTo(phase);
+      steps.add(machine.position().step());
+    }
+
+    assertThat(steps).containsExactly(Step.ASK, Step.ASK, Step.TRY, Step.DECIDE);
+  }
+
+  @Test
   void approval_comesBeforeTheOnlyStage() {
     add("vets", 2);
     begin(Mode.STAGED, Stages.parse("100%").withApproval());
@@ -724,6 +753,27 @@ class RolloutMachineTest {
     assertThat(chosen()).containsExactly(first.session);
     assertThat(runTo(Phase.STORING).withoutEvidence()).isEmpty();
     assertThat(machine.takeRestarts()).isEmpty();
+  }
+
+  @Test
+  void failedRestartCommand_refusesTheRollout() {
+    beginRestart();
+
+    machine.restartFailed(at(2).toMember(), "exit code 1");
+
+    assertThat(failure(Outcome.REFUSED)).contains("exit code 1");
+  }
+
+  @Test
+  void restartCommand_thatFailsAfterTheStartHasBegun_doesNotMatter() {
+    beginRestart();
+    Peer first = claim();
+
+    machine.restartFailed(first.toMember(), "exit code 1");
+    first.standing = Standing.STARTED;
+    see();
+
+    assertThat(runTo(Phase.STORING).withoutEvidence()).isEmpty();
   }
 
   @ParameterizedTest

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.recipes.atomic;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.recipes.barrier;
-
-import org.jspecify.annotations.NullMarked;

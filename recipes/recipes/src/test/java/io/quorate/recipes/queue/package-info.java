@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.recipes.queue;
-
-import org.jspecify.annotations.NullMarked;
