@@ -151,8 +151,8 @@ class AdversaryTest {
     private void compareHeap(String name, long counted) {
       long allowed = counted + counted / 4 + CACHE_BYTES;
       long retained = LiveHeap.bytes() - heapAtFirst;
-      if (retained
-          > allowed) { // A buffer that another thread is using takes a whole region of 4 MiB.
+      // A buffer that another thread is using at this moment takes a whole region of 4 MiB.
+      if (retained > allowed) {
         retained = LiveHeap.bytes() - heapAtFirst;
       }
       if (retained > allowed) {

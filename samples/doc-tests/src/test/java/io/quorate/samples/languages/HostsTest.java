@@ -16,6 +16,7 @@ import io.quorate.server.process.ServerProcesses;
 import io.quorate.server.process.Signal;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -57,6 +59,7 @@ class HostsTest {
   private final int port = FreePorts.find(1).get(0);
   private final String namespace = "/billing/" + RUNS.incrementAndGet();
   private final String folder = namespace + "/app";
+  private final Semaphore toleratedDrops = new Semaphore(0);
   private Examples examples;
   private Discovery service;
   private Program server;
@@ -95,14 +98,27 @@ class HostsTest {
     return examples.run(command.replace("$PORT", "" + port).split(" +"));
   }
 
-  /** Uses a new connection, because a worker that ends closes its idle ones. */
   private String get() throws IOException {
-    try (Socket socket = new Socket(ServerProcesses.LOOPBACK, port)) {
+    String response = exchange();
+    while (response.isEmpty() && toleratedDrops.tryAcquire()) {
+      response = exchange();
+    }
+    assertThat(response).matches("(?s)HTTP/1.[01] 200 .*");
+    return response.substring(response.indexOf("\r\n\r\n") + 4);
+  }
+
+  /**
+   * Returns the response to one request, or an empty text if the server drops the connection. It
+   * uses a new connection, because a worker that ends closes its idle ones.
+   */
+  private String exchange() throws IOException {
+    Socket socket = new Socket(ServerProcesses.LOOPBACK, port);
+    try (socket) {
       socket.setSoTimeout((int) TIMEOUT.toMillis());
       socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(UTF_8));
-      String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
-      assertThat(response).matches("(?s)HTTP/1.[01] 200 .*");
-      return response.substring(response.indexOf("\r\n\r\n") + 4);
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    } catch (SocketException reset) {
+      return "";
     }
   }
 
@@ -310,6 +326,8 @@ class HostsTest {
     Set<Long> workers = awaitJobs(false);
     assertServedBy(workers);
 
+    // A worker of uvicorn that stops closes a new connection whose request it has not read yet.
+    toleratedDrops.release(workers.size());
     assertNoCallFailsDuring(() -> replace(workers, Signal.TERM));
     assertQuiet();
   }
