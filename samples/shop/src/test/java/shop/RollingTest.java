@@ -86,7 +86,8 @@ class RollingTest {
       assertThat(load.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
       System.out.println("rolling      " + calls + " calls, " + failures.size() + " failed");
       assertThat(failures).isEmpty();
-      assertThat(get(ports.get(1), "/any")).contains("pid");
+      // The shop gives this call only a second, while the killed instance is starting again.
+      await("an answer of another instance", () -> get(ports.get(1), "/any").contains("pid"));
     } finally {
       load.shutdownNow();
     }

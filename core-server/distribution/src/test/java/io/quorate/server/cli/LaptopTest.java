@@ -44,6 +44,8 @@ class LaptopTest {
             file, home.resolve(DISTRIBUTION.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
       }
     }
+    // It would run in the background, and write into the directory while JUnit deletes it.
+    Files.delete(home.resolve("bin/archive-classes"));
   }
 
   @AfterEach
