@@ -98,7 +98,7 @@ final class Diagnosis {
       }
     }
     if (!missing.isEmpty()) {
-      return "waits for voters " + missing + " to found the ensemble";
+      return "has not joined an ensemble yet, and cannot reach voters " + missing;
     }
     if (Unfounded.awaitsOldLocks(node)) {
       return "waits until the restore is as old as session.timeout.max, so that the clients of the"

@@ -56,7 +56,8 @@ class ReplicaStartTest {
                 new ReplicaStatus(
                     1, ReplicaStatus.Role.UNFOUNDED, EnsembleMember.NOBODY, 0, false, 0, 0, 0),
                 "started"));
-    assertThat(replica.whyNotServing()).isEqualTo("waits for voters [2, 3] to found the ensemble");
+    assertThat(replica.whyNotServing())
+        .isEqualTo("has not joined an ensemble yet, and cannot reach voters [2, 3]");
   }
 
   @Test
