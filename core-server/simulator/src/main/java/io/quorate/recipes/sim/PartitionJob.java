@@ -1,5 +1,6 @@
 package io.quorate.recipes.sim;
 
+import io.quorate.recipes.group.ItemOwners;
 import io.quorate.recipes.group.OwnedItem;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.history.GrantWeight;
@@ -139,7 +140,12 @@ final class PartitionJob implements Job {
         context.afterwards(leave(present), () -> settled = true);
         return;
       }
-      changeItems(present);
+      // Constant writes would end the short epochs of a run near the limits. Each new leader gives
+      // the session of a dead member another timeout, so its successor could never join.
+      ItemOwners known = present.owners();
+      if (known.byItem().size() + known.free().size() < ITEMS.size()) {
+        changeItems(present);
+      }
     } else if (random.oneIn(15)) {
       changeItems(present);
     } else if (random.oneIn(12)) {
