@@ -11,6 +11,7 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.connection.ClientPlatform;
 import io.quorate.server.node.MemoryServer;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,12 @@ final class Stage implements AutoCloseable {
   static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration STEP = Duration.ofMillis(500);
   private static final int STEPS_MAX = 20;
+
+  static {
+    // Fray can suspend a thread inside the initializer of this class. It hangs if another thread
+    // then needs the class, as Duration.dividedBy does.
+    var unused = BigDecimal.ONE;
+  }
 
   /** The part of one thread in a race. */
   interface Actor {
