@@ -31,8 +31,8 @@ final class Stage implements AutoCloseable {
   private static final int STEPS_MAX = 20;
 
   static {
-    // Fray can suspend a thread inside the initializer of this class. It hangs if another thread
-    // then needs the class, as Duration.dividedBy does.
+    // Fray can suspend a thread inside the initializer of BigDecimal. The run hangs if another
+    // thread then needs that class, as Duration.dividedBy does.
     var unused = BigDecimal.ONE;
   }
 
