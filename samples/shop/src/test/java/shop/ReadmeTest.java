@@ -74,7 +74,8 @@ class ReadmeTest {
   void examples_work_andARefusedWriteIsReported(EmbeddedEnsemble ensemble, QuorateClient client)
       throws Exception {
     List<String> calls = new CopyOnWriteArrayList<>();
-    DataSource database = new DriverManagerDataSource("jdbc:h2:" + directory.resolve("invoices"));
+    // Not in the temporary directory: the job may still commit while JUnit deletes that.
+    DataSource database = new DriverManagerDataSource("jdbc:h2:mem:readme;DB_CLOSE_DELAY=-1");
     try (URLClassLoader classes = compile(ensemble.connectString())) {
       Class<?> type = classes.loadClass("Readme");
       Object readme = type.getConstructor().newInstance();
