@@ -19,6 +19,7 @@ await quorate.election('/billing/leader', async ({ signal }) => {
 async function work() {
   const call = () => billing.pick(() => new Response(null, { status: ++grants % 10 ? 200 : 503 }));
   while (!stopping) {
+    void limit.value; // A release needs a process that uses its value.
     for (const key of [randomUUID(), String(Math.floor(Date.now() / 1000))]) {
       try {
         await quorate.lock('/billing/locks', { key, timeoutMs: 1000 }, call);

@@ -23,6 +23,7 @@ def lead(term):
 def work():
     global grants
     while not stopping.is_set():
+        _ = limit.value  # A release needs a process that uses its value.
         for key in str(uuid.uuid4()), str(int(time.time())):
             try:
                 with quorate.lock("/billing/locks", key=key, timeout=1), billing.pick() as pick:

@@ -79,6 +79,7 @@ public final class JavaService {
 
   private void work() {
     while (!threads.isShutdown()) {
+      var unused = limit.get(); // A release needs a process that uses its value.
       // All services compete for the key of the present second.
       for (Object key :
           List.of(
