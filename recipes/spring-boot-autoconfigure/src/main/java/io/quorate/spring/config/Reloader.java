@@ -345,5 +345,11 @@ final class Reloader
     }
     applier.shutdownNow();
     checkers.shutdownNow();
+    try {
+      // The applier may still write the local copy, which the next start can need.
+      applier.awaitTermination(client.requestTimeout().toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

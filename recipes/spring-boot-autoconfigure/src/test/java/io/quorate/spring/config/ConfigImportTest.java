@@ -2,7 +2,12 @@ package io.quorate.spring.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.read.ListAppender;
 import io.quorate.Quorate;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
@@ -25,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -145,6 +151,12 @@ class ConfigImportTest {
 
   private <T> T next(Class<T> event) throws InterruptedException {
     return shop.getBean(Applications.Events.class).next(event);
+  }
+
+  private static void logTo(Appender<ILoggingEvent> appender) {
+    appender.start();
+    ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.quorate.spring"))
+        .addAppender(appender);
   }
 
   private List<String> problems() {
@@ -416,10 +428,8 @@ class ConfigImportTest {
   @Test
   void unprovenAndOverriddenKeys_areNamedInTheLog() throws Exception {
     start(IMPORT, "pool.size=5", "logging.level.io.quorate.spring=INFO");
-    ch.qos.logback.core.read.ListAppender<ch.qos.logback.classic.spi.ILoggingEvent> log =
-        new ch.qos.logback.core.read.ListAppender<>();
-    log.start();
-    ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.quorate.spring")).addAppender(log);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    logTo(log);
 
     set("shop/limits.max", "5", "shop/greeting.count", "2", "shop/pool.size", "6");
 
@@ -464,6 +474,31 @@ class ConfigImportTest {
     ensemble.restart(1);
     next(ConfigurationChanged.class);
     assertThat(limits().max()).isEqualTo(7);
+  }
+
+  @Test
+  void close_rightAfterAChange_waitsForTheLocalCopy(@TempDir Path copies) throws Exception {
+    start(IMPORT, "quorate.local-copy=" + copies, "logging.level.io.quorate.spring=INFO");
+    CompletableFuture<Void> applied = new CompletableFuture<>();
+    // The change is logged before the copy is written, so a slow log delays the copy.
+    AppenderBase<ILoggingEvent> slowLog =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            if (event.getFormattedMessage().contains("has changed") && applied.complete(null)) {
+              new CompletableFuture<>().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
+            }
+          }
+        };
+    logTo(slowLog);
+    set("shop/limits.max", "12345");
+    applied.get();
+
+    shop.close();
+
+    assertThat(copies.toFile().listFiles(file -> file.getName().contains("config")))
+        .singleElement()
+        .matches(file -> contentOf(file).contains("12345"));
   }
 
   /** Spring Boot #35683. */
