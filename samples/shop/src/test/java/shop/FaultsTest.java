@@ -2,6 +2,7 @@ package shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.embedded.FreePorts;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -62,7 +63,7 @@ class FaultsTest {
 
   @BeforeEach
   void start() throws IOException, InterruptedException {
-    ports.addAll(LocalShop.freePorts());
+    ports.addAll(FreePorts.find(3));
     shop = new LocalShop(ports, "--" + NoRollback.PROPERTY + "=true");
     db = JdbcClient.create(shop.database);
   }

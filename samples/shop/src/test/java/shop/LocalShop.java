@@ -6,8 +6,6 @@ import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.security.Users;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,16 +89,6 @@ final class LocalShop implements AutoCloseable {
         "--quorate.connect=" + ensemble.connectString(),
         "--quorate.tls=" + authority,
         "--quorate.token-file=" + token);
-  }
-
-  /** Returns three ports that are free at the moment. */
-  static List<Integer> freePorts() throws IOException {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (ServerSocket one = new ServerSocket(0, 1, loopback);
-        ServerSocket two = new ServerSocket(0, 1, loopback);
-        ServerSocket three = new ServerSocket(0, 1, loopback)) {
-      return List.of(one.getLocalPort(), two.getLocalPort(), three.getLocalPort());
-    }
   }
 
   private synchronized void start(int port) {

@@ -3,6 +3,7 @@ package shop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.server.embedded.FreePorts;
 import io.quorate.spring.discovery.LoadBalancingInterceptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ class RollingTest {
 
   @Test
   void instancesRoll_configurationIsInvalid_serversRestart_noCallFails() throws Exception {
-    List<Integer> ports = LocalShop.freePorts();
+    List<Integer> ports = FreePorts.find(3);
     ScheduledExecutorService load = Executors.newScheduledThreadPool(2);
     try (LocalShop started = new LocalShop(ports);
         ConfigurableApplicationContext customer = startCustomer(started)) {
@@ -59,6 +60,8 @@ class RollingTest {
         load.scheduleWithFixedDelay(() -> call(anyShop), 0, 20, TimeUnit.MILLISECONDS);
       }
 
+      // A drain waits only for callers that have reported, which they do after their first call.
+      awaitMoreCalls();
       // A POST whose connection breaks is not repeated, so only the drain can save it.
       ports.forEach(shop::restart);
 

@@ -493,6 +493,7 @@ class DifferentialTest {
             "--quorate.connect=" + ensemble.connectString())) {
       publish(with.apply("${p.local}"));
       application.getBean(Shop.class).next(EnvironmentChangeEvent.class);
+      application.getBean(Shop.class).next(ConfigurationChanged.class);
       application.getBean(ContextRefresher.class).refresh();
 
       assertThat(application.getEnvironment().getProperty("p.a")).isEqualTo("${p.local}");

@@ -74,7 +74,7 @@ class TakeoverTest {
   @AfterEach
   void stopAll() {
     threads.shutdownNow();
-    processes.values().forEach(Process::destroyForcibly);
+    processes.values().forEach(process -> process.destroyForcibly().onExit().join());
     clients.forEach(CuratorFramework::close);
   }
 

@@ -41,7 +41,8 @@ final class Examples implements AutoCloseable {
     this.directory = directory;
     set("QUORATE_CONNECT", servers);
     set("PYTHONDONTWRITEBYTECODE", "1");
-    set("TMPDIR", directory);
+    // A child of a killed shell can still write there while JUnit deletes the test's directory.
+    set("TMPDIR", Files.createDirectories(Path.of("target", "tmp")).toAbsolutePath());
     set("PATH", directory + ":" + System.getenv("PATH"));
     script("quorate", "exec '" + String.join("' '", ServerProcess.program(JVM)) + "' \"$@\"");
   }
