@@ -8,7 +8,8 @@ const [servers, tls, name] = process.argv.slice(2);
 let [grants, terms, stopping] = [0, 0, false];
 
 const quorate = new Quorate({ servers, tls, name });
-const limit = await quorate.config('/config/billing/limit', (text) => BigInt(text));
+// A release needs a process that uses its value.
+const limit = await quorate.config('/config/billing/limit', (text) => BigInt(text), { onChange() {} });
 await quorate.register('billing', { host: name, port: 80 });
 const billing = await quorate.discover('billing');
 await quorate.election('/billing/leader', async ({ signal }) => {
@@ -19,7 +20,6 @@ await quorate.election('/billing/leader', async ({ signal }) => {
 async function work() {
   const call = () => billing.pick(() => new Response(null, { status: ++grants % 10 ? 200 : 503 }));
   while (!stopping) {
-    void limit.value; // A release needs a process that uses its value.
     for (const key of [randomUUID(), String(Math.floor(Date.now() / 1000))]) {
       try {
         await quorate.lock('/billing/locks', { key, timeoutMs: 1000 }, call);

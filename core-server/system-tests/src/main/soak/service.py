@@ -23,7 +23,6 @@ def lead(term):
 def work():
     global grants
     while not stopping.is_set():
-        _ = limit.value  # A release needs a process that uses its value.
         for key in str(uuid.uuid4()), str(int(time.time())):
             try:
                 with quorate.lock("/billing/locks", key=key, timeout=1), billing.pick() as pick:
@@ -41,7 +40,8 @@ def say(line):
 tracemalloc.start()
 with (
     Quorate(servers, tls=tls, name=name) as quorate,
-    quorate.config("/config/billing/limit", int) as limit,
+    # A release needs a process that uses its value.
+    quorate.config("/config/billing/limit", int, on_change=lambda value: None) as limit,
     quorate.register("billing", name, 80),
     quorate.discover("billing") as billing,
     quorate.election("/billing/leader", lead),

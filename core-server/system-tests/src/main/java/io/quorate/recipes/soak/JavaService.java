@@ -47,6 +47,7 @@ public final class JavaService {
             .config("/config/billing/limit", Codec.TEXT)
             .validate(Long::parseLong)
             .initially("0")
+            .onChange(value -> {}) // A release needs a process that uses its value.
             .start();
     quorate.register("billing", Instance.at(name, 80)).start();
     billing = quorate.discover("billing").start();
@@ -79,7 +80,6 @@ public final class JavaService {
 
   private void work() {
     while (!threads.isShutdown()) {
-      var unused = limit.get(); // A release needs a process that uses its value.
       // All services compete for the key of the present second.
       for (Object key :
           List.of(
