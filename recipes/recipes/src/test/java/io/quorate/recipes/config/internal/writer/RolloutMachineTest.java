@@ -7,8 +7,10 @@ import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.RequestCounts;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.config.RolloutStatus.Mark;
 import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
+import io.quorate.recipes.config.RolloutStatus.State;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.internal.protocol.Fault;
 import io.quorate.recipes.config.internal.protocol.Key;
@@ -269,6 +271,16 @@ class RolloutMachineTest {
   }
 
   @Test
+  void silenceAfterTheFirstAnswer_isARefusalToo() {
+    add("vets", 2);
+    begin(Mode.ASKED, Stages.parse("1"));
+    runTo(Phase.ASKING);
+    fleet.values().forEach(it -> it.isSilent = true);
+
+    assertThat(failure(Outcome.REFUSED)).contains("No process has answered");
+  }
+
+  @Test
   void provisionalAnswer_getsOneMoreDeadline() {
     add("vets", 1).get(0).isProvisional = true;
     begin(Mode.ASKED, Stages.parse("1"));
@@ -305,6 +317,15 @@ class RolloutMachineTest {
 
     assertThat(runTo(Phase.ENDED).outcome()).isEqualTo(Outcome.CHECKED);
     assertThat(status().unvalidatedKeys()).containsExactly(PATH);
+  }
+
+  @Test
+  void keyThatOneProcessValidates_isNotUnchecked() {
+    add("typed", 1).get(0).verdict = Verdict.of(Set.of(PATH), Use.LIVE, true, true);
+    add("text", 1).get(0).verdict = Verdict.of(Set.of(PATH), Use.LIVE, true, false);
+    begin(Mode.DRY_RUN, Stages.parse("1"));
+
+    assertThat(runTo(Phase.ENDED).unvalidatedKeys()).isEmpty();
   }
 
   @Test
@@ -346,6 +367,41 @@ class RolloutMachineTest {
             "Accepted by 12 of 12 processes.",
             "Stage 1: vets-12 became unhealthy after 0 ms (db: DOWN).",
             "Rolled back. Nothing was stored. The other 11 processes never used this value.");
+  }
+
+  @Test
+  void rejectionDuringAStage_rollsBack_evenIfTheProcessIsNotChosen() {
+    add("vets", 3);
+    begin("1");
+    runTo(Phase.OBSERVING);
+    at(1).verdict = Verdict.rejected(TTL, "is too large");
+
+    assertThat(failure(Outcome.ROLLED_BACK)).contains("vets-1 rejected the value", "is too large");
+  }
+
+  @Test
+  void checkThatDoesNotFinish_rollsBack() {
+    add("vets", 3);
+    begin("1");
+    runTo(Phase.CHECKING);
+    machine.timedOut();
+
+    assertThat(status().outcome()).isEqualTo(Outcome.ROLLED_BACK);
+  }
+
+  @Test
+  void orderOfAStage_reachesOnlyItsChosenProcesses() {
+    add("vets", 4);
+    begin("1,2");
+
+    for (int stage = 1; stage <= 3; stage++) {
+      runTo(Phase.OBSERVING);
+      assertThat(fleet.values())
+          .filteredOn(it -> it.standing == Standing.TRYING)
+          .map(it -> it.session)
+          .isEqualTo(chosen());
+      runTo(Phase.CONFIRMING);
+    }
   }
 
   /** apolloconfig/apollo#4064 and alibaba/nacos#6506: a stage cannot be a share, or cannot grow. */
@@ -433,6 +489,7 @@ class RolloutMachineTest {
   @CsvSource({"12, 12", "12, 7", "2, 2"})
   void stopsInTheLastStage_outweighTheEvidenceOfTheFirst(int processes, int stops) {
     add("vets", processes);
+    add("visits", 12);
     begin("1");
     runTo(Phase.CONFIRMING);
     assertThat(runTo(Phase.APPLYING).stage()).isEqualTo(2);
@@ -705,6 +762,17 @@ class RolloutMachineTest {
     assertThat(chosen()).containsExactly(1L, 2L, 4L, 6L);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"vets", "vets.cache.ttl"})
+  void excuse_savesTheRestart_andIsNamedInTheResult(String excuse) {
+    add("vets", 2).forEach(it -> it.verdict = AT_START);
+    withoutEvidence.add(excuse);
+    begin("1");
+
+    assertThat(runTo(Phase.STORING).withoutEvidence()).containsExactly(excuse);
+    assertThat(status().lines()).contains("Unproven: " + excuse + " passed without evidence.");
+  }
+
   @Test
   void keyThatNoChosenProcessReads_needsAStart_beforeAllGetIt() {
     add("vets", 3).forEach(it -> it.unused = Set.of(TTL));
@@ -753,6 +821,34 @@ class RolloutMachineTest {
     assertThat(chosen()).containsExactly(first.session);
     assertThat(runTo(Phase.STORING).withoutEvidence()).isEmpty();
     assertThat(machine.takeRestarts()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"other application", "not claiming", "other ticket"})
+  void ticket_staysOpen_untilAProcessOfItsApplicationClaimsIt(String flaw) {
+    beginRestart();
+    Peer next = add(flaw.equals("other application") ? "visits" : "vets", 1).get(0);
+    next.standing = flaw.equals("not claiming") ? Standing.STARTING : Standing.CLAIMING;
+    next.ticket = flaw.equals("other ticket") ? 2 : next.session;
+    see();
+
+    assertThat(machine.position().starts().tickets()).isEmpty();
+    assertThat(machine.position().starts().applications()).containsExactly("vets");
+  }
+
+  @Test
+  void startThatNeverBecomesReady_losesItsTicket_andTheResultNamesIt() {
+    beginRestart();
+    claim().standing = Standing.STARTING;
+    see();
+
+    machine.timedOut();
+    assertThat(machine.position().starts().tickets()).isEmpty();
+    assertThat(machine.timeout()).contains(Duration.ofMinutes(3));
+    machine.timedOut();
+
+    assertThat(failure(Outcome.ROLLED_BACK)).contains("did not become ready within 180 s");
+    assertThat(status().lines()).anyMatch(it -> it.startsWith("Restart vets-4 if it still runs."));
   }
 
   @Test
@@ -823,6 +919,31 @@ class RolloutMachineTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"--all", "a b", "a;b", "$(b)"})
+  void command_doesNotRunForANameThatAShellWouldInterpret(String application) {
+    restartable = Set.of(ReaderStatus.UNAUTHENTICATED);
+    add(application, 2).forEach(it -> it.verdict = AT_START);
+    begin("1");
+
+    assertThat(failure(Outcome.REFUSED)).contains("special characters");
+    assertThat(machine.takeRestarts()).isEmpty();
+  }
+
+  @Test
+  void command_restartsAProcessOfEachApplicationThatNeedsIt() {
+    restartable = Set.of(ReaderStatus.UNAUTHENTICATED);
+    add("owners", 2);
+    add("vets", 2).forEach(it -> it.verdict = AT_START);
+    add("visits", 2).forEach(it -> it.verdict = AT_START);
+    begin("1");
+    runTo(Phase.RESTARTING);
+
+    assertThat(machine.takeRestarts())
+        .map(ReaderProcess::name)
+        .containsExactly("vets-3", "visits-5");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"silent", "unready", "unhealthy"})
   void command_sparesTheOnlyInstanceThatServes(String peer) {
     restartable = Set.of(ReaderStatus.UNAUTHENTICATED);
@@ -851,7 +972,9 @@ class RolloutMachineTest {
     "19, 19, 1000, 0, false",
     "20, 1, 1000, 0, false",
     "1000, 25, 9000, 90, false",
-    "100, 55, 1000, 500, false"
+    "100, 55, 1000, 500, false",
+    "100, 67, 1000, 500, false",
+    "100, 68, 1000, 500, true"
   })
   void stage_failsIfItsShareOfFailedRequestsExceedsTheMargin(
       long served, long failed, long others, long theirFailed, boolean fails) {
@@ -865,6 +988,55 @@ class RolloutMachineTest {
 
     assertThat(runTo(fails ? Phase.ENDED : Phase.STORING).lines())
         .anyMatch(it -> it.contains("failed %d of %d requests".formatted(failed, served)));
+  }
+
+  /** An outage before the rollout must not excuse the new values. */
+  @ParameterizedTest
+  @CsvSource({"19, STORING", "20, ENDED"})
+  void requestsBeforeTheRollout_countOnlyIfTooFewFollowed(long unchanged, Phase expected) {
+    add("gateway", 1).get(0).traffic =
+        new RequestTotals(
+            new RequestCounts(1000, 900),
+            new RequestCounts(unchanged, 0),
+            new RequestCounts(100, 90));
+    begin("1");
+
+    runTo(expected);
+  }
+
+  // ---- after the commit
+
+  @Test
+  void storedRelease_countsAsAppliedOnlyWhereAProcessConfirmsIt() {
+    add("vets", 3);
+    add("visits", 1).get(0).verdict = AT_START;
+    add("owners", 1).get(0).verdict = Verdict.VALID;
+    begin(Mode.ASKED, Stages.parse("1"));
+    runTo(Phase.STORING);
+    at(1).isSilent = true;
+    machine.stored(7);
+
+    assertThat(runTo(Phase.ENDED).outcome()).isEqualTo(Outcome.RELEASED);
+    assertThat(status().processes())
+        .map(Mark::state)
+        .containsExactly(
+            State.ACCEPTED, State.APPLIED, State.APPLIED, State.UNPROVEN, State.UNAFFECTED);
+    assertThat(status().lines())
+        .last()
+        .asString()
+        .startsWith("Applied by 2 of 4 processes.")
+        .endsWith("No answer from vets-1.");
+  }
+
+  @Test
+  void rejectionOfAStoredRelease_isAFailure_thatSaysWhatIsStored() {
+    add("vets", 2);
+    begin(Mode.FORCED, Stages.parse("1"));
+    at(1).verdict = Verdict.rejected(TTL, "is too large");
+    machine.stored(7);
+
+    assertThat(failure(Outcome.FAILED)).contains("Rejected by vets (1 of 2: vets-1)");
+    assertThat(status().lines()).endsWith("Release 7 stays stored.");
   }
 
   // ---- the rest
