@@ -1,12 +1,28 @@
 package io.quorate.server.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.base.Generations;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a write is checked against a size of the state that includes its own session. */
-class SessionBytesTest {
+class SessionTableTest {
+  /** A session that was imported from ZooKeeper can have a future zxid as its id. */
+  @Test
+  void open_withTheIdOfAnotherSession_isRefused_andItsOwnerKeepsIt() {
+    SessionTable sessions = new SessionTable(new Generations(), SessionLimits.STANDARD);
+    byte[] owner = new byte[SessionLimits.SECRET_HASH_BYTES];
+    byte[] newcomer = owner.clone();
+    newcomer[0] = 1;
+    sessions.open(7, 10_000, owner, "imported");
+
+    assertThatThrownBy(() -> sessions.open(7, 10_000, newcomer, "new")).isInstanceOf(Refusal.class);
+
+    assertThat(sessions.mayAttach(7, owner)).isTrue();
+    assertThat(sessions.mayAttach(7, newcomer)).isFalse();
+  }
+
+  /** A write is checked against a size of the state that includes its own session. */
   @Test
   void storedAnswers_countWhileTheNextWriteIsApplied() {
     SessionTable sessions = new SessionTable(new Generations(), SessionLimits.STANDARD);
