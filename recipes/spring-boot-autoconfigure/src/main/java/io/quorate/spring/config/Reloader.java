@@ -242,7 +242,6 @@ final class Reloader
       return follow(next, Set.of());
     }
     try {
-
       live.apply(next, true, () -> {});
     } catch (RuntimeException | Error e) {
       return completedFuture(refuse(e, values, next));
@@ -272,7 +271,6 @@ final class Reloader
       live.returnTo(stored);
       var unused = follow(next, values.stored().keySet());
     }
-    saveCopy();
     return live.state()
         .exceptionally(
             e ->
@@ -281,6 +279,7 @@ final class Reloader
                     "The values are in effect, but a listener or the refresh " + Reasons.threw(e)));
   }
 
+  /** Runs before the application sees the values, because a listener may end the process. */
   private void accept(Loading.Result valid) {
     stored = valid;
     isUnstored = false;
@@ -288,6 +287,7 @@ final class Reloader
       LOG.info("The configuration is valid again.");
     }
     problem = null;
+    saveCopy();
   }
 
   /** Renews the age of the local copy. */
@@ -296,8 +296,8 @@ final class Reloader
     applier.execute(this::saveCopy);
   }
 
-  private void saveCopy() {
-    if (problem != null || isUnstored) {
+  private synchronized void saveCopy() {
+    if (problem != null || isUnstored || stopped.isDone()) {
       return;
     }
     try {
@@ -338,18 +338,15 @@ final class Reloader
 
   @Override
   public void close() {
-    stopped.complete(null);
+    // No write of the local copy outlasts this call.
+    synchronized (this) {
+      stopped.complete(null);
+    }
     // A start that fails destroys its beans before it reports the failure.
     if (imported.trial != null && started.isDone()) {
       imported.trial.close();
     }
     applier.shutdownNow();
     checkers.shutdownNow();
-    try {
-      // The applier may still write the local copy, which the next start can need.
-      applier.awaitTermination(client.requestTimeout().toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -476,29 +475,26 @@ class ConfigImportTest {
     assertThat(limits().max()).isEqualTo(7);
   }
 
+  /** A listener may end the process, so that it restarts with the new values. */
   @Test
-  void close_rightAfterAChange_waitsForTheLocalCopy(@TempDir Path copies) throws Exception {
+  void change_isInTheLocalCopy_beforeTheApplicationHearsOfIt(@TempDir Path copies)
+      throws Exception {
     start(IMPORT, "quorate.local-copy=" + copies, "logging.level.io.quorate.spring=INFO");
-    CompletableFuture<Void> applied = new CompletableFuture<>();
-    // The change is logged before the copy is written, so a slow log delays the copy.
-    AppenderBase<ILoggingEvent> slowLog =
+    CompletableFuture<String> copy = new CompletableFuture<>();
+    logTo(
         new AppenderBase<>() {
           @Override
           protected void append(ILoggingEvent event) {
-            if (event.getFormattedMessage().contains("has changed") && applied.complete(null)) {
-              new CompletableFuture<>().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
+            if (event.getFormattedMessage().contains("has changed")) {
+              copy.complete(
+                  contentOf(copies.toFile().listFiles(it -> it.getName().contains("config"))[0]));
             }
           }
-        };
-    logTo(slowLog);
+        });
+
     set("shop/limits.max", "12345");
-    applied.get();
 
-    shop.close();
-
-    assertThat(copies.toFile().listFiles(file -> file.getName().contains("config")))
-        .singleElement()
-        .matches(file -> contentOf(file).contains("12345"));
+    assertThat(copy.get()).contains("12345");
   }
 
   /** Spring Boot #35683. */
