@@ -16,7 +16,7 @@ jobs:
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17, cache: maven }
       - run: grep -qx "  <version>${GITHUB_REF_NAME#v}-SNAPSHOT</version>" pom.xml
-      - run: sudo apt-get update && sudo apt-get install -y buildah jq python3-hatchling qemu-user-static
+      - run: sudo apt-get update && sudo apt-get install -y buildah python3-hatchling qemu-user-static
       - run: mvn -B -ntp verify
       - run: samples/bin/dev release
       - uses: actions/upload-artifact@v4

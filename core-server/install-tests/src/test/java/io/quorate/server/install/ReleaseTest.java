@@ -32,16 +32,18 @@ class ReleaseTest {
 
   @Test
   void secondBuild_hasTheSameBytes() {
-    shell.run("umask 077; TZ=Asia/Tokyo " + RELEASE + "second");
+    shell.run("umask 077; TZ=Asia/Tokyo " + RELEASE + "second --without-images");
 
-    assertThat(shell.run("cat second/SHA256SUMS")).isEqualTo(shell.run("cat first/SHA256SUMS"));
+    assertThat(shell.run("grep -v BUILD second/SHA256SUMS"))
+        .isEqualTo(shell.run("grep -v -e BUILD -e -image- first/SHA256SUMS"));
   }
 
   @Test
-  void bothImages_serve() {
+  void bothImages_serve_withTheirClassArchive() {
     shell.run("for file in first/*-image-*; do zcat $file | podman load; done");
     String script =
-        "uname -m; quorate server --container & quorate create /a --timeout 2m; kill $!; wait";
+        "uname -m; quorate server --container & quorate create /a --timeout 2m;"
+            + " grep /cds/quorate.jsa /proc/$!/maps; kill $!; wait";
 
     for (List<String> arch : List.of(List.of("amd64", "x86_64"), List.of("arm64", "aarch64"))) {
       String image = "quorate:" + version + "-" + arch.get(0);

@@ -30,7 +30,7 @@ final class SwarmMain {
   /**
    * The TLS of all clients; null for plain text. It uses BoringSSL, because two threads do the
    * handshakes of thousands of machines. Those of JDK 17 take 3 ms each, and the swarm would
-   * measure its own threads. The servers keep the TLS of the JDK.
+   * measure its own threads. The servers keep their default TLS.
    */
   static final @Nullable SSLContext TLS =
       TlsChannel.context(() -> Conscrypt.newProviderBuilder().provideTrustManager(true).build());
