@@ -94,6 +94,7 @@
             <!-- For Javadoc. -->
             <ignore>*:shedlock-core</ignore>
             <ignore>*:grpc-api</ignore>
+            <ignore>*:spring-security-crypto</ignore>
           </ignoredUnusedDeclaredDependencies>
         </configuration>
       </plugin>
@@ -115,6 +116,11 @@
           <groupId>io.grpc</groupId>
           <artifactId>grpc-api</artifactId>
           <version>${grpc.version}</version>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.security</groupId>
+          <artifactId>spring-security-crypto</artifactId>
           <scope>provided</scope>
         </dependency>
       </dependencies>
