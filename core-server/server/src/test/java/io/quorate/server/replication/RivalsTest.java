@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: a connection from an older ensemble stops this ensemble only if it is meant for this
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class RivalsTest {
   private static final long OLDER_CLUSTER = 77;
+  private static final long YOUNGER_CLUSTER = Long.MAX_VALUE - 3;
 
   /** The called ensemble has the servers 1 to 3 on host1 to host3. The call reaches server 2. */
   @ParameterizedTest(name = "{0}")
@@ -57,5 +59,30 @@ class RivalsTest {
     assertThat(ensemble.node(1).replica().whyNotServing())
         .isEqualTo(stops ? Dissolved.REASON : null);
     assertThat(ensemble.takeTrace()).anyMatch(line -> line.contains("another ensemble"));
+  }
+
+  /** Databases may have seen fencing tokens of the ensemble that has stopped. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 100})
+  void greetingOfAStoppedEnsemble_movesThisOneAboveItsEpoch(long lead) {
+    TestEnsemble ensemble = new TestEnsemble(3, 1, UnaryOperator.identity());
+    List.of(1, 2, 3).forEach(ensemble::start);
+    ensemble.run(3_000);
+    ensemble.crash(3);
+    ensemble.run(3_000);
+    long theirs = ensemble.epochMax() + lead;
+    Membership stopped =
+        new Membership(9, List.of(TestEnsemble.member(2, true), TestEnsemble.member(3, true)))
+            .dissolved();
+
+    ensemble.step(2, new Input.PeerUp(3));
+    ensemble.step(
+        2,
+        new Input.Receive(
+            3, new Message.Hello(YOUNGER_CLUSTER, 1, List.of(), true, theirs, stopped)));
+    ensemble.run(5_000);
+
+    assertThat(ensemble.node(1).replica().whyNotServing()).isNull();
+    assertThat(ensemble.node(1).replica().status().epoch()).isGreaterThan(theirs);
   }
 }

@@ -58,6 +58,16 @@ class LockQueueTest {
     assertThat(holders(kazoo, "~hold.lock-0000000003", "~hold.zk.__lock__0000000004")).isEmpty();
   }
 
+  /** Curator gives the read request of a writer the number of its write request. */
+  @Test
+  void writerOfCurator_alsoGetsItsReadLock_beforeAWaitingWriter() {
+    String write = "_c_1-__WRIT__0000000003";
+    String read = "_c_2-__READ__0000000003";
+
+    assertThat(holders(write, "_c_3-__WRIT__0000000004", read, "_c_4-__READ__0000000005"))
+        .containsExactlyInAnyOrder(write, read);
+  }
+
   /** Adds the aliases of Quorate's requests. */
   private static LockQueue queue(Set<String> persistent, int limit, String... requests) {
     List<String> names = new ArrayList<>(List.of(requests));

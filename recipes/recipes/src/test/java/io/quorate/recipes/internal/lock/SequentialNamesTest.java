@@ -40,10 +40,12 @@ class SequentialNamesTest {
 
   @Test
   void numbersAcrossTheWrap_keepTheirOrder() {
-    List<Integer> numbers = List.of(Integer.MAX_VALUE, Integer.MIN_VALUE, Integer.MIN_VALUE + 5);
+    List<Integer> numbers = List.of(0, Integer.MAX_VALUE, Integer.MIN_VALUE, Integer.MIN_VALUE + 5);
 
-    assertThat(numbers)
-        .isSortedAccordingTo(SequentialNames.orderAround(Integer.MAX_VALUE - 5, Integer::intValue));
+    for (int origin : new int[] {1 << 30, Integer.MAX_VALUE - 5}) {
+      assertThat(numbers)
+          .isSortedAccordingTo(SequentialNames.orderAround(origin, Integer::intValue));
+    }
   }
 
   @Test
