@@ -40,6 +40,22 @@ class FilesTest {
     shell.run("cd %s/samples/languages/shell; shellcheck -x *.sh".formatted(Shell.REPOSITORY));
   }
 
+  /** Only a release builds that Javadoc, so nothing else would notice a missing library. */
+  @Test
+  void javadocOfQuorateAll_getsEachOptionalLibraryOfTheRecipes() {
+    List<String> optional =
+        shell
+            .run(
+                "grep -B 2 '<optional>' %s/recipes/recipes/pom.xml | grep -o '<artifactId>.*'"
+                    .formatted(Shell.REPOSITORY))
+            .lines()
+            .toList();
+
+    assertThat(optional).isNotEmpty();
+    assertThat(shell.run("cat %s/recipes/all/pom.xml".formatted(Shell.REPOSITORY)))
+        .contains(optional);
+  }
+
   @Test
   void notice_namesExactlyTheLibraries() throws IOException {
     List<String> prefixes =
