@@ -10,6 +10,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.Quorate;
 import io.quorate.client.Consistency;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.Task;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.RemoteTree;
@@ -99,6 +100,22 @@ class RecurringJobTest extends EnsembleFixture {
       }
     }
     old.close();
+  }
+
+  @Test
+  void runThatHasEnded_isNeitherHeld_norReportedAsLost() throws InterruptedException {
+    Quorate quorate = Quorate.on(client("a"));
+    BlockingQueue<GrantLoss> losses = new LinkedBlockingQueue<>();
+    quorate.onGrantLost(losses::add);
+
+    try (RecurringJob job = job(quorate.client()).start()) {
+      JobRun first = take(runs);
+      take(runs);
+      take(runs);
+
+      assertThat(first.isHeld()).isFalse();
+      assertThat(losses).isEmpty();
+    }
   }
 
   /** quartz-scheduler/quartz#145 */
