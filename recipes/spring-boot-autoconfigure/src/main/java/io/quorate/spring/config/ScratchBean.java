@@ -18,6 +18,7 @@ import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Bindable.BindRestriction;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -84,12 +85,16 @@ final class ScratchBean {
     return definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
   }
 
-  /** A property without a text of its own is not converted. Spring Boot binds those below it. */
+  /**
+   * Returns whether a check may bind a property. Spring Boot converts no text for a property that
+   * has none, or for the prefix of an annotated class. It binds the properties below them.
+   */
   private static boolean isHarmless(
-      ConfigurationPropertyName key, ResolvableType type, BindContext binding) {
+      ConfigurationPropertyName key, Bindable<?> target, BindContext binding) {
+    ResolvableType type = target.getType();
     for (ConfigurationPropertySource source : binding.getSources()) {
       ConfigurationProperty found = source.getConfigurationProperty(key);
-      if (found != null) {
+      if (found != null && !target.hasBindRestriction(BindRestriction.NO_DIRECT_PROPERTY)) {
         return Conversions.isHarmless(found.getValue().toString(), type);
       }
     }
@@ -135,18 +140,18 @@ final class ScratchBean {
     public <T> @Nullable Bindable<T> onStart(
         ConfigurationPropertyName key, Bindable<T> target, BindContext binding) {
       asked.add(key);
-      ResolvableType kind = target.getType();
-      Class<?> raw = kind.toClass();
+      Class<?> raw = target.getType().toClass();
       if (raw.isArray()
           || Map.class.isAssignableFrom(raw)
           || Collection.class.isAssignableFrom(raw)) {
         aggregates.add(key);
       }
-      if (isCheck && !isHarmless(key, kind, binding)) {
+      Bindable<T> restricted = super.onStart(key, target, binding);
+      if (isCheck && restricted != null && !isHarmless(key, restricted, binding)) {
         skipped.add(key);
         return null;
       }
-      return super.onStart(key, target, binding);
+      return restricted;
     }
 
     @Override
