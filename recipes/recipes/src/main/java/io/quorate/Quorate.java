@@ -109,9 +109,9 @@ public final class Quorate implements AutoCloseable {
    * starts with its file, and {@link #services} returns its last result. Data from the servers
    * replaces the copy as soon as it arrives. Writes never rely on the copy.
    *
-   * <p>Choose a directory that survives a restart and that other users cannot write. A file can lag
-   * by a second. {@link #close} waits for the last write, unless a callback or an interrupted
-   * thread calls it.
+   * <p>Choose a directory that survives a restart and that other users cannot write. A file can be
+   * a second behind the servers. {@link #close} waits for the last write, at most for the request
+   * timeout. It does not wait in a callback, or on an interrupted thread.
    *
    * @param directory created if it is missing; processes of one user can share it
    * @return this

@@ -26,6 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +68,10 @@ final class Reloader
   private final CompletableFuture<Void> started = new CompletableFuture<>();
 
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  /** Lets {@link #close} wait for a write of the local copy. */
+  private final ReentrantLock copyLock = new ReentrantLock();
+
   private volatile @Nullable ImportReader reader;
 
   /** Whether {@link #stored} is still the candidate with which the process has started. */
@@ -296,16 +301,18 @@ final class Reloader
     applier.execute(this::saveCopy);
   }
 
-  private synchronized void saveCopy() {
-    if (problem != null || isUnstored || stopped.isDone()) {
-      return;
-    }
+  private void saveCopy() {
+    copyLock.lock();
     try {
-      imported.localCopy(client).ifPresent(file -> file.write(stored.used().toCopy()));
-      copyProblem = null;
+      if (problem == null && !isUnstored && !stopped.isDone()) {
+        imported.localCopy(client).ifPresent(file -> file.write(stored.used().toCopy()));
+        copyProblem = null;
+      }
     } catch (UncheckedIOException e) {
       LOG.warn("{}", e.getMessage());
       copyProblem = e.getMessage();
+    } finally {
+      copyLock.unlock();
     }
   }
 
@@ -338,15 +345,19 @@ final class Reloader
 
   @Override
   public void close() {
-    // No write of the local copy outlasts this call.
-    synchronized (this) {
-      stopped.complete(null);
-    }
+    stopped.complete(null);
     // A start that fails destroys its beans before it reports the failure.
     if (imported.trial != null && started.isDone()) {
       imported.trial.close();
     }
     applier.shutdownNow();
     checkers.shutdownNow();
+    try {
+      if (copyLock.tryLock(client.requestTimeout().toNanos(), TimeUnit.NANOSECONDS)) {
+        copyLock.unlock();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -86,15 +86,17 @@ final class ScratchBean {
   }
 
   /**
-   * Returns whether a check may bind a property. Spring Boot converts no text for a property that
-   * has none, or for the prefix of an annotated class. It binds the properties below them.
+   * Returns whether a check may bind a property. Spring Boot ignores a text at the prefix of a
+   * {@code @ConfigurationProperties} class, unless that class is a map or a collection.
    */
-  private static boolean isHarmless(
+  private boolean isHarmless(
       ConfigurationPropertyName key, Bindable<?> target, BindContext binding) {
     ResolvableType type = target.getType();
+    boolean convertsText =
+        aggregates.contains(key) || !target.hasBindRestriction(BindRestriction.NO_DIRECT_PROPERTY);
     for (ConfigurationPropertySource source : binding.getSources()) {
       ConfigurationProperty found = source.getConfigurationProperty(key);
-      if (found != null && !target.hasBindRestriction(BindRestriction.NO_DIRECT_PROPERTY)) {
+      if (found != null && convertsText) {
         return Conversions.isHarmless(found.getValue().toString(), type);
       }
     }

@@ -227,7 +227,6 @@ class ImportRolloutTest {
     }
   }
 
-  /** Spring Cloud Commons #260 and Apollo #3792: a refresh touched loggers and data sources. */
   /** The environment variable MAIL gives such a text to the prefix "mail". */
   @Test
   void textUnderThePrefixOfABean_doesNotPreventItsCheck() throws Exception {
@@ -236,6 +235,7 @@ class ImportRolloutTest {
     assertThat(ask("limits.max: 0").reason()).contains("must be greater than or equal to 1");
   }
 
+  /** Spring Cloud Commons #260 and Apollo #3792: a refresh touched loggers and data sources. */
   @Test
   void asking_changesNothing() throws Exception {
     start(Listener.class, Global.class, Wired.class, Database.class);

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The directory with the local copy of one client. It decides when the client stops waiting for the
- * servers. A thread of its own accesses the files, so a slow disk delays no update. Thread-safe.
+ * servers. A thread of its own accesses the files, so a slow disk delays only the callers of {@link
+ * CopyFile#write}. Thread-safe.
  */
 public final class CopyDirectory {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
