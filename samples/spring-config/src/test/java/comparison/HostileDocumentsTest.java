@@ -24,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,7 @@ class HostileDocumentsTest {
       opener.streams.a: http://HOST/
       opener.key: http://HOST/${password}
       opener.by-key: {'[http://HOST/a]': a}
+      keys: http://HOST/a
       shared.headers.hostile: a
       value.stream: http://HOST/${password}
       value.number: '#{T(System).setProperty("hostile", "1")}'
@@ -122,6 +124,9 @@ class HostileDocumentsTest {
       return new Key();
     }
   }
+
+  @ConfigurationProperties("keys")
+  public static class Keys extends ArrayList<Key> {}
 
   @ConfigurationProperties("shared")
   public static class Shared {
@@ -177,6 +182,7 @@ class HostileDocumentsTest {
   @EnableEncryptableProperties
   @EnableConfigurationProperties({
     Opener.class,
+    Keys.class,
     Started.class,
     Global.class,
     Coded.class,
