@@ -15,6 +15,7 @@ import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.serving.AppliedState;
 import io.quorate.server.serving.ServerState;
+import io.quorate.server.statemachine.ShownStat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -192,19 +193,7 @@ public final class MembersZnode {
 
   /** Returns a stat of this znode with the version and the length that a client sees. */
   public static ZnodeStat shown(ZnodeStat stat, int version, int dataLength) {
-    return new ZnodeStat(
-        stat.czxid(),
-        stat.mzxid(),
-        stat.pzxid(),
-        stat.ctimeMillis(),
-        stat.mtimeMillis(),
-        version,
-        stat.cversion(),
-        stat.aversion(),
-        stat.ephemeralOwner(),
-        dataLength,
-        stat.numChildren(),
-        stat.expiresAtMillis());
+    return ShownStat.of(stat, version, dataLength, stat.numChildren());
   }
 
   // --- writes ------------------------------------------------------------------------------------

@@ -33,22 +33,6 @@ record QuotaFigures(byte[] text, List<Acl> acl) {
 
   /** The stat of the znode that shows this size. */
   ZnodeStat in(ZnodeStat stat) {
-    return resized(stat, text.length, stat.numChildren());
-  }
-
-  static ZnodeStat resized(ZnodeStat stat, int dataLength, int numChildren) {
-    return new ZnodeStat(
-        stat.czxid(),
-        stat.mzxid(),
-        stat.pzxid(),
-        stat.ctimeMillis(),
-        stat.mtimeMillis(),
-        stat.version(),
-        stat.cversion(),
-        stat.aversion(),
-        stat.ephemeralOwner(),
-        dataLength,
-        numChildren,
-        stat.expiresAtMillis());
+    return ShownStat.of(stat, stat.version(), text.length, stat.numChildren());
   }
 }

@@ -102,7 +102,7 @@ final class Reads {
     ZnodeStat stat = figures == null ? found.stat() : figures.in(found.stat());
     boolean hidesChild = op.path().equals(SystemPaths.ROOT) && tree.exists(Attachments.AREA);
     if (hidesChild) {
-      stat = QuotaFigures.resized(stat, stat.dataLength(), stat.numChildren() - 1);
+      stat = ShownStat.of(stat, stat.version(), stat.dataLength(), stat.numChildren() - 1);
     }
     if (op instanceof ReadOp.Get) {
       if (figures == null) {
