@@ -183,11 +183,11 @@ public final class Replica {
       loadSnapshot(recovered.snapshot());
     }
     learnFromLog();
-    if (!recovered.holes().isEmpty() && node.membership().members().size() == 1) {
+    if (!node.log.isWhole() && node.membership().members().size() == 1) {
       node.halt(
           "the log has damaged entries, and there is no other server that could have them; restore"
               + " the data directory: "
-              + recovered.holes());
+              + node.log.holes().values());
       return;
     }
     if (!node.committed().isConfiguredLike(node.config.configured())) {

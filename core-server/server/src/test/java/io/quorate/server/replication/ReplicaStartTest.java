@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Goal: checks the effects of a start and of a founding, and the reasons given when they are
@@ -162,17 +165,34 @@ class ReplicaStartTest {
   @Test
   void damagedEntryOfASingleServer_haltsAndSaysWhere() {
     Replica replica = replica(1, ONE);
-    List<Effect> effects = start(replica, withDamage());
+    List<Effect> effects = start(replica, withDamage(null));
     assertThat(effects).hasSize(1);
     assertThat(((Effect.Halt) effects.get(0)).reason())
         .contains("no other server")
         .contains("segment 1 at 4096");
   }
 
+  /** The snapshot ends at the damaged entry or after it, so nothing is lost. */
+  @ParameterizedTest
+  @CsvSource({"1, 6", "2, 7"})
+  void damagedEntryThatTheSnapshotCovers_doesNotStopASingleServer(int counter, long hash) {
+    SnapshotMeta snapshot =
+        new SnapshotMeta(77, (1L << 32) + counter, hash, 0, List.of(), ONE.at(1L << 32), 1, 0);
+    assertThat(start(replica(1, ONE), withDamage(snapshot)))
+        .doesNotHaveAnyElementsOfTypes(Effect.Halt.class);
+  }
+
+  @Test
+  void damagedEntryAfterTheSnapshot_stopsASingleServer() {
+    SnapshotMeta snapshot = new SnapshotMeta(77, 1L << 32, 5, 0, List.of(), ONE.at(1L << 32), 1, 0);
+    assertThat(start(replica(1, ONE), withDamage(snapshot)))
+        .hasAtLeastOneElementOfType(Effect.Halt.class);
+  }
+
   @Test
   void damagedEntry_keepsFromStandingAndSaysWhere() {
     Replica replica = replica(1, THREE);
-    List<Effect> effects = start(replica, withDamage());
+    List<Effect> effects = start(replica, withDamage(null));
     assertThat(effects)
         .first()
         .isInstanceOfSatisfying(
@@ -187,13 +207,14 @@ class ReplicaStartTest {
     assertThat(replica.status().durableZxid()).isEqualTo(1L << 32);
   }
 
-  private static Recovered withDamage() {
+  private static Recovered withDamage(@Nullable SnapshotMeta snapshot) {
     LogIdentifiers log = new LogIdentifiers(0, 0);
     log.append(1L << 32, 5);
     log.append((1L << 32) + 1, 6);
     log.append((1L << 32) + 2, 7);
     Recovered.Hole hole = new Recovered.Hole((1L << 32) + 1, "segment 1 at 4096", "checksum");
-    return new Recovered(new HardState(77, 5, 4, 1, null), null, log, List.of(hole), List.of(), 0);
+    return new Recovered(
+        new HardState(77, 5, 4, 1, null), snapshot, log, List.of(hole), List.of(), 0);
   }
 
   @Test
