@@ -177,6 +177,13 @@ final class PeerNetwork {
           && blocks[ids[1 - side]][ids[side]] == 0;
     }
 
+    /** Whether both servers run, and one of them has not yet noticed that the link is broken. */
+    boolean isBrokenUnnoticed() {
+      return machine(0).isUp()
+          && machine(1).isUp()
+          && ((up[0] && !hears(0)) || (up[1] && !hears(1)));
+    }
+
     void down(int side, String reason) {
       queued.get(side).clear();
       if (up[side]) {
@@ -420,6 +427,18 @@ final class PeerNetwork {
   void halfOpen(int first, int second) {
     Link link = links[first][second];
     link.halfOpen(link.side(first));
+  }
+
+  /** Whether a fault goes on because a server has not yet noticed that its link is broken. */
+  boolean hasUnnoticedBreak() {
+    for (int low = 1; low < machines.length; low++) {
+      for (int high = low + 1; high < machines.length; high++) {
+        if (links[low][high].isBrokenUnnoticed()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** Corrupts one byte of the next message in this direction. */

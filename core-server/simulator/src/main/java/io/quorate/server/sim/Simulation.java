@@ -289,7 +289,7 @@ final class Simulation {
     settle(
         "L2 AllComeToRest",
         SETTLE_NANOS_MAX,
-        () -> isAtRest(members()) && operator.isDone() && scheduler.now() > faultsEndNanos);
+        () -> isAtRest(members()) && operator.isDone() && haveFaultsEnded());
     settle("R32 RemovedServersStop", SETTLE_NANOS_MAX, this::haveRemovedServersStopped);
     for (Machine machine : machines) {
       if (!machine.isMember()) {
@@ -361,6 +361,10 @@ final class Simulation {
       throw new Violation(
           "L4 EpochStandsStill", 0, "epoch " + epoch + " ended without a fault: " + describe());
     }
+  }
+
+  private boolean haveFaultsEnded() {
+    return scheduler.now() > faultsEndNanos && !network.hasUnnoticedBreak();
   }
 
   /** Whether no connection, watch or file handle has leaked. */

@@ -28,6 +28,13 @@ class ScenarioTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"damage-below-the-snapshot", "half-open-at-the-end"})
+  void scenarioThatOnceFailed_breaksNoRule(String name) throws IOException {
+    Scenario told = Scenario.parse(Files.readAllLines(SCENARIOS.resolve(name + ".txt")));
+    assertThat(Simulation.run(told, null).violation()).isNull();
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "damage-skipped-on-load",
