@@ -59,6 +59,7 @@ public final class FileStorage implements Storage {
     saveIdentity(openSuperblock.current().hardState());
     History opened = recovery.openHistory(openSuperblock, trustedZxid);
     history = opened;
+    nameNewestSegment(); // a crash can leave a segment that the superblock does not name yet
     return opened.recovered(openSuperblock.current().hardState());
   }
 

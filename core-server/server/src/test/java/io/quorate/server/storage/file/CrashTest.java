@@ -7,8 +7,10 @@ import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.storage.Storage;
 import io.quorate.server.storage.StorageException;
+import io.quorate.server.storage.file.CheckReport.Consequence;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -83,6 +85,7 @@ class CrashTest {
       model.check(first, reopened);
       // The recovered data must be durable, so a power loss right after recovery loses nothing.
       disk.crash();
+      assertLossOfNewestSegmentIsNoticed(disk);
       FileStorage again = bench.storage();
       Recovered second = again.recover();
       assertThat(Bench.hashes(second)).isEqualTo(Bench.hashes(first));
@@ -97,6 +100,21 @@ class CrashTest {
       throw new AssertionError(what + " (" + how + "): " + e.getMessage() + bench.reports, e);
     }
     return crashed;
+  }
+
+  /** The server may acknowledge all entries that it has recovered, so it must miss their file. */
+  private static void assertLossOfNewestSegmentIsNoticed(SimDisk disk) {
+    String newest =
+        disk.files().stream()
+            .filter(name -> name.startsWith("history-") && name.endsWith(".seg"))
+            .max(Comparator.naturalOrder())
+            .orElseThrow();
+    byte[] content = disk.content(newest);
+    disk.remove(newest);
+    assertThat(StoreChecker.check(disk).findings())
+        .as("the findings without %s", newest)
+        .anyMatch(finding -> finding.consequence() == Consequence.REFUSED);
+    disk.put(newest, content);
   }
 
   /** Power loss or only the death of the process. */
@@ -242,6 +260,7 @@ class CrashTest {
     Recovered first = reopened.recover();
     model.check(first, reopened);
     disk.crash();
+    assertLossOfNewestSegmentIsNoticed(disk);
     Recovered second = bench.storage().recover();
     assertThat(Bench.hashes(second)).isEqualTo(Bench.hashes(first));
     assertThat(second.hardState()).isEqualTo(first.hardState());
