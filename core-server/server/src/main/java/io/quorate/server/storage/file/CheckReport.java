@@ -21,7 +21,7 @@ public record CheckReport(Summary summary, List<Finding> findings) {
     REPAIRED("the next start repairs it from its second copy; nothing is lost"),
     IGNORED("ignored"),
     SNAPSHOT_LOST("this snapshot does not count; an older one and the log take its place"),
-    HOLE("the server knows which entry was here and gets it back from the others"),
+    HOLE("the server gets this entry back from the others, unless a snapshot covers it"),
     UNFINISHED("the server refuses to start; run the import again"),
     /** The checksums are right, but this version cannot read the contents. */
     OTHER_VERSION("the server refuses to start and changes nothing"),

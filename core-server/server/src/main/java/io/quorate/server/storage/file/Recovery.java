@@ -206,6 +206,10 @@ final class Recovery {
     List<Recovered.Hole> holes = new ArrayList<>();
     List<LogEntry> records = new ArrayList<>();
     SegmentedLog log = openLog(named, directory, holes, records);
+    if (!holes.isEmpty()) {
+      String first = holes.get(0).where();
+      report.accept(holes.size() + " damaged log entries, from " + first + ". Check the disk");
+    }
     SnapshotStore snapshots = new SnapshotStore(disk, directory, latch, report);
     if (verified != null) {
       snapshots.note(verified);

@@ -99,6 +99,14 @@ class DamageTest {
     assertThat(bench.reports).isEmpty();
   }
 
+  /** Such an entry needs no repair, so nothing else tells the operator about the disk. */
+  @Test
+  void damagedEntryThatASnapshotCovers_isReported() {
+    disk.flipBit(FIRST, 8L * (ENTRIES_OFFSET + RECORD_BYTES + 50));
+    assertThat(recover().holes()).hasSize(1);
+    assertThat(bench.reports).singleElement().asString().contains("damaged log entries", FIRST);
+  }
+
   // --- torn tail ---------------------------------------------------------------------------------
 
   @Test
