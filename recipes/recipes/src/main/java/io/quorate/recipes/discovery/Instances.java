@@ -18,6 +18,8 @@ public final class Instances {
    * @param process the name of the client that has registered it; empty for other libraries
    * @param missing whether its session has expired, so that it may or may not be running
    * @param override null unless an operator has changed its traffic
+   * @param sinceMillis when the instance last changed its state or went missing, in milliseconds
+   *     since 1970
    */
   public record Entry(
       Instance instance,
