@@ -41,6 +41,7 @@ class ModulePathTest {
           new ProcessBuilder(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                   "--module-path=" + modulePath + File.pathSeparator + work.resolve("classes"),
+                  "--enable-native-access=io.quorate", // JDK 24 and later warn about Netty
                   "--module=billing/billing.Main",
                   ensemble.connectString())
               .redirectErrorStream(true)
