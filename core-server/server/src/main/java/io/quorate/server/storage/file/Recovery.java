@@ -208,7 +208,8 @@ final class Recovery {
     SegmentedLog log = openLog(named, directory, holes, records);
     if (!holes.isEmpty()) {
       String first = holes.get(0).where();
-      report.accept(holes.size() + " damaged log entries, from " + first + ". Check the disk");
+      report.accept(
+          holes.size() + " damaged log entries; the first is in " + first + ". Check the disk");
     }
     SnapshotStore snapshots = new SnapshotStore(disk, directory, latch, report);
     if (verified != null) {
