@@ -427,8 +427,8 @@ final class BenchmarkMain {
     String text = Files.readString(page);
     int begin = text.indexOf(TABLES_BEGIN) + TABLES_BEGIN.length();
     int end = text.indexOf(TABLES_END);
-    Files.writeString(
-        page, text.substring(0, begin) + "\n" + Tables.of(last) + "\n" + text.substring(end));
+    String tables = Tables.of(last) + Target.table(last);
+    Files.writeString(page, text.substring(0, begin) + "\n" + tables + "\n" + text.substring(end));
     return 0;
   }
 }
