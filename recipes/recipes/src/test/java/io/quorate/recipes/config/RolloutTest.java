@@ -726,7 +726,7 @@ class RolloutTest extends EnsembleFixture {
     releases.approve(rollout.id(), 1);
     ensemble.killLeader();
 
-    end(rollout, Outcome.RELEASED);
+    ended(rollout, Outcome.RELEASED);
     assertThat(a.heard).containsOnlyOnce(1).endsWith(2);
   }
 
