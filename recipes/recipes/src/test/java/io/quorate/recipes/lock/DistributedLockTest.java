@@ -10,6 +10,7 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
+import io.quorate.client.internal.BuilderSpi;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.LockHolder;
@@ -384,6 +385,25 @@ class DistributedLockTest extends LockTestBase {
     operator.delete(znode);
 
     assertThat(take(losses).cause()).isEqualTo(GrantLoss.Cause.ZNODE_DELETED);
+  }
+
+  /** The name of a request never returns, so a watch on it would last as long as the session. */
+  @Test
+  void readOfADeletedOwnZnode_leavesNoWatch() throws InterruptedException {
+    QuorateClient operator = client("operator");
+    String server = ensemble.connectString(ensemble.followers().get(0));
+    Supplier<Integer> watches = () -> get(BuilderSpi.statusAsync(server, LONG)).watches();
+    await("the watches of other tests to go", () -> watches.get() == 0);
+    BlockingQueue<GrantLoss> losses = new LinkedBlockingQueue<>();
+    lock(kept(QuorateClient.builder(server).build())).acquire(LONG).onLost(losses::add);
+    await("the holder's watch", () -> watches.get() == 1);
+    String znode = path + "/" + names(operator).get(0);
+
+    // The write uses the watch up, and makes the holder read again.
+    operator.multi(Op.set(znode, new byte[0]), Op.delete(znode));
+
+    assertThat(take(losses).cause()).isEqualTo(GrantLoss.Cause.ZNODE_DELETED);
+    assertThat(watches.get()).isZero();
   }
 
   @Test

@@ -651,6 +651,7 @@ abstract class RecipeContract extends EnsembleFixture {
   private void ownZnodeDeleted() throws Exception {
     QuorateClient admin = client("admin");
     prepare(admin, path);
+    int watchesBefore = watches();
     AtomicInteger heard = new AtomicInteger();
     Use use = begin(client("user"), path, heard::incrementAndGet);
     get(use.begun());
@@ -662,6 +663,8 @@ abstract class RecipeContract extends EnsembleFixture {
     }
 
     await("it to be told", () -> heard.get() > before);
+    use.close();
+    await("the watches of before", () -> watches() <= watchesBefore);
   }
 
   private void parentsDeleted() throws Exception {

@@ -81,8 +81,8 @@ public record RecipeMutant(Mutant mutant, String test) {
           mutant(
               "watch-only-the-predecessor",
               KERNEL + "OwnZnode.java",
-              "client.existsAsync(znode.path(), new Watcher())",
-              "client.existsAsync(znode.path())",
+              "client.getAsync(znode.path(), new Watcher())",
+              "client.getAsync(znode.path())",
               "recipes.lock.DistributedLockTest#ownZnodeDeletedAfterTheHolderHasReadIt_isALoss"),
           mutant(
               "lead-on-after-lost",

@@ -8,6 +8,7 @@ import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.client.internal.ClientSpi;
 import io.quorate.data.ZnodeStat;
@@ -102,7 +103,7 @@ final class OwnZnode implements Subscription {
     return earlier(earlier(client.safeUntil(), atEvent), limit);
   }
 
-  private static Deadline earlier(Deadline one, @Nullable Deadline other) {
+  static Deadline earlier(Deadline one, @Nullable Deadline other) {
     return other != null && other.isBefore(one) ? other : one;
   }
 
@@ -160,21 +161,23 @@ final class OwnZnode implements Subscription {
     if (whenUnconfirmed != null && connection == null) {
       connection = client.onStateChange(this::onStateChange);
     }
-    return check(() -> client.existsAsync(znode.path(), new Watcher()));
+    // With exists, a watch on a deleted znode would stay until the session ends.
+    return check(() -> client.getAsync(znode.path(), new Watcher()));
   }
 
   private void onStateChange(ConnectionState state) {
     if (state != ConnectionState.CONNECTED && !closed) {
       // The client restores the watch before it sends this read.
-      var unused = check(() -> client.existsAsync(znode.path()));
+      var unused = check(() -> client.getAsync(znode.path()));
     }
   }
 
-  private CompletableFuture<?> check(Supplier<CompletableFuture<Optional<ZnodeStat>>> read) {
+  private CompletableFuture<?> check(Supplier<CompletableFuture<Znode>> read) {
     Deadline before = client.safeUntil();
     stopSafeTime();
     Retry retry = Retries.withBackoff(client.spi(), RETRY, RETRY, this::shouldRetry);
-    return Retries.run(retry, this::schedule, read)
+    return Retries.run(retry, this::schedule, () -> Futures.orIfGone(read.get(), null))
+        .thenApply(found -> Optional.ofNullable(found).map(Znode::stat))
         .thenAcceptAsync(stat -> onRead(stat, before, 1), client.spi().executor());
   }
 

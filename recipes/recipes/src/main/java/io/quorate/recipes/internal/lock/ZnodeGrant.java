@@ -178,8 +178,7 @@ public final class ZnodeGrant extends AbstractGrant {
 
   @Override
   Deadline deadline() {
-    Deadline session = presence.safeUntil();
-    return holdUntil != null && holdUntil.isBefore(session) ? holdUntil : session;
+    return OwnZnode.earlier(presence.safeUntil(), holdUntil);
   }
 
   /** Returns whether the longest time to hold it has passed. */
