@@ -39,12 +39,13 @@ public record RecipeMutant(Mutant mutant, String test) {
           mutant(
               "lost-by-wall-clock",
               KERNEL + "ZnodeGrant.java",
-              "    Deadline session = presence.safeUntil();\n",
+              "OwnZnode.earlier(presence.safeUntil(), holdUntil)",
               """
-                  Deadline session =
-                      Deadline.after(
-                          presence.safeUntil().remaining(),
-                          () -> System.currentTimeMillis() * 1_000_000);
+              OwnZnode.earlier(
+                  Deadline.after(
+                      presence.safeUntil().remaining(),
+                      () -> System.currentTimeMillis() * 1_000_000),
+                  holdUntil)
               """,
               "recipes.traps.WallClockTest#nobodyReadsIt"),
           mutant(

@@ -24,14 +24,15 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: a break removes only the chosen holder, and the next one begins after its safe time. */
 @Tag("slow")
 class BreakTest extends EnsembleFixture {
-  private interface Exists {
-    CompletableFuture<?> answer(String path, boolean watches);
+  private interface Reads {
+    CompletableFuture<?> answer(boolean watches, Supplier<CompletableFuture<?>> plainRead);
   }
 
   private static final Duration HOUR = Duration.ofHours(1);
@@ -87,27 +88,30 @@ class BreakTest extends EnsembleFixture {
     }
   }
 
-  /** A client whose pings succeed, but whose reads of a stat go through a function. */
-  private static InvocationHandler withExists(Object target, Exists exists) {
+  /** A client whose pings succeed, but whose reads of a znode go through a function. */
+  private static InvocationHandler withReads(Object target, Reads reads) {
     return (self, method, arguments) -> {
-      if (method.getName().equals("existsAsync") || method.getName().equals("peek")) {
-        return exists.answer(
-            (String) arguments[0], arguments[arguments.length - 1] instanceof WatchListener);
+      if (method.getName().equals("peek")) {
+        return reads.answer(false, () -> ((ClientSpi) target).peek((String) arguments[0]));
+      }
+      if (method.getName().equals("getAsync")) {
+        return reads.answer(
+            arguments[arguments.length - 1] instanceof WatchListener,
+            () -> ((QuorateClient) target).getAsync((String) arguments[0]));
       }
       Object result = FakeClient.call(target, method, arguments);
       if (result instanceof ClientSpi spi) {
-        return FakeClient.spi(withExists(spi, exists));
+        return FakeClient.spi(withReads(spi, reads));
       }
-      return result instanceof QuorateClient view
-          ? FakeClient.of(withExists(view, exists))
-          : result;
+      return result instanceof QuorateClient view ? FakeClient.of(withReads(view, reads)) : result;
     };
   }
 
   @Test
   void holderWithoutAWatch_getsNoFurtherSafeTimeFromPings() throws Exception {
     QuorateClient deaf =
-        FakeClient.of(withExists(client("holder"), (znode, watches) -> new CompletableFuture<>()));
+        FakeClient.of(
+            withReads(client("holder"), (watches, plainRead) -> new CompletableFuture<>()));
     CompletableFuture<GrantLoss> loss = new CompletableFuture<>();
     Grant grant = lock(deaf, "lock").acquire(LONG).onLost(loss::complete);
     Grant reader = Quorate.on(deaf).readWriteLock(path + "-rw").readLock().acquire(LONG);
@@ -129,16 +133,17 @@ class BreakTest extends EnsembleFixture {
 
   @Test
   void holderWhoseWatchIsRefused_staysSafeByPlainReads() throws Exception {
-    QuorateClient holder = client("holder");
-    QuorateClient refused =
-        FakeClient.of(
-            withExists(
-                holder,
-                (znode, watches) ->
-                    watches
-                        ? CompletableFuture.failedFuture(new OverloadedException("no memory"))
-                        : holder.existsAsync(znode)));
-    Grant grant = lock(refused, "lock").acquire(LONG);
+    CompletableFuture<Boolean> refusal = new CompletableFuture<>();
+    Reads refusing =
+        (watches, plainRead) -> {
+          if (!watches) {
+            return plainRead.get();
+          }
+          refusal.complete(true);
+          return CompletableFuture.failedFuture(new OverloadedException("no memory"));
+        };
+    Grant grant = lock(FakeClient.of(withReads(client("holder"), refusing)), "lock").acquire(LONG);
+    get(refusal);
     Deadline first = grant.safeUntil();
 
     ensemble.advance(STEADY_SESSION.dividedBy(2));
@@ -154,12 +159,10 @@ class BreakTest extends EnsembleFixture {
     CompletableFuture<Boolean> read = new CompletableFuture<>();
     QuorateClient withoutEvents =
         FakeClient.of(
-            withExists(
+            withReads(
                 holder,
-                (znode, watches) ->
-                    holder
-                        .existsAsync(znode)
-                        .whenComplete((stat, failure) -> read.complete(true))));
+                (watches, plainRead) ->
+                    plainRead.get().whenComplete((found, failure) -> read.complete(true))));
     CompletableFuture<GrantLoss> loss = new CompletableFuture<>();
     Grant grant = lock(withoutEvents, "lock").acquire(LONG).onLost(loss::complete);
     get(read);
