@@ -81,8 +81,11 @@ final class SecretTarget implements FuzzTarget {
       assertThat(found).containsOnly(SECRET);
       if (Documents.checkedFormatOf(name, document) != Documents.Format.TEXT) {
         Documents.check(name, null, plain);
-        Map<String, String> before = Documents.valuesOf(name, document);
-        Map<String, String> after = Documents.valuesOf(name, plain);
+        // An application reads both in one charset. Escaping a key can turn Latin-1 into valid
+        // UTF-8.
+        Charset stored = DocumentStrings.charsetOf(document);
+        Map<String, String> before = valuesOf(name, document, stored);
+        Map<String, String> after = valuesOf(name, plain, stored);
         assertThat(after).hasSameSizeAs(before);
         before.forEach(
             (field, was) -> {
@@ -93,5 +96,9 @@ final class SecretTarget implements FuzzTarget {
       }
     }
     return !found.isEmpty();
+  }
+
+  private static Map<String, String> valuesOf(String name, byte[] document, Charset charset) {
+    return Documents.valuesOf(name, new String(document, charset).getBytes(UTF_8));
   }
 }
