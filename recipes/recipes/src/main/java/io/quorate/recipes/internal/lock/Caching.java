@@ -41,7 +41,7 @@ final class Caching {
   void begin() {
     on = true;
     onRelease();
-    // The deletion of the own znode uses this watch up, so no watch is left behind.
+    // The next change of the children uses this watch up, usually the deletion of the own znode.
     cohort.after(
         client
             .childrenAsync(cohort.path, event -> cohort.update(this::stop))
