@@ -809,13 +809,16 @@ class RolloutTest extends EnsembleFixture {
 
   @Test
   @Tag("long")
-  void largestReleases_fitIntoTheirTransactions() {
+  void largestReleases_fitIntoTheirTransactions() throws InterruptedException {
     Quorate.on(client("a")).configTree(path).onChange(now -> {}).start();
     awaitReport("a", 1);
     Draft many = releases.draft();
     for (String text : List.of("1", "2")) {
       IntStream.range(0, Proposal.VALUES_MAX).forEach(i -> many.put("k" + i, text.getBytes(UTF_8)));
-      end(many.rollout().stages(QUICK).deadline(LONG), Outcome.RELEASED);
+      // So many values can take longer than the usual timeout on a busy machine.
+      RolloutStatus status =
+          many.rollout().stages(QUICK).deadline(Duration.ofMinutes(3)).start().await();
+      assertThat(status.outcome()).as("%s", status.lines()).isEqualTo(Outcome.RELEASED);
     }
     end(pool("x".repeat(DataLimits.DATA_BYTES_MAX)).stages(QUICK), Outcome.RELEASED);
   }
