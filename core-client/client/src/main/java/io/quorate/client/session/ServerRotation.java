@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerRotation {
   private static final long BACKOFF_NANOS_FIRST = 20_000_000L;
   private static final long BACKOFF_NANOS_MAX = 1_000_000_000L;
+  private static final String NOT_TRIED = "not tried yet";
 
   private final List<String> order;
   private final LongSupplier random;
@@ -51,9 +52,7 @@ final class ServerRotation {
     for (int i = order.size() - 1; i > 0; i--) {
       Collections.swap(order, i, Math.floorMod(random.getAsLong(), i + 1));
     }
-    for (String server : servers) {
-      results.put(server, "not tried yet");
-    }
+    servers.forEach(server -> results.put(server, NOT_TRIED));
   }
 
   /** Returns the next server. Skips the busy and the avoided ones, unless there is no other. */
@@ -66,6 +65,7 @@ final class ServerRotation {
       server = order.get(next);
       next = (next + 1) % order.size();
     } while (hasChoice && !isPreferred(server));
+    results.replace(server, NOT_TRIED, "still connecting");
     return server;
   }
 

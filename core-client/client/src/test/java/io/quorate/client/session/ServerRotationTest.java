@@ -17,4 +17,15 @@ class ServerRotationTest {
             .toList();
     assertThat(pausesMillis).containsExactly(0L, 0L, 10L, 0L, 0L, 20L, 0L, 0L, 40L);
   }
+
+  @Test
+  void attemptThatHasNotEnded_countsAsTried_butHidesNoEarlierResult() {
+    ServerRotation rotation = new ServerRotation(List.of("a"), () -> 0);
+    assertThat(rotation.describe()).isEqualTo("a: not tried yet");
+    rotation.next(0);
+    assertThat(rotation.describe()).isEqualTo("a: still connecting");
+    rotation.failed("a", "refused", null, false);
+    rotation.next(0);
+    assertThat(rotation.describe()).isEqualTo("a: refused");
+  }
 }
