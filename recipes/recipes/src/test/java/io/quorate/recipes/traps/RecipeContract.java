@@ -809,7 +809,10 @@ abstract class RecipeContract extends EnsembleFixture {
     List<Use> waiting = new ArrayList<>();
     while (waiting.size() < HERD) {
       waiting.add(begin(waiting.size() < HERD_CLIENTS - 1 ? withLongSession(proxy) : client, path));
-      if (queuesOneByOne() || waiting.size() == HERD_CLIENTS) {
+      if (queuesOneByOne()) {
+        awaitRequests(admin, znodesInEffect() + waiting.size());
+      }
+      if (waiting.size() == HERD_CLIENTS) {
         // The waiters for a multi-lock have queued only at its first lock.
         awaitZnodes(admin, path, znodesInEffect() + waiting.size());
       }
@@ -819,6 +822,15 @@ abstract class RecipeContract extends EnsembleFixture {
     }
     awaitNoMoreReads(proxy, client); // all have found their predecessor
     return waiting;
+  }
+
+  /** Waits for this length of the queue. Unlike {@link #awaitZnodes}, it reads only the names. */
+  private void awaitRequests(QuorateClient admin, int count) {
+    await(
+        count + " requests",
+        () ->
+            admin.children(path).names().stream().filter(it -> !RequestNames.isAlias(it)).count()
+                == count);
   }
 
   private void awaitNoMoreReads(FaultProxy proxy, QuorateClient client) {
