@@ -135,7 +135,7 @@ final class RolloutChecker implements AutoCloseable {
                                           it.keys.contains(key) ? it.value : state.get(key))));
     }
 
-    private boolean isLive() {
+    boolean isLive() {
       return !keys.contains(AT_START);
     }
 

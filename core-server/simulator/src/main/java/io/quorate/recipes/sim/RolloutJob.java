@@ -152,15 +152,21 @@ final class RolloutJob implements Job {
             .initially(RolloutChecker.MISSING);
     Reader reader = newReader(List.of(key), () -> Map.of(key, config.get()), config.awaitAsync());
     config.validate(now -> validate(List.of(now))).health(() -> isHealthy(reader)).start();
-    context.afterwards(config.awaitAsync(), () -> suffer(reader));
   }
 
   private Reader newReader(
       List<String> keys, Supplier<Map<String, String>> getter, CompletableFuture<?> loaded) {
     Reader reader = checker.newReader(this, keys, getter);
     readers.add(reader);
-    context.then(loaded, done -> reader.started(), failure -> context.failed("start", failure));
+    context.then(loaded, done -> started(reader), failure -> context.failed("start", failure));
     return reader;
+  }
+
+  private void started(Reader reader) {
+    reader.started();
+    if (!reader.isLive()) {
+      suffer(reader); // the others do that in their listeners
+    }
   }
 
   private void validate(Collection<String> values) {

@@ -183,7 +183,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
                   "        if (bearer == null ||",
                   "if (bearer == null) { start.ticket = 0; hasGranted = true; continue; }\n"
                       + "if (bearer == null ||")
-              .from("crash", 7),
+              .from("calm", 1),
           ofRollouts(
               "ready-before-healthy", READER, "last != null && last.failures().isEmpty()", "true"),
           ofRollouts(
