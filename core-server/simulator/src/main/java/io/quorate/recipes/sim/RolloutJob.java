@@ -289,9 +289,9 @@ final class RolloutJob implements Job {
               .restart(
                   process -> restart(change, rollout, process.host()), ReaderStatus.UNAUTHENTICATED)
               .restartOnlyInstance()
-              // A second start can follow a fatal one only after its session has expired.
-              .restartTimeout(
-                  random.millis(3_000, change.effect == Effect.FATAL ? 90_000 : 20_000));
+              // A new leader, a granted start and a withdrawal each begin this time again. Their
+              // sum must fit into the time in which the application has to settle.
+              .restartTimeout(random.millis(3_000, 20_000));
       default -> {}
     }
     change.drivenBy(rollout);
