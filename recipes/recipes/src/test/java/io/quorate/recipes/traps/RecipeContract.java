@@ -826,11 +826,7 @@ abstract class RecipeContract extends EnsembleFixture {
 
   /** Waits for this length of the queue. Unlike {@link #awaitZnodes}, it reads only the names. */
   private void awaitRequests(QuorateClient admin, int count) {
-    await(
-        count + " requests",
-        () ->
-            admin.children(path).names().stream().filter(it -> !RequestNames.isAlias(it)).count()
-                == count);
+    await(count + " requests", () -> withoutAliases(admin.children(path).names()).size() == count);
   }
 
   private void awaitNoMoreReads(FaultProxy proxy, QuorateClient client) {
