@@ -289,8 +289,8 @@ final class RolloutJob implements Job {
               .restart(
                   process -> restart(change, rollout, process.host()), ReaderStatus.UNAUTHENTICATED)
               .restartOnlyInstance()
-              // A new leader, a granted start and a withdrawal each begin this time again. Their
-              // sum must fit into the time in which the application has to settle.
+              // The timeout starts again after an election, a granted start and a withdrawal. All
+              // these waits must fit into the time in which the application has to settle.
               .restartTimeout(random.millis(3_000, 20_000));
       default -> {}
     }

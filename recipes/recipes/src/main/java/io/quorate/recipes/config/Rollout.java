@@ -112,8 +112,8 @@ public final class Rollout {
   }
 
   /**
-   * Sets how long the processes have for each answer. The rollout repeats each wait during which
-   * the servers have elected a leader.
+   * Sets how long the processes have for each answer. If the servers elect a leader during such a
+   * wait, the rollout waits that long again.
    *
    * @param time more than zero and at most one hour; 5 s by default
    * @return this
@@ -211,8 +211,8 @@ public final class Rollout {
   }
 
   /**
-   * Sets how long the rollout waits for a start to begin, and then for it to become ready. It
-   * repeats each wait during which the servers have elected a leader.
+   * Sets how long the rollout waits for a start to begin, and then for it to become ready. If the
+   * servers elect a leader during such a wait, the rollout waits that long again.
    *
    * @param time more than zero and at most one hour; 3 minutes by default
    * @return this

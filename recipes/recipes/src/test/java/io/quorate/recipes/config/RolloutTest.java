@@ -3,6 +3,7 @@ package io.quorate.recipes.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,6 +47,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -809,6 +811,7 @@ class RolloutTest extends EnsembleFixture {
 
   @Test
   @Tag("long")
+  @Timeout(value = 10, unit = MINUTES)
   void largestReleases_fitIntoTheirTransactions() throws InterruptedException {
     Quorate.on(client("a")).configTree(path).onChange(now -> {}).start();
     awaitReport("a", 1);
