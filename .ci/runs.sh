@@ -19,7 +19,9 @@ use_jdk() {
   ln -sf /etc/ssl/certs/java/cacerts "$JAVA_HOME/lib/security/cacerts"
 }
 
-run ci 'both tiers and all other steps of .ci/run' .ci/run
+run ci 'both tiers and the other usual steps of .ci/run' .ci/run
+run shop-long 'faults, and older versions of Spring Boot' '.ci/run shop-long'
+run windows 'under Wine' '.ci/run windows'
 
 run mutants 'all mutants of the server' 'dev mutants --findings 1'
 for part in 1 2 3 4 5 6 7 8; do

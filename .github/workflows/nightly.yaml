@@ -18,6 +18,8 @@ jobs:
             run: . .ci/install.sh && debian etcd-server redis-server && mvn -B -ntp -Plong verify -Dquorate.tags=long
           - name: The other tests in full size
             run: mvn -B -ntp -Plong verify -Dquorate.tags='!long'
+          - name: The shop under faults, and older versions of Spring Boot
+            run: .ci/run shop-long
           - name: All mutants of the server
             run: samples/bin/dev mutants
           # Each night has other seeds. A failure prints the command that repeats it.

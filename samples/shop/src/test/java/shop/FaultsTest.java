@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.postgresql.PGConnection;
@@ -34,6 +35,7 @@ import org.springframework.web.client.RestClient;
  * transaction. So it hits the instance after it has read the rows and before it has written them.
  * With {@link NoRollback}, the instance then commits although it knows of the loss.
  */
+@Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class FaultsTest {
   private static final int PRICE = 100;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Goal: tools and servers use the archived classes, and ignore an outdated archive. */
-@Tag("slow")
+@Tag("long")
 class ArchiveClassesTest {
   @Test
   void archiveIsUsed_untilAJarChanges(@TempDir Path home) throws Exception {

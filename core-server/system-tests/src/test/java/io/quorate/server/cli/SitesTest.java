@@ -60,6 +60,7 @@ class SitesTest {
   }
 
   @Test
+  @Tag("long")
   void threeSites_keepWritesSessionsAndLocks_whenTheSiteOfTheLeaderIsLost() throws Exception {
     try (ServerProcesses servers = ensemble("all", 5, 5)) {
       servers.awaitAllServing();

@@ -211,8 +211,7 @@ class BenchmarkTest {
   }
 
   @Test
-  @Tag("programs")
-  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  @Tag("long")
   void workloadsWithANetwork_runOnAllSides(@TempDir Path directory) throws Exception {
     String workloads =
         "lock-cold lock-follower lock-leader lock-new hand-over notify lock-cached lock-192"
@@ -248,8 +247,7 @@ class BenchmarkTest {
   }
 
   @Test
-  @Tag("slow")
-  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  @Tag("long")
   void workloadsWithALargeTree_runOnAllSides(@TempDir Path directory) throws Exception {
     assertThat(run(directory, "writes-million heap"))
         .containsSubsequence(
