@@ -8,13 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Goal: tools and servers use the archived classes, and ignore an outdated archive. */
 @Tag("long")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ArchiveClassesTest {
   @Test
   void archiveIsUsed_untilAJarChanges(@TempDir Path home) throws Exception {

@@ -212,6 +212,7 @@ class BenchmarkTest {
 
   @Test
   @Tag("long")
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void workloadsWithANetwork_runOnAllSides(@TempDir Path directory) throws Exception {
     String workloads =
         "lock-cold lock-follower lock-leader lock-new hand-over notify lock-cached lock-192"
@@ -248,6 +249,7 @@ class BenchmarkTest {
 
   @Test
   @Tag("long")
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void workloadsWithALargeTree_runOnAllSides(@TempDir Path directory) throws Exception {
     assertThat(run(directory, "writes-million heap"))
         .containsSubsequence(
