@@ -132,10 +132,13 @@ final class LocalShop implements AutoCloseable {
     }
   }
 
-  /** Repeats the order at one instance after the other, until it is charged or the shop closes. */
+  /**
+   * Repeats the order at one instance after the other, until it is charged, the shop closes or the
+   * thread is interrupted.
+   */
   void order(Order order) {
     boolean charged = false;
-    while (!charged && !closed) {
+    while (!charged && !closed && !Thread.currentThread().isInterrupted()) {
       charged =
           isDone(
               HTTP.put()

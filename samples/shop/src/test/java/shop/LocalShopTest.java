@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Goal: the shop starts and works. One instance is enough for that, and starts much faster. */
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
+/** Goal: the shop starts and works. One instance is enough for that. */
+@Timeout(value = 4, unit = TimeUnit.MINUTES)
 class LocalShopTest {
   @Test
   void repeatedOrder_isChargedOnce_andReported() throws Exception {
