@@ -358,7 +358,10 @@ final class ReferenceModel {
           0,
           new Terms(tree.get(ZnodePath.parent(path)).terms().acl(), 0, 0, 0, true));
     }
-    add(folder + "/" + ZnodePath.name(path), was.data(), 0, was.terms());
+    String moved = folder + "/" + ZnodePath.name(path);
+    if (!tree.containsKey(moved)) { // a client can have taken the name, or added a child
+      add(moved, was.data(), 0, was.terms());
+    }
   }
 
   private void leave(String path) {
@@ -856,7 +859,9 @@ final class ReferenceModel {
     String parentPath = ZnodePath.parent(path);
     Znode parent = tree.get(parentPath);
     Znode znode = new Znode(data, zxid, zxid, zxid, time, time, 0, 0, 0, owner, terms);
-    tree.put(path, znode);
+    if (tree.put(path, znode) != null) {
+      throw new AssertionError("the model has overwritten " + path);
+    }
     tree.put(parentPath, parent.withChildren(parent.created() + 1, parent.deleted(), zxid));
     changed(WatchEvent.Type.NODE_CREATED, path, znode);
     if (!path.equals(Attachments.AREA)) {
