@@ -132,13 +132,10 @@ final class LocalShop implements AutoCloseable {
     }
   }
 
-  /**
-   * Repeats the order at one instance after the other, until it is charged, the shop closes or the
-   * thread is interrupted.
-   */
+  /** Repeats the order at one instance after the other, until it is charged or the shop closes. */
   void order(Order order) {
     boolean charged = false;
-    while (!charged && !closed && !Thread.currentThread().isInterrupted()) {
+    while (!charged && !closed) {
       charged =
           isDone(
               HTTP.put()

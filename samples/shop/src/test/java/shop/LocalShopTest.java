@@ -10,9 +10,10 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Goal: the shop starts and works. One instance is enough for that. */
-@Timeout(value = 4, unit = TimeUnit.MINUTES)
 class LocalShopTest {
+  // An order repeats until it succeeds, and the HTTP client can swallow an interrupt.
   @Test
+  @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void repeatedOrder_isChargedOnce_andReported() throws Exception {
     try (LocalShop shop = new LocalShop(FreePorts.find(1))) {
       shop.awaitInstances();

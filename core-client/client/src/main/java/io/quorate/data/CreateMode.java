@@ -28,8 +28,8 @@ public enum CreateMode {
   /**
    * Ephemeral, for the instances of a service. If the session expires, the ensemble moves the znode
    * into the folder {@link ZnodePath#MISSING} beside it. It stays there for at most its time to
-   * live. Clients cannot create persistent znodes with a time to live in that folder. ZooKeeper
-   * does not have this mode.
+   * live, unless a client gives it a child. Clients cannot create persistent znodes with a time to
+   * live in that folder. ZooKeeper does not have this mode.
    */
   EPHEMERAL_TTL(7, true, false);
 
