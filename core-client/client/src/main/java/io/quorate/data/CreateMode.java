@@ -27,9 +27,9 @@ public enum CreateMode {
   PERSISTENT_SEQUENTIAL_TTL(6, false, true),
   /**
    * Ephemeral, for the instances of a service. If the session expires, the ensemble moves the znode
-   * into the folder {@link ZnodePath#MISSING} beside it. It stays there for at most its time to
-   * live, unless a client gives it a child. Clients cannot create persistent znodes with a time to
-   * live in that folder. ZooKeeper does not have this mode.
+   * into the sibling folder {@link ZnodePath#MISSING}. The moved znode expires like one with {@link
+   * #PERSISTENT_TTL}, unless it is deleted earlier. Clients cannot create persistent znodes with a
+   * time to live in that folder. ZooKeeper does not have this mode.
    */
   EPHEMERAL_TTL(7, true, false);
 
