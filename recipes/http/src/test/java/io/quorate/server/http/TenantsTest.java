@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -91,10 +92,11 @@ class TenantsTest extends HttpFixture {
     return List.of(new Acl(Acl.ALL, new Identity(Identity.USER, name)));
   }
 
+  /** Replaces the file atomically. A concurrent login would fail on a half-written one. */
   private Path writeUsers(String more) throws IOException {
-    return Files.write(
-        directory.resolve("users"),
-        List.of(lineOfAnn, Users.tokenLine("root", "token-of-root"), more));
+    List<String> lines = List.of(lineOfAnn, Users.tokenLine("root", "token-of-root"), more);
+    Path next = Files.write(directory.resolve("users.next"), lines);
+    return Files.move(next, directory.resolve("users"), StandardCopyOption.ATOMIC_MOVE);
   }
 
   private Call call(String login, String id, Object... more) {
