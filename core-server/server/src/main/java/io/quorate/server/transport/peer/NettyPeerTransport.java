@@ -339,7 +339,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     while (nonce.hasRemaining()) {
       nonce.putLong(random.nextLong());
     }
-    return nonce.array();
+    return PeerVersion.announce(PeerVersion.NEWEST, nonce.array());
   }
 
   PeerInbox inbox() {

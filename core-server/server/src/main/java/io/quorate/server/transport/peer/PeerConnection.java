@@ -99,6 +99,11 @@ final class PeerConnection extends ByteToMessageDecoder {
     return handshake.peer();
   }
 
+  /** See {@link PeerHandshake#version}. */
+  int version() {
+    return handshake.version();
+  }
+
   boolean usesTls() {
     return TlsHandshake.isUsedBy(channel);
   }

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code length} is the length of the body. It is never 0, so zero bytes are never a frame.
  */
 final class PeerFrames {
-  /** Last byte of the preamble, an ASCII digit. It changes with the handshake or the frames. */
+  /**
+   * Last byte of the preamble. It never changes, because servers agree on a {@link PeerVersion}.
+   */
   static final int VERSION = '1';
 
   /** The first bytes in each direction. */

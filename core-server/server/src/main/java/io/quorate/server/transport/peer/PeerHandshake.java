@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A mac is HMAC-SHA256 under the secret over a label, the version, both ids and both nonces, the
  * dialler's first. The label prevents that a server gets its own proof back. The nonces are random,
  * so a recorded proof is of no use. The dialler proves first, so a stranger who connects gets no
- * mac to test guessed secrets with.
+ * mac to test guessed secrets with. The nonces also carry the {@link PeerVersion}.
  *
  * <p>Pure: no socket and no clock.
  */
@@ -105,6 +105,11 @@ final class PeerHandshake {
 
   boolean isAuthenticated() {
     return authenticated;
+  }
+
+  /** The version of the messages that follow the handshake. It must be authenticated. */
+  int version() {
+    return PeerVersion.agreed(ownNonce, peerNonce);
   }
 
   /** The first message of the dialler; null at the acceptor. */

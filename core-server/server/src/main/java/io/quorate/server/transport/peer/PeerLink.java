@@ -169,7 +169,7 @@ final class PeerLink {
     outOfReach = false;
     upSinceNanos = transport.clock.monotonicNanos();
     transport.meters.linksUp.incrementAndGet();
-    transport.log.linkUp(peer, fresh.remoteAddress(), fresh.usesTls());
+    transport.log.linkUp(peer, fresh.remoteAddress(), fresh.usesTls(), fresh.version());
     transport.inbox().linkUp(peer);
   }
 

@@ -29,8 +29,14 @@ final class PeerLogger {
     this.clock = clock;
   }
 
-  void linkUp(int peer, String address, boolean tls) {
-    LOG.info("link up; server={} peer={} address={} tls={}", self, peer, address, tls);
+  void linkUp(int peer, String address, boolean tls, int version) {
+    LOG.info(
+        "link up; server={} peer={} address={} tls={} protocol={}",
+        self,
+        peer,
+        address,
+        tls,
+        version);
   }
 
   void linkDown(int peer, String reason) {

@@ -36,6 +36,9 @@
  *                 id of the acceptor 4 | nonce D | nonce A
  * </pre>
  *
+ * <p>Each nonce begins with the newest version of the messages that its sender speaks, and the link
+ * uses the lower one of the two. {@code PeerVersion} has the layout.
+ *
  * <p>{@code LinkRefusal} lists the reasons with their numbers. Connecting may take 1 s and the
  * handshake 2 s. At most 64 handshakes run at the same time. The acceptor refuses a nonce A that
  * equals nonce D.

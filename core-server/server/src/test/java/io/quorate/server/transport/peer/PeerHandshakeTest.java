@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,43 @@ class PeerHandshakeTest {
     assertThat(dialler.isAuthenticated()).isFalse();
     assertThat(dialler.received(accepted)).isNull();
     assertThat(dialler.isAuthenticated()).isTrue();
+  }
+
+  /** Version 0 stands for a build of format 1, whose nonce is all random. */
+  @ParameterizedTest
+  @CsvSource({
+    "1, 1, 1",
+    "0, 1, 1",
+    "1, 0, 1",
+    "0, 7, 1",
+    "7, 0, 1",
+    "3, 2, 2",
+    "2, 3, 2",
+    "300, 300, 300"
+  })
+  void link_usesTheNewestVersionOfBothSides(int ofDialler, int ofAcceptor, int agreed) {
+    PeerHandshake dialler = PeerHandshake.dialler(3, 1, SECRET, nonce(1, ofDialler));
+    PeerHandshake acceptor = PeerHandshake.acceptor(1, SECRET, nonce(2, ofAcceptor), ENSEMBLE);
+
+    dialler.received(acceptor.received(dialler.received(acceptor.received(dialler.opening()))));
+
+    assertThat(dialler.isAuthenticated()).isTrue();
+    assertThat(List.of(dialler.version(), acceptor.version())).containsOnly(agreed);
+  }
+
+  @Test
+  void versionThatWasLoweredOnTheWay_failsTheProof() {
+    PeerHandshake dialler = PeerHandshake.dialler(3, 1, SECRET, nonce(1, 2));
+    PeerHandshake acceptor = PeerHandshake.acceptor(1, SECRET, nonce(2, 2), ENSEMBLE);
+    byte[] lowered = PeerHandshake.dialler(3, 1, SECRET, nonce(1, 1)).opening();
+
+    byte[] proof = dialler.received(acceptor.received(lowered));
+
+    assertThat(refusalOf(acceptor, proof)).isEqualTo(LinkRefusal.WRONG_SECRET);
+  }
+
+  private static byte[] nonce(int seed, int version) {
+    return version == 0 ? nonce(seed) : PeerVersion.announce(version, nonce(seed));
   }
 
   @Test
