@@ -156,7 +156,15 @@ final class Failures {
           new ServerRefusedException(
               "%sthe change would leave too few voters that are up: expected at least %d, found %d"
                   .formatted(text, expected, found));
-      case MALFORMED, UNIMPLEMENTED, MULTI_ABORTED ->
+      case UNIMPLEMENTED ->
+          new ServerRefusedException(
+              expected == 0
+                  ? text + "the server answered " + failure.code()
+                  : ("%sthe operation needs version %d of the state machine, but the ensemble uses"
+                          + " version %d. Upgrade all servers, and then run 'quorate upgrade"
+                          + " finalize'.")
+                      .formatted(text, expected, found));
+      case MALFORMED, MULTI_ABORTED ->
           new ServerRefusedException(text + "the server answered " + failure.code());
     };
   }

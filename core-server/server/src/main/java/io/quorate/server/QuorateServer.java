@@ -355,6 +355,7 @@ public final class QuorateServer implements AutoCloseable {
           new NodeRunner(
               sockets.loops().next(),
               at,
+              options.versions(),
               replicaConfig(at),
               storage,
               options.clock(),

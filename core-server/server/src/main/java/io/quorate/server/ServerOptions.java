@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.server.base.FaultHandler;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.node.RealClock;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.storage.Disk;
 import java.util.function.UnaryOperator;
@@ -18,6 +19,7 @@ import java.util.function.UnaryOperator;
  * @param clock for timeouts, the end of sessions and the time in the log; {@link RealClock} except
  *     in tests. Sockets and disk always use the real clock
  * @param needsAdminPort whether the start fails if the admin port cannot be opened
+ * @param versions those of this build, except in tests of upgrades
  */
 public record ServerOptions(
     FaultHandler faults,
@@ -25,7 +27,19 @@ public record ServerOptions(
     NodeObserver observer,
     UnaryOperator<Disk> disk,
     NodeClock clock,
-    boolean needsAdminPort) {
+    boolean needsAdminPort,
+    StateVersions versions) {
+  /** Creates options with the versions of this build. */
+  public ServerOptions(
+      FaultHandler faults,
+      MeterRegistry meters,
+      NodeObserver observer,
+      UnaryOperator<Disk> disk,
+      NodeClock clock,
+      boolean needsAdminPort) {
+    this(faults, meters, observer, disk, clock, needsAdminPort, StateVersions.OF_THIS_BUILD);
+  }
+
   /** Returns the options for production. */
   public static ServerOptions of(FaultHandler faults, MeterRegistry meters) {
     return new ServerOptions(
@@ -34,6 +48,6 @@ public record ServerOptions(
 
   /** Returns a copy with another {@code needsAdminPort}. */
   public ServerOptions withNeedOfAdminPort(boolean needed) {
-    return new ServerOptions(faults, meters, observer, disk, clock, needed);
+    return new ServerOptions(faults, meters, observer, disk, clock, needed, versions);
   }
 }

@@ -125,6 +125,7 @@ class MetricsReferenceTest {
             0,
             0,
             0,
+            0,
             "",
             false,
             0,

@@ -60,7 +60,10 @@ public enum ErrorCode {
   OUTCOME_UNKNOWN(-7),
   /** The server cannot decode the request, or does not expect it at this point. */
   MALFORMED(-5),
-  /** The server does not know the operation or the version of the protocol. */
+  /**
+   * The server does not know the operation or the version of the protocol, or the operation needs a
+   * newer version of the state machine than the one in force.
+   */
   UNIMPLEMENTED(-6),
   /** The server has no leader with a majority at the moment. */
   NOT_SERVING(-1006),

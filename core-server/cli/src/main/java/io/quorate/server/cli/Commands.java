@@ -11,6 +11,7 @@ import io.quorate.server.cli.demo.DemoCommand;
 import io.quorate.server.cli.demo.EnsembleCommand;
 import io.quorate.server.cli.members.MemberCommand;
 import io.quorate.server.cli.members.StatusCommand;
+import io.quorate.server.cli.members.UpgradeCommand;
 import io.quorate.server.cli.recipe.BreakCommand;
 import io.quorate.server.cli.recipe.ConfigCommand;
 import io.quorate.server.cli.recipe.ElectCommand;
@@ -97,6 +98,7 @@ final class Commands {
         ServerCommand.class,
         StatusCommand.class,
         MemberCommand.class,
+        UpgradeCommand.class,
         BackupCommand.class,
         RestoreCommand.class,
         RecoverCommand.class,

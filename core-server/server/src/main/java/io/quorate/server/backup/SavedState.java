@@ -10,7 +10,9 @@ import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.StateCheck;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.UnreadableStateException;
 import io.quorate.server.storage.file.HistoryReader;
 import io.quorate.server.storage.file.OtherFormatException;
 import io.quorate.server.storage.file.SnapshotReader;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * A state outside a server: a backup or a snapshot in memory, to which logs can be applied. Not
@@ -50,21 +53,39 @@ public final class SavedState {
   }
 
   /**
-   * Loads a backup, and verifies its checksums and its digest.
+   * Loads a backup, and verifies its checksums, its digest and all that a server will decode later.
    *
    * @param name of the source, for messages
-   * @throws BackupException if the backup is damaged or incomplete
+   * @throws BackupException if the backup is damaged or incomplete, or has another format
    */
   public static SavedState read(InputStream in, String name) throws IOException {
+    return read(in, name, StateCheck::verify);
+  }
+
+  /**
+   * Like {@link #read(InputStream, String)}, for a backup that may need a conversion.
+   *
+   * @param lastStep gets the state as it was stored, and must apply the {@link StateCheck}
+   */
+  public static SavedState read(InputStream in, String name, Consumer<StateMachine> lastStep)
+      throws IOException {
     try {
       SnapshotReader reader = new SnapshotReader(in);
+      int version = reader.meta().stateMachineVersion();
+      if (version > StateMachine.VERSION) {
+        throw new BackupException(
+            "%s has version %d of the state machine, but this build knows only versions up to %d. Use a newer build to read it."
+                .formatted(name, version, StateMachine.VERSION));
+      }
       SnapshotLoader loader = new SnapshotLoader();
       for (ByteBuffer block = reader.next(); block != null; block = reader.next()) {
         loader.accept(block);
       }
       SnapshotMeta meta = reader.meta();
+      StateMachine state = loader.finishUnchecked();
+      lastStep.accept(state);
       return new SavedState(
-          loader.finish(), new EpochBoundary(meta.zxid(), meta.chainHash()), meta.membership());
+          state, new EpochBoundary(meta.zxid(), meta.chainHash()), meta.membership());
     } catch (IllegalArgumentException e) {
       throw unreadable(name, e);
     }
@@ -98,6 +119,11 @@ public final class SavedState {
       return new BackupException(
           "Another version of Quorate wrote %s: %s. Use that version to read it."
               .formatted(name, cause.getMessage()),
+          cause);
+    }
+    if (cause instanceof UnreadableStateException) {
+      return new BackupException(
+          "%s is intact, but %s. Use the build that wrote it.".formatted(name, cause.getMessage()),
           cause);
     }
     return new BackupException(name + " is not an intact backup: " + cause.getMessage(), cause);

@@ -5,6 +5,7 @@ import io.quorate.server.base.Invariant;
 import io.quorate.server.session.SessionImage;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateBuilder;
+import io.quorate.server.statemachine.StateCheck;
 import io.quorate.server.statemachine.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -81,9 +82,17 @@ public final class SnapshotLoader {
   /**
    * Returns the state after the last block.
    *
-   * @throws IllegalArgumentException if blocks are missing, or the state does not match the header
+   * @throws IllegalArgumentException if blocks are missing, the state does not match the header, or
+   *     it fails the {@link StateCheck}
    */
   public StateMachine finish() {
+    StateMachine loaded = finishUnchecked();
+    StateCheck.verify(loaded);
+    return loaded;
+  }
+
+  /** Like {@link #finish} without the {@link StateCheck}, for a state that is converted next. */
+  public StateMachine finishUnchecked() {
     Header stated = header;
     if (!ended || stated == null) {
       throw new IllegalArgumentException("the snapshot ends before its end record");

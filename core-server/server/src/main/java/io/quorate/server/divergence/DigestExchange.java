@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +76,10 @@ public final class DigestExchange {
     /** {@link #alarmZxid} changed. */
     void alarmChanged(String text);
 
-    /** As leader: all members know this version, which is above the one in force. */
+    /** The version of the state machine that an operator asks for; 0 if nobody does. */
+    int requestedVersion();
+
+    /** As leader: all members know the requested version, which is above the one in force. */
     void raiseVersion(int version);
 
     /** The ensemble's version in force is not known here: stop. */
@@ -295,7 +299,7 @@ public final class DigestExchange {
     }
   }
 
-  /** Raises the version when all members know it. An absent member would have to stop later. */
+  /** Raises the version on request, if all members know it. An absent one might have to stop. */
   private void raise(StateDigest present, long nowNanos) {
     int known = supportedVersion;
     for (EnsembleMember member : port.membership().members()) {
@@ -304,9 +308,25 @@ public final class DigestExchange {
       }
     }
     if (known > present.version() && nowNanos - nextRaiseNanos >= 0) {
-      nextRaiseNanos = nowNanos + RAISE_NANOS;
-      port.raiseVersion(known);
+      int requested = port.requestedVersion();
+      if (requested > present.version() && requested <= known) {
+        nextRaiseNanos = nowNanos + RAISE_NANOS;
+        port.raiseVersion(requested);
+      }
     }
+  }
+
+  /**
+   * As leader: returns the newest version that all servers know which have answered. The result is
+   * empty until all voters have answered.
+   */
+  public OptionalInt commonVersion() {
+    boolean isComplete =
+        port.membership().members().stream()
+            .allMatch(it -> !it.voter() || it.id() == nodeId || knownVersions.containsKey(it.id()));
+    return isComplete
+        ? OptionalInt.of(knownVersions.values().stream().reduce(supportedVersion, Math::min))
+        : OptionalInt.empty();
   }
 
   /** Draws the conclusions from the rounds that were open for long enough. */

@@ -13,6 +13,7 @@ import io.quorate.server.serving.AppliedState;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.UnreadableStateException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
@@ -151,7 +152,7 @@ final class ApplyLoop {
       }
       LogEntry entry = waiting.element();
       if (commands.isEmpty() && entry.kind() == EntryKind.COMMANDS) {
-        commands.addAll(orHalt(live, entry.zxid(), () -> CommandCodec.decode(entry.payload())));
+        commands.addAll(decode(live, entry));
         snapshots.applies(commands.size(), entry.payload().length);
       }
       Command command = commands.peek();
@@ -202,16 +203,29 @@ final class ApplyLoop {
     replies.applied(zxid, command, result, startNanos);
   }
 
-  /** Each restart meets the same entry again, so the message must tell the way out. */
+  /** The checksum of the entry is right, so another build has written what cannot be decoded. */
+  private static List<Command> decode(StateMachine live, LogEntry entry) {
+    return orHalt(
+        live,
+        entry.zxid(),
+        () -> CommandCodec.decode(entry.payload()),
+        " " + UnreadableStateException.WAY_OUT);
+  }
+
   private static <T> T orHalt(StateMachine live, long zxid, Supplier<T> step) {
+    return orHalt(live, zxid, step, "");
+  }
+
+  /** Each restart meets the same entry again, so the message must tell the way out. */
+  private static <T> T orHalt(StateMachine live, long zxid, Supplier<T> step, String advice) {
     long before = live.appliedZxid();
     try {
       return step.get();
     } catch (RuntimeException | VirtualMachineError e) {
       throw new NodeHaltedException(
           ("The log entry %s cannot be applied: %s. The state before it is %s. See \"An entry"
-                  + " cannot be applied\" in docs/operations/runbook.md.")
-              .formatted(Zxid.format(zxid), e, Zxid.format(before)),
+                  + " cannot be applied\" in docs/operations/runbook.md.%s")
+              .formatted(Zxid.format(zxid), e, Zxid.format(before), advice),
           e);
     }
   }

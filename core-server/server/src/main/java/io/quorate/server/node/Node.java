@@ -31,6 +31,7 @@ import io.quorate.server.serving.ServerState;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.status.Shortage;
 import java.util.List;
@@ -87,18 +88,14 @@ public final class Node {
 
   private long turnEndNanos;
 
-  /**
-   * @param stateMachineVersionMax newest version of the state machine that this server knows;
-   *     another one than {@link StateMachine#VERSION} only in tests of upgrades
-   */
-  public Node(ServerConfig config, int stateMachineVersionMax, Replica replica, NodePorts ports) {
+  public Node(ServerConfig config, StateVersions versions, Replica replica, NodePorts ports) {
     this.config = config;
     this.replica = replica;
     this.ports = ports;
     server =
         new ServerState(
             replica,
-            StateMachine.supporting(stateMachineVersionMax),
+            StateMachine.supporting(versions.newest()),
             ports.clock(),
             config.client().suspendAfterNanos());
     applied = server.applied();
@@ -107,6 +104,7 @@ public final class Node {
     requests =
         new RequestPath(
             config,
+            versions,
             server,
             membersZnode,
             proposals,
@@ -123,7 +121,7 @@ public final class Node {
     driver =
         new ReplicaDriver(
             config,
-            stateMachineVersionMax,
+            versions.newest(),
             ports,
             replica,
             server,

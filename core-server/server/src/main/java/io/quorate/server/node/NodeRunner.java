@@ -16,7 +16,7 @@ import io.quorate.server.replication.ReplicaConfig;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.request.ClientInbox;
 import io.quorate.server.request.ServerView;
-import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.status.Observers;
@@ -49,6 +49,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
 
   private final ScheduledExecutorService loop;
   private final ServerConfig config;
+  private final StateVersions versions;
   private final StorageWorker worker;
   private final LogThread logThread;
   private final SnapshotThread snapshotThread;
@@ -93,6 +94,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
   public NodeRunner(
       ScheduledExecutorService loop,
       ServerConfig config,
+      StateVersions versions,
       ReplicaConfig replicaConfig,
       Storage storage,
       NodeClock clock,
@@ -101,6 +103,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
       List<NodeObserver> observers) {
     this.loop = loop;
     this.config = config;
+    this.versions = versions;
     this.clock = clock;
     this.random = random;
     this.faults = faults;
@@ -115,6 +118,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
     snapshotThread =
         new SnapshotThread(
             id,
+            versions.newest(),
             config.storage().snapshotWriteRate(),
             storage,
             this::post,
@@ -136,7 +140,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
     node =
         new Node(
             config,
-            StateMachine.VERSION,
+            versions,
             replica,
             new NodePorts(
                 peers, logThread, snapshotThread, clock, random, random, faults, observers));

@@ -6,6 +6,7 @@ import io.quorate.server.base.ByteWriter;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.divergence.Divergence;
+import io.quorate.server.members.FinalizeRequest;
 import io.quorate.server.replication.Effect;
 import io.quorate.server.replication.Input;
 import io.quorate.server.replication.Membership;
@@ -77,7 +78,7 @@ final class ReplicaDriver {
     this.disk = disk;
     this.snapshots = snapshots;
     digests = new DigestExchange(nodeId, stateMachineVersionMax, new Digests());
-    firstEntry = new FirstEntry(server, config.auth().closesRoot());
+    firstEntry = new FirstEntry(server, digests, ports.clock(), config.auth().closesRoot());
     applyLoop =
         new ApplyLoop(
             config.watches(),
@@ -100,6 +101,7 @@ final class ReplicaDriver {
   }
 
   void start(Recovered recovered) {
+    firstEntry.started(recovered);
     step(new Input.Start(recovered));
   }
 
@@ -324,11 +326,16 @@ final class ReplicaDriver {
     }
 
     @Override
+    public int requestedVersion() {
+      return FinalizeRequest.versionIn(applied.machine());
+    }
+
+    @Override
     public void raiseVersion(int version) {
       notice(
-          "All servers support version "
+          "An operator finalizes the upgrade, so the ensemble switches to version "
               + version
-              + " of the state machine, so the ensemble switches to it",
+              + " of the state machine",
           false);
       proposals.add(new Command.RaiseVersion(version));
     }

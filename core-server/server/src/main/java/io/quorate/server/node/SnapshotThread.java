@@ -1,11 +1,13 @@
 package io.quorate.server.node;
 
+import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.FaultHandler;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.codec.SnapshotLoader;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
+import io.quorate.server.statemachine.UnreadableStateException;
 import io.quorate.server.status.Observers;
 import io.quorate.server.storage.Storage;
 import io.quorate.server.storage.StorageException;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The thread that writes snapshots from views and loads states from snapshots, one at a time. */
 public final class SnapshotThread implements SnapshotPort, AutoCloseable {
+  private final int stateMachineVersionMax;
   private final Storage storage;
   private final Consumer<Consumer<Node>> node;
   private final FaultHandler faults;
@@ -35,12 +38,14 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
    */
   public SnapshotThread(
       int nodeId,
+      int stateMachineVersionMax,
       long bytesPerSecondMax,
       Storage storage,
       Consumer<Consumer<Node>> node,
       NodeClock clock,
       FaultHandler faults,
       Observers observers) {
+    this.stateMachineVersionMax = stateMachineVersionMax;
     this.clock = clock;
     this.observers = observers;
     pacer = new SnapshotPacer(bytesPerSecondMax, clock);
@@ -73,7 +78,7 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
         () -> {
           pacer.calm();
           long startNanos = clock.monotonicNanos();
-          StateMachine state = loadNow(storage, meta, StateMachine.VERSION);
+          StateMachine state = loadNow(storage, meta, stateMachineVersionMax);
           if (state != null) {
             long nanos = clock.monotonicNanos() - startNanos;
             observers.forEach(each -> each.snapshotLoaded(nanos));
@@ -184,7 +189,16 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
         loader.accept(block);
       }
     }
-    StateMachine state = loader.finish();
+    StateMachine state;
+    try {
+      state = loader.finish();
+    } catch (UnreadableStateException e) {
+      throw new NodeHaltedException(
+          "The snapshot at %s is intact, but %s. %s"
+              .formatted(
+                  Zxid.format(meta.zxid()), e.getMessage(), UnreadableStateException.WAY_OUT),
+          e);
+    }
     if (state.appliedZxid() != meta.zxid() || state.digest() != meta.digest()) {
       throw new StorageException(
           "snapshot of 0x%x with digest %x holds the state of 0x%x with digest %x"

@@ -5,6 +5,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.ServerList;
+import io.quorate.server.members.FinalizeRequest;
 import io.quorate.server.statemachine.Requester;
 import io.quorate.server.tree.SystemPaths;
 import java.util.List;
@@ -34,7 +35,7 @@ final class AdminWrites {
       if (SystemPaths.isOfZooKeeper(op.path())
           && changes(op)
           && !setsMembers(op) // its list is read-only, unless an admin has changed that
-          && auth.isConfigured()
+          && (auth.isConfigured() || finalizes(op))
           && !administers(identities, op)
           && !setsQuotaAsOperator(identities, op)) {
         return i;
@@ -44,7 +45,8 @@ final class AdminWrites {
   }
 
   /**
-   * Whether a write only changes members, quotas or access, and its client is in charge of them.
+   * Whether a write only changes members, the version, quotas or access, and its client is in
+   * charge of them.
    */
   boolean isAdministration(List<Identity> identities, WriteOp write) {
     return write.ops().stream().allMatch(op -> administers(identities, op));
@@ -53,7 +55,7 @@ final class AdminWrites {
   private boolean administers(List<Identity> identities, WriteOp op) {
     return identities.contains(Authenticator.SUPER)
         ? SystemPaths.isOfZooKeeper(op.path()) || op instanceof WriteOp.SetAcl
-        : setsMembers(op) && auth.trustsLocally(identities);
+        : (setsMembers(op) || finalizes(op)) && auth.trustsLocally(identities);
   }
 
   private static boolean setsQuotaAsOperator(List<Identity> identities, WriteOp op) {
@@ -65,6 +67,11 @@ final class AdminWrites {
 
   private static boolean changes(WriteOp op) {
     return (op.kind().permission() & ~Acl.READ) != 0;
+  }
+
+  /** A request for a version needs the same rights as a change of the members. */
+  private static boolean finalizes(WriteOp op) {
+    return op.path().equals(FinalizeRequest.PATH);
   }
 
   private static boolean setsMembers(WriteOp op) {

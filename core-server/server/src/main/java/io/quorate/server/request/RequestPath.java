@@ -8,6 +8,7 @@ import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.members.MembersZnode;
 import io.quorate.server.serving.ServerState;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.status.Observers;
 import io.quorate.server.watch.ChangeHistory;
 import io.quorate.server.watch.WatchRegistry;
@@ -29,6 +30,7 @@ public final class RequestPath {
   private static final long FIRING_BYTES_MAX = 64L << 20;
 
   final ServerConfig config;
+  final StateVersions versions;
   final ServerState server;
   final MembersZnode membersZnode;
   final Proposals proposals;
@@ -60,6 +62,7 @@ public final class RequestPath {
    */
   public RequestPath(
       ServerConfig config,
+      StateVersions versions,
       ServerState server,
       MembersZnode membersZnode,
       Proposals proposals,
@@ -67,6 +70,7 @@ public final class RequestPath {
       NodeClock clock,
       Observers observers) {
     this.config = config;
+    this.versions = versions;
     this.server = server;
     this.proposals = proposals;
     this.clock = clock;

@@ -15,6 +15,8 @@ import io.quorate.server.session.Refusal;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.statemachine.WriteCost;
 import io.quorate.server.status.Shortage;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ final class WritePath {
 
   private final ServerState server;
   private final AppliedState applied;
+  private final StateVersions versions;
   private final Resources resources;
   private final Proposals proposals;
   private final boolean enforcesQuotas;
@@ -45,6 +48,7 @@ final class WritePath {
   WritePath(RequestPath path) {
     server = path.server;
     applied = server.applied();
+    versions = path.versions;
     resources = path.resources;
     proposals = path.proposals;
     connections = path.connections;
@@ -135,6 +139,10 @@ final class WritePath {
     if (crowded != null) {
       return refused(connection, request, crowded.code(), 0, crowded.expected(), crowded.found());
     }
+    byte[] early = refusedUntilFinalized(connection, request);
+    if (early != null) {
+      return early;
+    }
     int forbidden = adminWrites.firstForbidden(connection.identities(), request.op());
     if (forbidden >= 0) {
       return refused(connection, request, ErrorCode.NO_AUTH, forbidden, 0, 0);
@@ -153,6 +161,26 @@ final class WritePath {
     return change < 0
         ? accepted(connection, request, connection.identities(), request.op())
         : changeOfMembers(connection, request, change);
+  }
+
+  /**
+   * Refuses an operation that the version in force does not have; null if the write has none. Older
+   * builds read the refusal in the log, so it has a code that all of them know.
+   */
+  private byte @Nullable [] refusedUntilFinalized(
+      ClientState connection, ClientMessage.Write request) {
+    int inForce = applied.isLoading() ? StateMachine.FIRST_VERSION : applied.machine().version();
+    if (inForce == versions.newest()) {
+      return null;
+    }
+    List<WriteOp> ops = request.op().ops();
+    for (int i = 0; i < ops.size(); i++) {
+      int needed = versions.needed().applyAsInt(ops.get(i));
+      if (needed > inForce) {
+        return refused(connection, request, ErrorCode.UNIMPLEMENTED, i, needed, inForce);
+      }
+    }
+    return null;
   }
 
   private byte[] changeOfMembers(ClientState connection, ClientMessage.Write request, int opIndex) {

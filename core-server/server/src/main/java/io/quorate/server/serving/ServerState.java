@@ -33,6 +33,7 @@ public final class ServerState {
   private final NodeClock clock;
   private final long suspendAfterNanos;
   private final long startedNanos;
+  private final int stateVersionMax;
   private final AppliedState applied;
   private final List<BiConsumer<Availability, Availability>> listeners = new ArrayList<>();
 
@@ -53,6 +54,7 @@ public final class ServerState {
    */
   public ServerState(Replica replica, StateMachine state, NodeClock clock, long suspendAfterNanos) {
     this.replica = replica;
+    stateVersionMax = state.supportedVersion();
     applied = new AppliedState(state);
     this.clock = clock;
     this.suspendAfterNanos = suspendAfterNanos;
@@ -317,6 +319,7 @@ public final class ServerState {
                 shown == null ? 0 : shown.logTimeMillis(),
                 replica.snapshotTimeMillis(),
                 shown == null ? 0 : shown.version(),
+                stateVersionMax,
                 whyNotServing(),
                 sendsClientsAway,
                 availability.alarmZxid(),

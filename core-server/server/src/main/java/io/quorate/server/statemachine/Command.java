@@ -162,8 +162,9 @@ public sealed interface Command {
   }
 
   /**
-   * Raises the version of the state machine from this entry on. The leader proposes it when all
-   * members know this version. Has no effect if the version is not higher than the current one.
+   * Raises the version of the state machine from this entry on. The leader proposes it for a new
+   * ensemble, and when an operator finalizes an upgrade. Has no effect if the version is not higher
+   * than the current one.
    */
   record RaiseVersion(int version) implements Command {}
 

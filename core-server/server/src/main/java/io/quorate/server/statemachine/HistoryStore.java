@@ -67,6 +67,8 @@ final class HistoryStore {
    * @param withheld the zxid of the newest such change that was purged or restricted
    */
   record Summary(long newest, long dropped, long withheld) {
+    static final int BYTES = 3 * Long.BYTES;
+
     static Summary of(@Nullable FoundZnode znode) {
       if (znode == null) {
         return new Summary(0, 0, 0);
@@ -94,10 +96,12 @@ final class HistoryStore {
               in.readInt(),
               OperationFormat.readStatOrNull(in),
               in.readString());
-      return new Version(entry, in.readBoolean() ? znode.acl() : null);
+      boolean isDeleted = in.readBoolean();
+      in.expectEnd();
+      return new Version(entry, isDeleted ? znode.acl() : null);
     }
 
-    private byte[] encode(String purgedBy) {
+    byte[] encode(String purgedBy) {
       ByteWriter out = new ByteWriter(ZNODE_BYTES);
       out.putLongs(entry.number(), entry.zxid(), entry.timeMillis());
       out.putString(entry.author()).putString(entry.kind()).putString(entry.text());
@@ -122,6 +126,21 @@ final class HistoryStore {
 
   static String versionOf(String path, long number) {
     return versionsOf(path) + "/" + HexFormat.of().toHexDigits(number);
+  }
+
+  /** Whether a path of the store belongs to a {@link Summary}. */
+  static boolean isSummary(String at) {
+    return ZnodePath.isInSubtree(at, TOP) && !(at + "/").contains("/" + VERSIONS + "/");
+  }
+
+  /** Whether a path of the store belongs to a {@link Version}. */
+  static boolean isVersion(String at) {
+    return at.startsWith(TOP + "/") && ZnodePath.parent(at).endsWith("/" + VERSIONS);
+  }
+
+  /** Returns the path of the value that a {@link Version} is about. */
+  static String valueOf(String version) {
+    return ZnodePath.parent(ZnodePath.parent(version)).substring(TOP.length());
   }
 
   /** Approximate memory of a subtree of the store. */

@@ -355,7 +355,7 @@ public final class OperationFormat {
     }
   }
 
-  static @Nullable ZnodeStat readStatOrNull(ByteReader in) {
+  public static @Nullable ZnodeStat readStatOrNull(ByteReader in) {
     return in.readBoolean() ? readStat(in) : null;
   }
 

@@ -46,7 +46,6 @@ public final class StateBuilder {
 
   /** Adds a session. Sessions must come in the order of their ids. */
   public void addSession(SessionImage image) {
-    image.answers().forEach(OperationFormat::decodeAnswer); // refuses invalid answers
     state.sessions.restore(image);
   }
 

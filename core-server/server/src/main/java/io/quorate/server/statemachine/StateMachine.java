@@ -272,6 +272,11 @@ public final class StateMachine {
     return version;
   }
 
+  /** The newest version that this server knows. */
+  public int supportedVersion() {
+    return supportedVersion;
+  }
+
   /** Whether the state is still that of a new ensemble: no session, no change of the tree. */
   public boolean isNew() {
     return sessions.count() == 0 && tree.digest() == emptyTreeDigest;

@@ -45,7 +45,9 @@ public record HealthFinding(Kind kind, int serverId, String text, String advice)
     /** The leader hears a member that gives no status. */
     NO_STATUS(Severity.WARNING),
     CERTIFICATE_EXPIRES(Severity.WARNING),
-    AUDIT_LINES_LOST(Severity.WARNING);
+    AUDIT_LINES_LOST(Severity.WARNING),
+    /** No problem, because a rolling upgrade waits for a healthy ensemble after each server. */
+    UPGRADE_PENDING(Severity.WARNING);
 
     private final Severity severity;
 

@@ -62,6 +62,7 @@ public final class HealthRules {
     rules.checkRivals(observations);
     rules.checkMembers();
     rules.checkStates();
+    rules.checkUpgrade();
     return List.copyOf(rules.findings);
   }
 
@@ -233,6 +234,12 @@ public final class HealthRules {
         }
       }
     }
+  }
+
+  private void checkUpgrade() {
+    UpgradeState.of(statuses)
+        .filter(UpgradeState::isPending)
+        .ifPresent(it -> addForEnsemble(Kind.UPGRADE_PENDING, it.describe(), it.advice()));
   }
 
   /** Returns null if the leader that a server follows has not answered as such. */

@@ -8,7 +8,6 @@ import io.quorate.server.base.NodeClock;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.PeerStatus;
 import io.quorate.server.replication.ReplicaStatus;
-import io.quorate.server.statemachine.StateMachine;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -46,6 +45,7 @@ public record NodeStatus(
    * @param logTimeMillis in the newest applied entry; 0 while loading
    * @param snapshotTimeMillis in the last entry of the newest snapshot; 0 without one
    * @param stateVersion of the state machine in force; 0 while loading
+   * @param stateVersionMax the newest one that this server knows
    * @param reason why clients are not served; empty if they are
    * @param sendsClientsAway whether the reason has lasted so long that clients must leave
    * @param alarmZxid where the states of the servers were first seen to differ with no majority to
@@ -66,6 +66,7 @@ public record NodeStatus(
       long logTimeMillis,
       long snapshotTimeMillis,
       int stateVersion,
+      int stateVersionMax,
       String reason,
       boolean sendsClientsAway,
       long alarmZxid,
@@ -154,7 +155,7 @@ public record NodeStatus(
         (nowNanos - more.startedNanos()) / NANOS_PER_MILLI,
         snapshotTime == 0 ? -1 : Math.max(0, clock.wallMillis() - snapshotTime),
         more.stateVersion(),
-        StateMachine.VERSION,
+        more.stateVersionMax(),
         more.reason(),
         more.findings(),
         more.peers().stream().map(NodeStatus::toPeer).toList(),

@@ -70,6 +70,7 @@ final class Pictures {
             1_000,
             0,
             1,
+            1,
             reason,
             false,
             0,

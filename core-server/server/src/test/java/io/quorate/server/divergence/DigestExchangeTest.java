@@ -78,6 +78,11 @@ class DigestExchangeTest {
     }
 
     @Override
+    public int requestedVersion() {
+      return 0;
+    }
+
+    @Override
     public void raiseVersion(int version) {
       throw new AssertionError("there is one version only, raised to " + version);
     }

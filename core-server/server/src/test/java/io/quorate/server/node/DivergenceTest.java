@@ -9,7 +9,6 @@ import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.statemachine.Command;
-import io.quorate.server.statemachine.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -22,8 +21,6 @@ import org.junit.jupiter.api.Test;
  */
 class DivergenceTest {
   private static final int SNAPSHOT_ENTRIES = 20;
-  private static final int NOW = StateMachine.VERSION;
-  private static final int NEXT = NOW + 1;
   private static final String POISON = "/poison";
 
   private final TestEnsemble ensemble =
@@ -339,83 +336,5 @@ class DivergenceTest {
 
     assertEqualStates();
     assertThat(client.result(write)).isInstanceOf(OpResult.Created.class);
-  }
-
-  // --- version in force --------------------------------------------------------------------------
-
-  private List<Integer> versions() {
-    List<Integer> versions = new ArrayList<>();
-    for (int id = 1; id <= 3; id++) {
-      versions.add(ensemble.server(id).stateVersion());
-    }
-    return versions;
-  }
-
-  private void upgrade(int id) {
-    ensemble.server(id).crash();
-    ensemble.server(id).stateMachineVersionMax = NEXT;
-    ensemble.server(id).restart();
-    ensemble.awaitServing();
-    ensemble.run(2_000);
-  }
-
-  @Test
-  void version_isRaisedWhenTheLastMemberKnowsIt_andAnOlderServerStops() {
-    TestClient client = TestClient.open(ensemble, ensemble.leader(), 60_000);
-    write(client, 5);
-    upgrade(1);
-    upgrade(2);
-    assertThat(versions()).containsExactly(NOW, NOW, NOW);
-
-    ensemble.server(3).crash();
-    ensemble.run(2_000);
-    assertThat(ensemble.server(1).stateVersion()).as("one member is absent").isEqualTo(NOW);
-    ensemble.server(3).restart();
-    ensemble.run(2_000);
-    assertThat(versions()).containsExactly(NOW, NOW, NOW);
-
-    upgrade(3);
-    ensemble.await("the version is raised", () -> versions().equals(List.of(NEXT, NEXT, NEXT)));
-    assertEqualStates();
-    for (int id = 1; id <= 3; id++) {
-      assertThat(ensemble.server(id).divergences).isEmpty();
-      assertThat(ensemble.server(id).stops).isEmpty();
-    }
-
-    TestServer old = ensemble.follower();
-    old.crash();
-    old.stateMachineVersionMax = NOW;
-    old.restart();
-    ensemble.run(2_000);
-    assertThat(old.isUp()).isFalse();
-    assertThat(old.stops).hasSize(1);
-    assertThat(old.stops.get(0))
-        .hasMessageContaining("version " + NEXT + " of the state machine is in use at")
-        .hasMessageContaining("this server supports only versions up to " + NOW);
-  }
-
-  @Test
-  void version_survivesSnapshotAndRestart_andAnOlderServerStopsAtTheSnapshot() {
-    TestClient.open(ensemble, ensemble.leader());
-    for (int id = 1; id <= 3; id++) {
-      upgrade(id);
-    }
-    ensemble.await("the version is raised", () -> versions().equals(List.of(NEXT, NEXT, NEXT)));
-    TestClient client = TestClient.open(ensemble, ensemble.leader());
-    write(client, 2 * SNAPSHOT_ENTRIES);
-    ensemble.run(500);
-    TestServer server = ensemble.follower();
-    assertThat(server.storage.newestSnapshot()).isNotZero();
-    server.crash();
-    server.restart();
-    ensemble.awaitServing();
-    assertThat(versions()).containsExactly(NEXT, NEXT, NEXT);
-    assertEqualStates();
-
-    server.crash();
-    server.stateMachineVersionMax = NOW;
-    server.restart();
-    ensemble.run(100);
-    assertThat(server.stops.get(0)).hasMessageContaining("is in use at snapshot");
   }
 }

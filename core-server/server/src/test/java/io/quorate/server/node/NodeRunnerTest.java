@@ -15,6 +15,7 @@ import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.ReplicaConfigBuilder;
 import io.quorate.server.request.ClientConnection;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.storage.Storage;
 import io.quorate.server.storage.file.FileStorage;
 import io.quorate.server.storage.file.RealDisk;
@@ -63,6 +64,7 @@ class NodeRunnerTest {
           new NodeRunner(
               loop,
               ServerConfig.of(settings),
+              StateVersions.OF_THIS_BUILD,
               new ReplicaConfigBuilder(1, alone).build(),
               storage,
               new RealClock(),

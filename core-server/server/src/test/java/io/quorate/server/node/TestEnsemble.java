@@ -6,8 +6,10 @@ import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
+import io.quorate.server.statemachine.StateVersions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -71,6 +73,12 @@ final class TestEnsemble {
    * @param settings as for {@link ServerConfig#with}
    */
   TestEnsemble(int size, Object... settings) {
+    this(Collections.nCopies(size, StateVersions.OF_THIS_BUILD), settings);
+  }
+
+  /** Starts one server of each build. */
+  TestEnsemble(List<StateVersions> builds, Object... settings) {
+    int size = builds.size();
     config = DEFAULTS.with(settings);
     List<EnsembleMember> members = new ArrayList<>();
     for (int id = 1; id <= size; id++) {
@@ -82,6 +90,7 @@ final class TestEnsemble {
       mail.put(id, new ArrayDeque<>());
     }
     for (TestServer server : servers.values()) {
+      server.versions = builds.get(server.id - 1);
       server.start();
     }
     connectAll();

@@ -17,6 +17,7 @@ import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateDefect;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
@@ -53,7 +54,7 @@ final class TestServer {
   Consumer<Command> afterCommand = command -> {};
 
   /** Newest version of the state machine that this server knows. */
-  int stateMachineVersionMax = StateMachine.VERSION;
+  StateVersions versions = StateVersions.OF_THIS_BUILD;
 
   /** The notices that it has logged for operators. */
   final List<String> notices = new ArrayList<>();
@@ -93,7 +94,7 @@ final class TestServer {
             List.of(new Observer())::forEach);
     Replica replica =
         new Replica(new ReplicaConfigBuilder(id, ensemble.membership).build(), random);
-    node = new Node(ensemble.config.with("server.id", id), stateMachineVersionMax, replica, ports);
+    node = new Node(ensemble.config.with("server.id", id), versions, replica, ports);
     Recovered recovered = worker.recover(rebuilt, random);
     node.start(recovered, rebuilt);
   }
@@ -285,7 +286,7 @@ final class TestServer {
     public void load(SnapshotMeta meta) {
       snapshotWork.add(
           () -> {
-            StateMachine state = SnapshotThread.loadNow(storage, meta, stateMachineVersionMax);
+            StateMachine state = SnapshotThread.loadNow(storage, meta, versions.newest());
             if (state != null) {
               node().stateLoaded(state);
             }

@@ -9,7 +9,10 @@ import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.codec.SnapshotCodec;
 import io.quorate.server.codec.SnapshotLoader;
+import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.ZnodeCursor;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +50,46 @@ class HistoryFuzzTest {
       }
       assertThat(twin.history.bytes()).isPositive();
     }
+  }
+
+  /** The damage is part of the digest, as if another build had written it. */
+  @Test
+  void historyOfAnotherLayout_isRefusedAtTheLoad_orAnswersEveryRead() {
+    Subject subject = new Subject();
+    for (int step = 0; step < 600; step++) {
+      subject.write(request());
+    }
+    List<String> parts = new ArrayList<>();
+    for (ZnodeCursor cursor = subject.machine.history.tree.cursor(); cursor.next(); ) {
+      if (HistoryStore.isSummary(cursor.path()) || HistoryStore.isVersion(cursor.path())) {
+        parts.add(cursor.path());
+      }
+    }
+    int refused = 0;
+    for (int round = 0; round < 200; round++) {
+      StateMachine altered = copy(subject.machine);
+      FoundZnode part = altered.history.tree.at(pick(parts));
+      byte[] data = part.data().data();
+      if (random.nextBoolean()) {
+        data = Arrays.copyOf(data, random.nextInt(data.length + 3));
+      } else {
+        data[random.nextInt(data.length)] ^= (byte) (1 << random.nextInt(8));
+      }
+      altered.history.tree.setData(part, data, 0, 1, 0);
+      StateMachine loaded;
+      try {
+        loaded = copy(altered);
+      } catch (IllegalArgumentException e) {
+        refused++;
+        continue;
+      }
+      for (String summary : parts) {
+        String path = summary.substring(HistoryStore.TOP.length());
+        loaded.read(new ReadOp.History(path, "", 100));
+        loaded.read(new ReadOp.ValueAt(path, 1));
+      }
+    }
+    assertThat(refused).isBetween(50, 190);
   }
 
   static StateMachine copy(StateMachine machine) {

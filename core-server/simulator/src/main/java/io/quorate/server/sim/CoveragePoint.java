@@ -49,10 +49,12 @@ enum CoveragePoint {
   REBUILT,
   /** For a while, no majority of the servers had the same state. */
   ALARM,
-  /**
-   * All servers supported a newer version of the state machine, and the ensemble switched to it.
-   */
+  /** The ensemble switched to a newer version of the state machine. */
   VERSION_RAISED,
+  /** A server returned to the previous build before the upgrade was finalized. */
+  ROLLED_BACK,
+  /** A server refused an operation because the upgrade was not finalized. */
+  NEW_OPERATION_REFUSED,
   /** A person restarted a server whose state differed after its rebuild. */
   OPERATOR_RESTARTS,
   /** A server wrote a snapshot of its own. */

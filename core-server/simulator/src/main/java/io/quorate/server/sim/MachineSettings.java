@@ -5,7 +5,8 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.ReplicaConfig;
 import io.quorate.server.replication.ReplicaConfigBuilder;
-import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.NextBuild;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.storage.file.StorageOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +46,8 @@ final class MachineSettings {
     if (configured == null || (simulation.operator().hasChanged() && random.chance(1, 2))) {
       configured = simulation.operator().configuration(id);
     }
-    if (config.faults().upgrade() && random.chance(1, 2)) {
-      upgraded = true;
+    if (config.faults().upgrade()) {
+      upgraded = simulation.upgrades().startsUpgraded(id, upgraded, random.chance(2, 3));
     }
   }
 
@@ -79,8 +80,8 @@ final class MachineSettings {
   }
 
   /** In a run with upgrades, a machine restarts at some time with a future release. */
-  int knownVersion() {
-    return StateMachine.VERSION + (config.faults().upgrade() && upgraded ? 1 : 0);
+  StateVersions versions() {
+    return config.faults().upgrade() && upgraded ? NextBuild.VERSIONS : StateVersions.OF_THIS_BUILD;
   }
 
   /** Builds the configuration only once, because that takes longer than the rest of a start. */

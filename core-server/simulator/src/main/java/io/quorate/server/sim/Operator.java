@@ -5,10 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.Zxid;
-import io.quorate.protocol.NativeCodec;
-import io.quorate.protocol.ProtocolException;
-import io.quorate.protocol.message.ClientMessage;
-import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerLine;
@@ -19,7 +15,6 @@ import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -27,7 +22,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the members as {@code quorate member} does, and provides the machines. It also knows how
@@ -48,7 +42,7 @@ final class Operator extends Checker {
   private final List<ServerList> open = new ArrayList<>();
 
   /** Sessions that wait to remove a learner, by its id. */
-  private final Map<Integer, Request> cancellations = new TreeMap<>();
+  private final Map<Integer, OneWrite> cancellations = new TreeMap<>();
 
   private final BitSet everVoters = new BitSet();
   private final BitSet everRemoved = new BitSet();
@@ -160,9 +154,9 @@ final class Operator extends Checker {
     int voters = votersIn(next);
     if (voters > 0 && !next.equals(wanted) && simulation.mayHaveVoters(voters)) {
       open.add(next);
-      new Request(server).write(next);
+      session(server).write(writeOf(next));
       if (draw.chance(1, 4)) { // a second operator, whose change must fail
-        new Request(server).write(next);
+        session(server).write(writeOf(next));
       }
     }
   }
@@ -175,12 +169,12 @@ final class Operator extends Checker {
         || entries.get(entries.size() - 1).zxid() < simulation.oracle().lastZxid()) {
       return;
     }
-    Request request = cancellations.remove(id);
+    OneWrite request = cancellations.remove(id);
     ServerList next = wanted.without(id);
     if (simulation.mayCall() && votersIn(next) > 0 && simulation.mayHaveVoters(votersIn(next))) {
       mark(CoveragePoint.LEARNER_CANCELLED);
       open.add(next);
-      request.write(next);
+      request.write(writeOf(next));
     }
   }
 
@@ -249,7 +243,7 @@ final class Operator extends Checker {
       if (before.member(id) == null && after.member(id) != null) {
         mark(CoveragePoint.ADDED);
         if (wanted().isVoter(id) && simulation.mayCall() && random.chance(1, 2)) {
-          cancellations.put(id, new Request(leader));
+          cancellations.put(id, session(leader));
         }
         machine.replaceByNewOne(random.between(1, 500) * SimConfig.MILLI);
       }
@@ -277,53 +271,11 @@ final class Operator extends Checker {
     simulation.scheduler().coverage().hit(mark);
   }
 
-  /** One session that writes one list. It does not try again. */
-  private final class Request implements ClientNetwork.Listener {
-    private final ClientNetwork.Connection connection;
-    private @Nullable ServerList list;
-    private boolean hasSession;
+  private OneWrite session(int server) {
+    return new OneWrite(simulation, ID, server);
+  }
 
-    Request(int server) {
-      connection = simulation.clientNetwork().connect(ID, server, this);
-      simulation.scheduler().after(SimConfig.SECOND, connection::closeByClient);
-    }
-
-    /** Writes the list as soon as the session is open. */
-    void write(ServerList next) {
-      list = next;
-      writeIfReady();
-    }
-
-    private void writeIfReady() {
-      if (hasSession && list != null) {
-        WriteOp op = new WriteOp.SetData(ServerList.PATH, list.toBytes(), WriteOp.ANY_VERSION);
-        send(new ClientMessage.Write(1, 1, 0, op));
-      }
-    }
-
-    @Override
-    public void opened() {
-      send(new ClientMessage.OpenSession(simulation.timeoutNanos() / SimConfig.MILLI, "operator"));
-    }
-
-    @Override
-    public void received(byte[] bytes) {
-      try {
-        if (NativeCodec.decodeServer(ByteBuffer.wrap(bytes))
-            instanceof ServerMessage.SessionOpened) {
-          hasSession = true;
-          writeIfReady();
-        }
-      } catch (ProtocolException e) {
-        throw new Violation("Z13 OnlyLegalMessages", ID, e.getMessage(), e);
-      }
-    }
-
-    private void send(ClientMessage message) {
-      connection.sendToServer(NativeCodec.encode(message));
-    }
-
-    @Override
-    public void closed(String reason) {}
+  private static WriteOp writeOf(ServerList list) {
+    return new WriteOp.SetData(ServerList.PATH, list.toBytes(), WriteOp.ANY_VERSION);
   }
 }

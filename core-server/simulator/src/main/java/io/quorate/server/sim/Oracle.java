@@ -368,9 +368,6 @@ final class Oracle {
 
   private void apply(Machine server, long zxid, long timeMillis, Command command) {
     commands.put(zxid, command);
-    if (command.kind() == Command.Kind.RAISE_VERSION) {
-      scheduler.coverage().hit(CoveragePoint.VERSION_RAISED);
-    }
     ApplyResult result = shadow.apply(zxid, timeMillis, command);
     boolean lacksMemory = MemoryCeilingHolds.refusal(zxid, command, result) != null;
     compare(server, zxid, command, model.apply(zxid, timeMillis, command, lacksMemory), result);

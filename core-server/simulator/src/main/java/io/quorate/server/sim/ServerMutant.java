@@ -214,6 +214,18 @@ record ServerMutant(Mutant mutant, Preset preset) {
               "knownVersions.getOrDefault(member.id(), known)",
               Preset.DIVERGENCE),
           mutation(
+              "version-raised-unasked",
+              SERVER + "divergence/DigestExchange.java",
+              "int requested = port.requestedVersion();",
+              "int requested = known;",
+              Preset.DIVERGENCE),
+          mutation(
+              "new-operation-before-finalize",
+              SERVER + "request/WritePath.java",
+              "if (needed > inForce) {",
+              "if (false) {",
+              Preset.DIVERGENCE),
+          mutation(
               "purge-by-name",
               STORAGE + "SnapshotStore.java",
               "intact < kept && snapshot.getValue().verified() != null;",

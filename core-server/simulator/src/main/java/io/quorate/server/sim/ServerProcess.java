@@ -129,7 +129,7 @@ final class ServerProcess {
             jitter,
             Supervisor::fatal,
             List.of(machine.corruption(), monitor)::forEach);
-    Node fresh = new Node(settings.nodeConfig(), settings.knownVersion(), replica, ports);
+    Node fresh = new Node(settings.nodeConfig(), settings.versions(), replica, ports);
     node = fresh;
     fresh.start(found, rebuilt);
     turn();

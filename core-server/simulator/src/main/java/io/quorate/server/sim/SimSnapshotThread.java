@@ -82,7 +82,7 @@ final class SimSnapshotThread implements SnapshotPort {
     next(
         () -> {
           StateMachine state =
-              SnapshotThread.loadNow(storage, meta, machine.settings().knownVersion());
+              SnapshotThread.loadNow(storage, meta, machine.settings().versions().newest());
           if (state == null) {
             return;
           }

@@ -55,6 +55,7 @@ final class Simulation {
   private final List<SimClient> clients = new ArrayList<>();
   private final List<Checker> checkers = new ArrayList<>();
   private final Operator operator;
+  private final OnlyOperatorsFinalize upgrades;
   private final Oracle oracle;
   private final PeerNetwork network;
   private final ClientNetwork clientNetwork;
@@ -95,6 +96,8 @@ final class Simulation {
     clientNetwork = new ClientNetwork(scheduler, config, byId, checkers);
     operator = new Operator(this, config);
     checkers.add(operator);
+    upgrades = new OnlyOperatorsFinalize(this, config);
+    checkers.add(upgrades);
     oracle = new Oracle(scheduler, machines, checkers, operator);
     expiryNotTooLate = new ExpiryNotTooLate(this);
     checkers.add(new OneLeaderPerEpoch(scheduler));
@@ -238,6 +241,9 @@ final class Simulation {
         scheduler.now()
             + config.safetyNanos() / (application == null ? 1 : SHORTER_WITH_APPLICATION);
     scheduler.at(end, () -> {});
+    if (config.faults().upgrade()) {
+      upgrades.begin(end - scheduler.now());
+    }
     if (config.calls() > 0) {
       race(scheduler.random("races"), end, RACES_MAX);
     }
@@ -735,6 +741,10 @@ final class Simulation {
   /** Whether everything is healed, for good. */
   boolean isHealed() {
     return healed;
+  }
+
+  OnlyOperatorsFinalize upgrades() {
+    return upgrades;
   }
 
   Operator operator() {

@@ -16,6 +16,7 @@ import io.quorate.server.replication.ReplicaConfigBuilder;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.sim.HistoryModel;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,6 +153,7 @@ class NodeRunnerStressTest {
         new NodeRunner(
             loop,
             ServerConfig.of("snapshot.every.commands", 100),
+            StateVersions.OF_THIS_BUILD,
             new ReplicaConfigBuilder(
                     1, new Membership(0, List.of(new EnsembleMember(1, true, 0, "localhost", 0))))
                 .build(),

@@ -48,6 +48,10 @@ import picocli.CommandLine.Parameters;
     })
 @Traits(group = Traits.Group.OPERATE)
 public record MemberCommand(QuorateCommand quorate) {
+  static final String RIGHTS =
+      "the role admin (auth.admins), or a connection through loopback to a server without"
+          + " auth.required, roles or a super digest";
+
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final String SERVER = "ID@HOST:PORT, with the port for other servers.";
@@ -289,9 +293,7 @@ public record MemberCommand(QuorateCommand quorate) {
       throw new CommandFailure(
           "somebody else has just changed the members; check them and try again");
     } catch (NoAuthException e) {
-      throw new CommandFailure(
-          "a change of the members needs the role admin (auth.admins), or a connection through"
-              + " loopback to a server without auth.required, roles or a super digest");
+      throw new CommandFailure("a change of the members needs " + RIGHTS);
     } catch (BadArgumentsException e) {
       throw new CommandFailure(
           "members on other machines need peer.secret or peer.tls on all servers");

@@ -9,6 +9,7 @@ import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.status.Observation;
+import io.quorate.server.status.UpgradeState;
 import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.standby.Readiness;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +35,8 @@ import picocli.CommandLine.Option;
       "quorate status --zoo-cfg zoo.cfg"
     },
     description = {
-      "Prints one line for each member of the ensemble, then one line for each problem.",
+      "Prints one line for each member of the ensemble, then one line for each problem, and"
+          + " the pending step of an upgrade.",
       "The exit code is 0 if all members serve clients, one of them leads, and their states"
           + " are equal. It is enough to name one server in --connect."
     })
@@ -69,9 +72,14 @@ public final class StatusCommand extends Subcommand {
   private @Nullable Path zooCfg;
 
   /**
+   * @param upgrade the pending step of an upgrade; empty if there is none
    * @param lines the same for people
    */
-  record Ensemble(List<ServerStatus> servers, List<String> alarms, @JsonIgnore List<String> lines)
+  record Ensemble(
+      List<ServerStatus> servers,
+      List<String> alarms,
+      String upgrade,
+      @JsonIgnore List<String> lines)
       implements Display.View {}
 
   record Standbys(List<String> lines) implements Display.View {}
@@ -93,7 +101,12 @@ public final class StatusCommand extends Subcommand {
     List<String> lines =
         new ArrayList<>(TextTable.lines(HEADINGS, survey.answers(), StatusCommand::row));
     lines.addAll(survey.alarms());
-    return new Ensemble(survey.statuses(), survey.alarms(), lines);
+    Optional<String> upgrade =
+        UpgradeState.of(survey.statuses())
+            .filter(UpgradeState::isPending)
+            .map(pending -> pending.describe() + ". " + pending.advice());
+    upgrade.ifPresent(lines::add);
+    return new Ensemble(survey.statuses(), survey.alarms(), upgrade.orElse(""), lines);
   }
 
   private Standbys standbys(Path file) throws InterruptedException {

@@ -18,6 +18,7 @@ import io.quorate.server.node.RealClock;
 import io.quorate.server.replication.EpochClock;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.security.Users;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.transport.Await;
@@ -72,6 +73,9 @@ public abstract class BackupFixture {
           "heartbeat.interval", "50ms",
           "log.segment.bytes", "64KiB",
           "auth.operators", "user:ops");
+
+  /** The build of the servers that start next. */
+  public StateVersions versions = StateVersions.OF_THIS_BUILD;
 
   @BeforeEach
   final void createUsers() throws IOException {
@@ -132,7 +136,8 @@ public abstract class BackupFixture {
                 observer,
                 UnaryOperator.identity(),
                 new RealClock(),
-                true)));
+                true,
+                versions)));
   }
 
   private int port(int id, int kind) {
@@ -143,7 +148,7 @@ public abstract class BackupFixture {
     return Objects.requireNonNull(servers.get(id));
   }
 
-  final void stop(int id) {
+  public final void stop(int id) {
     server(id).kill();
     servers.remove(id);
   }

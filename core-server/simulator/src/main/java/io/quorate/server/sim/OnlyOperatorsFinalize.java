@@ -1,0 +1,92 @@
+package io.quorate.server.sim;
+
+import io.quorate.data.internal.ErrorCode;
+import io.quorate.data.internal.WriteOp;
+import io.quorate.server.members.FinalizeRequest;
+import io.quorate.server.statemachine.ApplyResult;
+import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.NextBuild;
+import io.quorate.server.statemachine.StateMachine;
+
+/**
+ * Upgrades the servers to the {@link NextBuild}, tries its new operation, and finalizes at a random
+ * time. The version must rise only on request, or in an ensemble that the next build has founded.
+ * Until then, servers also return to this build, and the new operation must stay out of the log.
+ */
+final class OnlyOperatorsFinalize extends Checker {
+  private static final int ID = SimConfig.CLIENT_ID_BASE + 97;
+  private static final int STEPS = 12;
+
+  private final Simulation simulation;
+  private final Xoshiro256 random;
+  private final boolean isFoundedByNextBuild;
+  private boolean hasBegun;
+  private boolean hasAsked;
+  private int inForce = StateMachine.VERSION;
+
+  OnlyOperatorsFinalize(Simulation simulation, SimConfig config) {
+    super("R25");
+    this.simulation = simulation;
+    random = simulation.scheduler().random("upgrades");
+    isFoundedByNextBuild = config.faults().upgrade() && random.chance(1, 4);
+  }
+
+  /**
+   * Decides whether a server starts with the next build.
+   *
+   * @param had whether it had that build before
+   * @param wants a random choice
+   */
+  boolean startsUpgraded(int server, boolean had, boolean wants) {
+    if (isFoundedByNextBuild || (hasAsked && had)) {
+      return true;
+    }
+    if (had && !wants) {
+      simulation.scheduler().coverage().hit(CoveragePoint.ROLLED_BACK);
+    }
+    return wants && (hasBegun || server != 1); // so that one founder has this build
+  }
+
+  /** Spreads the steps of the operator over the phase with faults. */
+  void begin(long nanos) {
+    hasBegun = true;
+    int firstRequest = random.below(STEPS / 2);
+    for (int step = 0; step < STEPS; step++) {
+      boolean finalizes = step >= firstRequest && random.chance(2, 3);
+      simulation.scheduler().after(step * nanos / STEPS, () -> send(finalizes));
+    }
+  }
+
+  private void send(boolean finalizes) {
+    Machine server = simulation.machines().get(random.below(simulation.machines().size()));
+    // This build would take the imaginary operation for one that it knows.
+    boolean knowsIt =
+        server.node() != null
+            && server.node().status().more().stateVersionMax() == NextBuild.VERSION;
+    if (finalizes || knowsIt) {
+      hasAsked |= finalizes;
+      new OneWrite(simulation, ID, server.id())
+          .write(finalizes ? FinalizeRequest.of(NextBuild.VERSION) : NextBuild.NEW_OPERATION);
+    }
+  }
+
+  @Override
+  void committed(int leader, long zxid, Command command, ApplyResult result) {
+    if (command instanceof Command.RaiseVersion raise) {
+      require(hasAsked || isFoundedByNextBuild, leader, "nobody has asked for %s", raise);
+      simulation.scheduler().coverage().hit(CoveragePoint.VERSION_RAISED);
+      inForce = raise.version();
+    } else if (command instanceof Command.RefusedWrite write
+        && write.code() == ErrorCode.UNIMPLEMENTED) {
+      simulation.scheduler().coverage().hit(CoveragePoint.NEW_OPERATION_REFUSED);
+    } else if (command instanceof Command.Write write) {
+      WriteOp op = write.op();
+      require(
+          NextBuild.VERSIONS.needed().applyAsInt(op) <= inForce,
+          leader,
+          "the log has %s, but version %d is in force",
+          op,
+          inForce);
+    }
+  }
+}
