@@ -101,6 +101,7 @@
     <redisson.version>4.8.0</redisson.version>
     <!-- The version that jetcd uses. -->
     <grpc.version>1.82.0</grpc.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
     <kerby.version>2.1.2</kerby.version>
 
     <!-- Tools. Newer formatters than 1.28.0 and newer Error Prones than 2.42.0 do not run on JDK 17. -->

@@ -23,7 +23,6 @@
     <!-- The Spring module tests the older versions that Spring Boot 3.5 manages. -->
     <hibernate.version>7.4.18.Final</hibernate.version>
     <mysql.version>26.10.0</mysql.version>
-    <sqlite.version>3.55.0.0</sqlite.version>
     <hikaricp.version>7.1.0</hikaricp.version>
   </properties>
 

@@ -6,6 +6,7 @@ import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.statemachine.StateCheck;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -27,8 +28,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Creates the data directory of a new ensemble from a backup. All sessions end, and zxids"
           + " continue above those of the old ensemble. See docs/operations/backup.md.",
-      "Exit codes: 0 success; 1 the backup is damaged or incomplete, or the new directory has data;"
-          + " 69 a file or directory cannot be used."
+      "Exit codes: 0 success; 1 the backup is damaged, incomplete or of another format, or the new"
+          + " directory has data; 69 a file or directory cannot be used."
     })
 @Traits(group = Traits.Group.OPERATE, connects = false)
 public final class RestoreCommand extends Subcommand {
@@ -44,6 +45,13 @@ public final class RestoreCommand extends Subcommand {
 
   @Option(names = "--dry-run", description = "Only load and verify the state, and describe it.")
   private boolean dryRun;
+
+  @Option(
+      names = "--convert",
+      description =
+          "Convert a backup of build 485b04a6, which is older than format 1, with its histories and"
+              + " policies.")
+  private boolean converts;
 
   @Override
   public Integer call() throws IOException {
@@ -83,7 +91,7 @@ public final class RestoreCommand extends Subcommand {
   private SavedState read(String file) throws IOException {
     if (file.equals("-")) {
       context().printPhase("Reading standard input");
-      return SavedState.read(context().in(), "standard input");
+      return read(context().in(), "standard input");
     }
     if (Files.isDirectory(Path.of(file))) {
       throw new IllegalArgumentException(
@@ -93,7 +101,26 @@ public final class RestoreCommand extends Subcommand {
     }
     try (InputStream in = Files.newInputStream(Path.of(file))) {
       context().printPhase("Reading " + file);
-      return SavedState.read(in, file);
+      return read(in, file);
     }
+  }
+
+  private SavedState read(InputStream in, String name) throws IOException {
+    return SavedState.read(
+        in,
+        name,
+        state -> {
+          EarlyBackup early = new EarlyBackup(state);
+          if (!early.needsConversion()) {
+            StateCheck.verify(state);
+          } else if (converts) {
+            context().printPhase("Converting it to format 1");
+            early.convert();
+          } else {
+            throw new CommandFailure(
+                "a build before format 1, such as 485b04a6, wrote %s. Nothing was restored. To convert it, add --convert. See docs/operations/upgrade.md."
+                    .formatted(name));
+          }
+        });
   }
 }
