@@ -88,7 +88,7 @@ public final class RollingRestart implements AutoCloseable {
   /**
    * Founds an ensemble.
    *
-   * @param classPath of the first start. Each restart uses this build
+   * @param classPath of the first start
    */
   RollingRestart(Path directory, String classPath) throws IOException {
     classPaths = new ArrayList<>(Collections.nCopies(ServerProcesses.SERVERS, classPath));
@@ -145,13 +145,39 @@ public final class RollingRestart implements AutoCloseable {
     return sum;
   }
 
-  /** Restarts the followers and then the leader. */
+  /** Restarts the followers and then the leader, with this build. */
   void roll(Signal signal) throws IOException, InterruptedException {
     int leader = servers.leader();
     for (int id : List.of(after(leader), after(after(leader)), leader)) {
       stop(id, signal);
-      start(id);
+      start(id, THIS_BUILD);
     }
+  }
+
+  /**
+   * Restarts both followers with a build, and returns the leader. The first one loses its data, so
+   * it gets a snapshot from the build that it replaces. The second one opens that build's files.
+   */
+  int changeFollowers(String classPath) throws IOException, InterruptedException {
+    int leader = servers.leader();
+    int first = after(leader);
+    Path firstSegment = servers.dataDirectory(leader).resolve("history-1/log-0000000000000000.seg");
+    ServerProcesses.await("a log that begins after a snapshot", () -> !Files.exists(firstSegment));
+    stop(first, Signal.TERM);
+    Path data = servers.dataDirectory(first);
+    Files.move(data, data.resolveSibling("lost-" + phases.size()));
+    int logged = log(leader).length();
+    start(first, classPath);
+    assertThat(log(leader).substring(logged))
+        .contains("Synchronizing server " + first + " by SNAP");
+    change(after(first), classPath);
+    return leader;
+  }
+
+  /** Restarts one server with a build. */
+  void change(int id, String classPath) throws IOException, InterruptedException {
+    stop(id, Signal.TERM);
+    start(id, classPath);
   }
 
   static int after(int id) {
@@ -167,8 +193,8 @@ public final class RollingRestart implements AutoCloseable {
   }
 
   /** Starts a server, and waits until it has caught up and votes. */
-  void start(int id) throws IOException, InterruptedException {
-    classPaths.set(id - 1, THIS_BUILD);
+  void start(int id, String classPath) throws IOException, InterruptedException {
+    classPaths.set(id - 1, classPath);
     servers.start(id);
     awaitStatus(id, "serve", ServerStatus::serving);
     int leader = servers.leader();
@@ -248,7 +274,7 @@ public final class RollingRestart implements AutoCloseable {
     Map<String, Result> results = new LinkedHashMap<>();
     for (int round = 1; round <= rounds; round++) {
       System.out.println("round " + round + " of " + rounds);
-      // A finished upgrade cannot be rolled back, so each round has a new ensemble.
+      // Each round begins with the first build, so it has a new ensemble.
       Path own = Files.createDirectory(directory.resolve("round-" + round));
       try (RollingRestart ensemble = new RollingRestart(own, first)) {
         for (Step step : steps) {
