@@ -1,5 +1,8 @@
 package io.quorate.server.sim;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.quorate.data.CreateMode;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.server.members.FinalizeRequest;
@@ -7,6 +10,7 @@ import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.NextBuild;
 import io.quorate.server.statemachine.StateMachine;
+import java.util.stream.IntStream;
 
 /**
  * Upgrades the servers to the {@link NextBuild}, tries its new operation, and finalizes at a random
@@ -15,11 +19,15 @@ import io.quorate.server.statemachine.StateMachine;
  */
 final class OnlyOperatorsFinalize extends Checker {
   private static final int ID = SimConfig.CLIENT_ID_BASE + 97;
-  private static final int STEPS = 12;
+  private static final int STEPS = 8;
 
   private final Simulation simulation;
   private final Xoshiro256 random;
   private final boolean isFoundedByNextBuild;
+
+  /** Otherwise, at least this voter founds the ensemble with this build. */
+  private final int oldFounder;
+
   private boolean hasBegun;
   private boolean hasAsked;
   private int inForce = StateMachine.VERSION;
@@ -29,6 +37,8 @@ final class OnlyOperatorsFinalize extends Checker {
     this.simulation = simulation;
     random = simulation.scheduler().random("upgrades");
     isFoundedByNextBuild = config.faults().upgrade() && random.chance(1, 4);
+    oldFounder =
+        IntStream.iterate(1, id -> id + 1).filter(config::isVoter).findFirst().orElseThrow();
   }
 
   /**
@@ -44,7 +54,7 @@ final class OnlyOperatorsFinalize extends Checker {
     if (had && !wants) {
       simulation.scheduler().coverage().hit(CoveragePoint.ROLLED_BACK);
     }
-    return wants && (hasBegun || server != 1); // so that one founder has this build
+    return wants && (hasBegun || server != oldFounder);
   }
 
   /** Spreads the steps of the operator over the phase with faults. */
@@ -53,11 +63,14 @@ final class OnlyOperatorsFinalize extends Checker {
     int firstRequest = random.below(STEPS / 2);
     for (int step = 0; step < STEPS; step++) {
       boolean finalizes = step >= firstRequest && random.chance(2, 3);
-      simulation.scheduler().after(step * nanos / STEPS, () -> send(finalizes));
+      // ExactlyOnce tells creates apart by their data.
+      byte[] version = ("0".repeat(step) + NextBuild.VERSION).getBytes(US_ASCII);
+      WriteOp request = new WriteOp.Create(FinalizeRequest.PATH, version, CreateMode.EPHEMERAL);
+      simulation.scheduler().after(step * nanos / STEPS, () -> send(finalizes, request));
     }
   }
 
-  private void send(boolean finalizes) {
+  private void send(boolean finalizes, WriteOp request) {
     Machine server = simulation.machines().get(random.below(simulation.machines().size()));
     // This build would take the imaginary operation for one that it knows.
     boolean knowsIt =
@@ -66,7 +79,7 @@ final class OnlyOperatorsFinalize extends Checker {
     if (finalizes || knowsIt) {
       hasAsked |= finalizes;
       new OneWrite(simulation, ID, server.id())
-          .write(finalizes ? FinalizeRequest.of(NextBuild.VERSION) : NextBuild.NEW_OPERATION);
+          .write(finalizes ? request : NextBuild.NEW_OPERATION);
     }
   }
 
