@@ -160,10 +160,8 @@ final class Failures {
           new ServerRefusedException(
               expected == 0
                   ? text + "the server answered " + failure.code()
-                  : ("%sthe operation needs version %d of the state machine, but the ensemble uses"
-                          + " version %d. Upgrade all servers, and then run 'quorate upgrade"
-                          + " finalize'.")
-                      .formatted(text, expected, found));
+                  : "%sthe operation needs version %d of the state machine, but the ensemble uses version %d. %s"
+                      .formatted(text, expected, found, ErrorCode.UPGRADE_ADVICE));
       case MALFORMED, MULTI_ABORTED ->
           new ServerRefusedException(text + "the server answered " + failure.code());
     };

@@ -380,7 +380,9 @@ public final class SessionMachine {
         // The server does not say which request it means. Sent again, it would block all others.
         unreadable++;
         if (unreadable >= UNREADABLE_MAX) {
-          lose("the servers cannot read a request of this client: " + cause, now);
+          String advice =
+              refused.code() == ErrorCode.UNIMPLEMENTED ? ". " + ErrorCode.UPGRADE_ADVICE : "";
+          lose("the servers cannot read a request of this client: " + cause + advice, now);
         } else {
           leaveServer(cause, now);
         }

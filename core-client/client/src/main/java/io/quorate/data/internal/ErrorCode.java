@@ -82,6 +82,10 @@ public enum ErrorCode {
   /** A change of the members was refused, because too many of the remaining voters are down. */
   NEW_CONFIG_NO_QUORUM(-13);
 
+  /** What to do about {@link #UNIMPLEMENTED}. */
+  public static final String UPGRADE_ADVICE =
+      "Upgrade all servers, and then run 'quorate upgrade finalize'.";
+
   private final int wireNumber;
 
   ErrorCode(int wireNumber) {

@@ -13,6 +13,7 @@ import io.quorate.server.ServerOptions;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.transport.Await;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -47,6 +49,9 @@ abstract class ConsoleFixture {
 
   /** How far the wall clock of the servers is behind, so that their znodes look old. */
   volatile long earlierMillis;
+
+  /** The build of each server, by its id. */
+  IntFunction<StateVersions> builds = id -> StateVersions.OF_THIS_BUILD;
 
   /** Further header lines of each request. */
   String headers = "Host: localhost\r\n";
@@ -104,7 +109,8 @@ abstract class ConsoleFixture {
                   new NodeObserver() {},
                   UnaryOperator.identity(),
                   clock,
-                  true)));
+                  true,
+                  builds.apply(id))));
     }
     Await.until("all servers to serve", () -> servers.stream().allMatch(QuorateServer::serves));
   }

@@ -7,6 +7,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
 import io.quorate.data.CreateMode;
 import io.quorate.server.QuorateServer;
+import io.quorate.server.statemachine.NextBuild;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.status.Vitals;
 import io.quorate.server.transport.Await;
 import java.util.List;
@@ -39,6 +41,20 @@ class EnsembleTest extends ConsoleFixture {
     Await.until("a warning", () -> get("overview").path("summary").asText().startsWith("2 of 3"));
     assertThat(each(get("overview").path("warnings"), "/text"))
         .anyMatch(text -> text.startsWith("Server 3 is not connected"));
+  }
+
+  @Test
+  void overview_showsThePendingStepOfAnUpgrade() {
+    builds = id -> id == 3 ? StateVersions.OF_THIS_BUILD : NextBuild.VERSIONS;
+    start(3);
+
+    Await.until(
+        "the pending step",
+        () ->
+            each(get("overview").path("warnings"), "/text").stream()
+                .anyMatch(text -> text.matches("The upgrade .* waits for the servers \\[3]\\.")));
+    assertThat(each(get("overview").path("warnings"), "/next"))
+        .anyMatch(text -> text.contains("'quorate upgrade finalize'"));
   }
 
   @Test
