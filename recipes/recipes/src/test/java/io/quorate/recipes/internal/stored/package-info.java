@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.recipes.internal.stored;
+
+import org.jspecify.annotations.NullMarked;
