@@ -24,6 +24,18 @@ class ArchitectureTest extends ArchitectureContract {
         .check(new ClassFileImporter().importPath("target/classes/io/quorate/recipes/config"));
   }
 
+  /** The Jackson modules of an application can change the codecs of {@link Json}. */
+  @Test
+  void storedRecords_doNotUseTheCodecsOfApplications() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(Json|Codec|RecordBinding)(\\$.*)?")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(Json.class)
+        .check(new ClassFileImporter().importPath("target/classes/io/quorate/recipes"));
+  }
+
   @Test
   void writerAndReader_shareOnlyTheProtocol() {
     JavaClasses classes =

@@ -3,10 +3,12 @@ package io.quorate.server.console;
 import io.quorate.client.Znode;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.ValueChange;
 import io.quorate.recipes.config.internal.protocol.Fleet;
+import io.quorate.recipes.config.internal.protocol.Policies;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.web.HttpProblem;
@@ -35,8 +37,10 @@ record ConfigFleet(ReadableTree tree) {
 
   /**
    * @param policies by their paths. The root also has a policy that it inherits
+   * @param problems one message for each of these policies that this server cannot read
    */
-  record Rollouts(List<RolloutStatus> running, SortedMap<String, String> policies) {}
+  record Rollouts(
+      List<RolloutStatus> running, SortedMap<String, String> policies, List<String> problems) {}
 
   /** Returns the top-level znodes with attachments of a topic, even if the root is closed. */
   List<String> subtreesIn(Attachments topic) {
@@ -93,11 +97,23 @@ record ConfigFleet(ReadableTree tree) {
   Rollouts rollouts(String root) {
     Fleet fleet = new Fleet(tree);
     SortedMap<String, String> policies = new TreeMap<>();
-    fleet.policies(root).forEach((path, stages) -> policies.put(path, stages.toString()));
-    fleet.policy(root).ifPresent(stages -> policies.put(root, stages.toString()));
+    List<String> problems = new ArrayList<>();
+    Policies stored = new Policies(tree);
+    SortedMap<String, Policies.Policy> found = stored.below(root);
+    stored.nearest(root).ifPresent(policy -> found.put(root, policy));
+    found.forEach(
+        (path, policy) -> {
+          UnreadableRecordException problem = policy.problem();
+          if (problem == null) {
+            policies.put(path, policy.require().toString());
+          } else {
+            problems.add(String.valueOf(problem.getMessage()));
+          }
+        });
     return new Rollouts(
         fleet.rollouts(root).stream().limit(ROLLOUTS_MAX).map(Fleet::withoutProcesses).toList(),
-        policies);
+        policies,
+        problems);
   }
 
   /** Returns a running rollout of any writer, or throws an {@link HttpProblem}. */

@@ -14,7 +14,7 @@ import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.ValueChange;
 import io.quorate.recipes.config.internal.protocol.AppliedValues;
-import io.quorate.recipes.config.internal.protocol.Fleet;
+import io.quorate.recipes.config.internal.protocol.Policies;
 import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.server.http.HttpApi;
 import io.quorate.server.tree.FoundZnode;
@@ -32,6 +32,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +92,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
 
   /**
    * @param root the path to which the keys of the changes are relative
+   * @param problems one message for each of their policies that this server cannot read
    * @param applied the changed values that came from {@code quorate config apply}
    */
   record Review(
@@ -99,6 +101,7 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
       List<Obstacle> obstacles,
       long newest,
       List<Staging> policies,
+      List<String> problems,
       List<String> applied) {}
 
   private record Plan(String root, Function<Releases, Draft> draft, List<Obstacle> obstacles) {}
@@ -127,11 +130,21 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
             ? ask(plan.root(), plan.draft().andThen(Draft::changesAsync))
             : List.of();
     try (ReadableTree tree = node.tree(user, budget)) {
-      List<Staging> policies =
+      List<Policies.Policy> found =
           proposal.edits().stream()
-              .flatMap(edit -> new Fleet(tree).policy(ConfigValues.valid(edit.path())).stream())
+              .flatMap(edit -> new Policies(tree).nearest(ConfigValues.valid(edit.path())).stream())
+              .toList();
+      List<Staging> policies =
+          found.stream()
+              .flatMap(it -> Stream.ofNullable(it.stages()))
               .distinct()
               .map(Staging::of)
+              .toList();
+      List<String> problems =
+          found.stream()
+              .flatMap(it -> Stream.ofNullable(it.problem()))
+              .map(it -> String.valueOf(it.getMessage()))
+              .distinct()
               .toList();
       List<String> applied =
           changes.stream()
@@ -139,7 +152,13 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
               .filter(path -> AppliedValues.include(tree, path))
               .toList();
       return new Review(
-          plan.root(), describe(changes, budget), plan.obstacles(), newest, policies, applied);
+          plan.root(),
+          describe(changes, budget),
+          plan.obstacles(),
+          newest,
+          policies,
+          problems,
+          applied);
     }
   }
 

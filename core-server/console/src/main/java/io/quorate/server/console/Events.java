@@ -4,18 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.discovery.internal.InstancePayload;
 import io.quorate.recipes.discovery.internal.InstanceStatus;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
+import io.quorate.recipes.discovery.internal.StoredOverride;
 import io.quorate.recipes.discovery.internal.Workers;
 import io.quorate.recipes.internal.lock.LockQueue;
-import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.server.audit.JournalEntry;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Says what the writes of discovery and of jobs mean. */
 final class Events {
@@ -42,9 +44,11 @@ final class Events {
     boolean isGone = change.type() == WatchEvent.Type.NODE_DELETED;
     String name = ZnodePath.name(entry.path());
     if (name.equals(JobZnodes.SWITCH) && change.type() == WatchEvent.Type.NODE_DATA_CHANGED) {
-      return Arrays.equals(change.after(), JobZnodes.PAUSED.getBytes(UTF_8))
-          ? "The job was paused"
-          : "The job was resumed";
+      byte[] position = change.after();
+      if (position == null || position.length == 0) {
+        return "The job was resumed";
+      }
+      return Arrays.equals(position, JobZnodes.PAUSED.getBytes(UTF_8)) ? "The job was paused" : "";
     }
     Matcher path = OF_A_SERVICE.matcher(entry.path());
     if (!path.find() || !Roster.isListed(name) || LockQueue.isEntry(name)) {
@@ -54,9 +58,7 @@ final class Events {
     if (Roster.OVERRIDES.equals(path.group(2))) {
       return isGone
           ? id + " has its own traffic settings again"
-          : Reports.decode(Roster.OVERRIDE_CODEC, change.after())
-              .map(it -> id + ": " + InstanceStatus.describe(it))
-              .orElse("");
+          : id + ": " + describeOverride(entry.path(), change.after());
     }
     // The end of a session leaves no data.
     byte[] data = isGone ? change.before() : change.after();
@@ -75,5 +77,13 @@ final class Events {
                             + (it.draining() ? "draining, and " : "")
                             + Value.shortened(InstanceStatus.healthOf(it))))
         .orElse("");
+  }
+
+  private static String describeOverride(String path, byte @Nullable [] data) {
+    try {
+      return InstanceStatus.describe(StoredOverride.JSON.decode(path, data).toOverride());
+    } catch (UnreadableRecordException e) {
+      return Value.shortened(String.valueOf(e.getMessage()));
+    }
   }
 }

@@ -12,6 +12,7 @@ import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.InstanceStatus;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.group.internal.Division;
+import io.quorate.recipes.group.internal.ItemList;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.recipes.internal.lock.QueueInspector;
@@ -102,8 +103,10 @@ record Recipes(ReadableTree tree, Journal journal) {
   /**
    * @param members those that get items
    * @param owners by item, with an empty text for a free one. Only the details have them
+   * @param problem why the list of items cannot be read; otherwise empty
    */
-  record Partitioner(String path, int items, int free, int members, Map<String, String> owners) {}
+  record Partitioner(
+      String path, int items, int free, int members, Map<String, String> owners, String problem) {}
 
   /**
    * @param gaps says where recipes may be missing
@@ -285,7 +288,12 @@ record Recipes(ReadableTree tree, Journal journal) {
       owners.put(item, Value.shortened(division.owners().getOrDefault(item, "")));
     }
     return new Partitioner(
-        path, division.items().size(), division.free().size(), division.members().size(), owners);
+        path,
+        division.items().size(),
+        division.free().size(),
+        division.members().size(),
+        owners,
+        ItemList.problemAt(tree, path));
   }
 
   // ---- services

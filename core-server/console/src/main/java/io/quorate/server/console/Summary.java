@@ -8,6 +8,7 @@ import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
+import io.quorate.recipes.group.internal.ItemList;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueInspector;
@@ -121,7 +122,7 @@ final class Summary {
     switch (kind) {
       case LOCK, ELECTION -> checkLock(kind, path);
       case JOB -> JobZnodes.statusAt(tree, path).ifPresent(this::checkJob);
-      case PARTITIONER -> {}
+      case PARTITIONER -> checkItems(path);
       case SERVICE -> checkService(path);
       case CONFIG -> checkConfig(path);
     }
@@ -163,9 +164,11 @@ final class Summary {
 
   private void checkJob(JobZnodes.Status job) {
     JobState.Entry last = job.failure().orElse(null);
-    if (job.isDamaged()) {
-      String next = "Delete its znode " + JobZnodes.STATE + ".";
-      add(new Finding(RecipeKind.JOB, job.path(), true, "has a damaged state", next, 0));
+    if (!job.problem().isEmpty()) {
+      String text = job.isDamaged() ? "has a damaged state" : "needs a newer build";
+      add(
+          new Finding(
+              RecipeKind.JOB, job.path(), job.overdueMillis() < nowMillis, text, job.problem(), 0));
     } else if (job.overdueMillis() < nowMillis) {
       String next =
           job.runners() == 0
@@ -175,6 +178,14 @@ final class Summary {
     } else if (last != null) {
       String next = "Read the log of " + Value.shortened(last.runner()) + ".";
       add(new Finding(RecipeKind.JOB, job.path(), false, "has failed", next, last.startMillis()));
+    }
+  }
+
+  private void checkItems(String path) {
+    tree.budget().checkTime();
+    String problem = ItemList.problemAt(tree, path);
+    if (!problem.isEmpty()) {
+      add(new Finding(RecipeKind.PARTITIONER, path, false, "has an unreadable list", problem, 0));
     }
   }
 

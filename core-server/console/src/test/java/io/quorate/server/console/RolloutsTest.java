@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.internal.Protection;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.Releases;
@@ -18,6 +19,7 @@ import io.quorate.recipes.config.internal.protocol.Verdict;
 import io.quorate.recipes.config.internal.reader.Application;
 import io.quorate.recipes.config.internal.reader.ConfigReader;
 import io.quorate.recipes.config.internal.reader.Values;
+import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.server.transport.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +62,21 @@ class RolloutsTest extends ConsoleFixture {
               }
             })
         .start();
+  }
+
+  @Test
+  void unreadablePolicy_isShown_andRefusesTheRelease() throws InterruptedException {
+    start(1);
+    Quorate deploy = connect("deploy");
+    deploy.releases(ROOT).draft().put("pool", bytes("10")).publish();
+    Protection newer = new Protection(true, ReleaseLabel.UNDER_POLICY, "{\"formatVersion\":2}");
+    deploy.client().create(Protection.pathOf(ROOT), newer.encode());
+    String problem = "The policy of " + ROOT + " has version 2";
+
+    assertThat(view("rollouts?").at("/problems/0").asText()).startsWith(problem);
+    assertThat(post("review", proposal("20", Map.of())).at("/problems/0").asText())
+        .startsWith(problem);
+    assertThat(published(proposal("20", Map.of())).problem()).contains(problem);
   }
 
   private JsonNode view(String method) {

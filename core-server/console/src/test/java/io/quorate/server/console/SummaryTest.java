@@ -95,13 +95,17 @@ class SummaryTest extends ConsoleFixture {
     app.client().set("/j/job-switch", bytes("paused"));
     assertThat(findings()).isEmpty();
     Await.until("the meter to fall", () -> overdue.value() == 0);
+    app.client().set("/j/job-state", bytes("{\"formatVersion\": 2}"));
+    assertThat(findings()).containsExactly("/j needs a newer build");
     app.client().set("/j/job-state", bytes("{\"history\": [null], \"open\": {}}"));
     for (int i = 0; i < 9; i++) {
       app.client().create("/a" + i, null);
       app.client().create("/a" + i + "/job-state", new byte[1_000_000]);
     }
-    assertThat(findings()).hasSize(10).contains("/j has a damaged state");
-    Await.until("all damaged jobs", () -> overdue.value() == 10);
+    assertThat(findings())
+        .hasSize(10)
+        .contains("/j has a damaged state", "/a0 needs a newer build");
+    Await.until("all unreadable jobs", () -> overdue.value() == 10);
   }
 
   @Test

@@ -103,7 +103,7 @@ final class PeriodLedger {
       return;
     }
     lastData = data;
-    last = JobZnodes.CODEC.decode(data);
+    last = JobZnodes.CODEC.decode(JobZnodes.STATE, data);
     first = first == null ? last : first;
     last.history().stream().filter(entries::add).forEach(this::check);
   }

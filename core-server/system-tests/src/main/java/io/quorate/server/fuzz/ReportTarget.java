@@ -3,14 +3,16 @@ package io.quorate.server.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.recipes.Codec;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.config.RolloutStatus;
-import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Places;
 import io.quorate.recipes.config.internal.protocol.ReaderReport;
+import io.quorate.recipes.config.internal.protocol.StoredProgress;
+import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.discovery.internal.Callers;
-import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.internal.stored.RecordCodec;
+import io.quorate.recipes.job.internal.JobState;
 import io.quorate.recipes.job.internal.JobZnodes;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +21,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Fuzzes the data that one client writes for others. Invalid data is left out. Valid data can be
+ * Fuzzes the data that one client writes for others. Invalid data is refused. Valid data can be
  * used without an exception, because one client must not stop a rollout, a drain or a job for all.
  */
 final class ReportTarget implements FuzzTarget {
@@ -66,17 +68,36 @@ final class ReportTarget implements FuzzTarget {
           kind(ORDER, Order.CODEC, order -> order.audience().covers(1)),
           kind(CALLER, Callers.REPORTS.codec(), caller -> caller.confirms("id", 1)),
           kind(JOB, JobZnodes.CODEC, state -> state.skip(state.dueMillis(), 3, 3)),
+          new Kind(JOB, ReportTarget::rewriteJob),
           new Kind(PROGRESS, ReportTarget::useProgress));
 
-  private static <T> Kind kind(String example, Codec<T> codec, Consumer<T> use) {
+  private static <T> Kind kind(String example, RecordCodec<T> codec, Consumer<T> use) {
     return new Kind(
         example,
         data -> {
-          Optional<T> value = Reports.decode(codec, data);
+          Optional<T> value = decode(codec, data);
           value.ifPresent(use);
-          value.ifPresent(it -> assertThat(Reports.decode(codec, codec.encode(it))).isPresent());
+          value.ifPresent(it -> assertThat(decode(codec, codec.encode(it))).isPresent());
           return value.isPresent();
         });
+  }
+
+  private static <T> Optional<T> decode(RecordCodec<T> codec, byte[] data) {
+    try {
+      return Optional.of(codec.decode("/a", data));
+    } catch (UnreadableRecordException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** The unknown fields that a writer preserves must not change what it has written. */
+  private static boolean rewriteJob(byte[] data) {
+    Optional<JobState> next = decode(JobZnodes.CODEC, data).map(it -> it.skip(1, 3, 3));
+    next.ifPresent(
+        it ->
+            assertThat(decode(JobZnodes.CODEC, JobZnodes.CODEC.rewrite("/a", data, it)))
+                .contains(it));
+    return next.isPresent();
   }
 
   private static void useReader(ReaderReport report) {
@@ -87,9 +108,10 @@ final class ReportTarget implements FuzzTarget {
   }
 
   private static boolean useProgress(byte[] data) {
-    Optional<RolloutStatus> status = Reports.decode(Fleet.PROGRESS.codec(), data);
+    Optional<RolloutStatus> status =
+        decode(StoredProgress.ALL.codec(), data).map(StoredProgress::toStatus);
     Places places = new Places("/a");
-    status.ifPresent(it -> it.paths().forEach(places::relative));
+    status.ifPresent(it -> it.paths().forEach(path -> places.relative(Texts.reason(path))));
     return status.isPresent();
   }
 

@@ -22,6 +22,7 @@ import io.quorate.client.ResultTooLargeException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.InvalidValueException;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.config.DocumentSyntaxException;
 import io.quorate.recipes.config.ReleaseConflictException;
 import io.quorate.recipes.config.ReleaseNotFoundException;
@@ -47,6 +48,7 @@ final class ClientFailures {
           Map.entry(NoChildrenForEphemeralsException.class, Code.CONFLICT),
           Map.entry(ProtectedException.class, Code.CONFLICT),
           Map.entry(InvalidValueException.class, Code.CONFLICT),
+          Map.entry(UnreadableRecordException.class, Code.CONFLICT),
           Map.entry(GrantedRequest.RefusedException.class, Code.CONFLICT),
           Map.entry(AuthFailedException.class, Code.LOGIN_REQUIRED),
           Map.entry(NoAuthException.class, Code.FORBIDDEN),

@@ -17,6 +17,7 @@ import io.quorate.data.internal.Addresses;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.CodecException;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.discovery.DrainResult;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
@@ -197,6 +198,10 @@ final class ServiceEndpoints {
   }
 
   private static Instance parse(String id, Znode znode) {
+    UnreadableRecordException newer = InstancePayload.newer(id, znode.data());
+    if (newer != null) {
+      throw newer;
+    }
     return InstancePayload.decode(id, Objects.requireNonNullElse(znode.data(), new byte[0]));
   }
 
@@ -468,7 +473,10 @@ final class ServiceEndpoints {
     String registration =
         registrationOf(in, session.id(), ServiceZnodes.registrationIn(znode.data()).orElse(null));
     byte[] data =
-        dataOf(in, next, registration, session.id(), ServiceZnodes.clientIn(znode.data()));
+        InstancePayload.rewrite(
+            path,
+            znode.data(),
+            dataOf(in, next, registration, session.id(), ServiceZnodes.clientIn(znode.data())));
     if (in.has("ifRevision") ? in.text("ifRevision").equals(revision) : needsNoRevision) {
       return session
           .client()

@@ -8,6 +8,7 @@ import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
+import io.quorate.recipes.Codec;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.Balancer;
@@ -18,6 +19,7 @@ import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.transport.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +60,24 @@ class ServiceEndpointsTest extends HttpFixture {
 
   private static List<String> called(QuorateClient client) {
     return RemoteTree.read(client, tree -> Callers.services(tree, "/services")).join();
+  }
+
+  @Test
+  void changeOfAnInstance_preservesAddedFields_andRefusesANewerVersion()
+      throws InterruptedException {
+    start(1);
+    String lease = register("process 1");
+    QuorateClient client = java("other").client();
+    String at = "/services/pay/a";
+    String stored = Codec.TEXT.decode(Objects.requireNonNull(client.get(at).data()));
+
+    client.set(at, Codec.TEXT.encode(stored.replaceFirst("}$", ",\"formatVersion\":2}")));
+    assertThat(post("drain", "lease", lease).json().toString()).contains("has version 2");
+    assertThat(pay().at("/invalid/0").asText()).isEqualTo("a");
+
+    client.set(at, Codec.TEXT.encode(stored.replaceFirst("}$", ",\"rack\":7}")));
+    post("drain", "lease", lease).ok();
+    assertThat(client.get(at).data()).asString().contains("\"draining\":true", "\"rack\":7");
   }
 
   /** alibaba/nacos#1814 lost an override, and in #14606 a new process inherited one. */

@@ -8,6 +8,7 @@ import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.InvalidValueException;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.internal.ConflatingListener;
@@ -47,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the type of the changes that listeners receive
  */
 public abstract class LocalCopy<S extends LocalCopy<S, C>, C> implements AutoCloseable {
+  /** The place of a problem with the file, see {@link #checked}. */
+  private static final String SAVED_COPY = "local copy";
+
   /** The client that sends the requests. */
   protected final QuorateClient client;
 
@@ -271,7 +275,13 @@ public abstract class LocalCopy<S extends LocalCopy<S, C>, C> implements AutoClo
       return;
     }
     restoredAsOfNanos = client.spi().nanoTime() - saved.age().toNanos();
-    restore.accept(saved.entries());
+    try {
+      restore.accept(saved.entries());
+    } catch (UnreadableRecordException e) {
+      restoredAsOfNanos = null;
+      checked(SAVED_COPY, e);
+      return;
+    }
     if (isComplete()) {
       ready.complete(null);
       C now = present();
@@ -439,6 +449,7 @@ public abstract class LocalCopy<S extends LocalCopy<S, C>, C> implements AutoClo
     C change = update(zxid, znodes, changes);
     answered.complete(Optional.empty());
     restoredAsOfNanos = null;
+    checked(SAVED_COPY, null);
     save.run();
     shownZxid = zxid;
     SortedMap<Long, CompletableFuture<Void>> shown = writes.headMap(zxid, true);

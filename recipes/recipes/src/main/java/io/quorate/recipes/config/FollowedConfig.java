@@ -6,6 +6,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.config.internal.format.Documents;
@@ -314,6 +315,11 @@ abstract class FollowedConfig<S extends LocalCopy<S, C>, C> extends LocalCopy<S,
     @Override
     public void refused(String where, @Nullable QuorateException refusal) {
       onRefused(where, refusal);
+    }
+
+    @Override
+    public void missesRollout(@Nullable UnreadableRecordException problem) {
+      checked("rollout", problem);
     }
   }
 }

@@ -3,6 +3,8 @@ package io.quorate.recipes.config;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.quorate.client.BadVersionException;
+import io.quorate.client.MultiResult;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NodeExistsException;
@@ -15,19 +17,24 @@ import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.config.internal.protocol.Places;
+import io.quorate.recipes.config.internal.protocol.Policies;
+import io.quorate.recipes.config.internal.protocol.StoredPolicy;
 import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.Retries;
 import io.quorate.recipes.internal.ValueWrites;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Topics;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,6 +50,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the values below one path atomically, lists these changes, and rolls them back.
@@ -57,6 +65,8 @@ import java.util.stream.Collectors;
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class Releases {
+  private static final int POLICY_ATTEMPTS = 8;
+
   private final QuorateClient client;
   private final String root;
   private final Executor parser;
@@ -499,7 +509,7 @@ public final class Releases {
 
   /** {@return the result of {@link #readers} as a future} */
   public CompletableFuture<List<ReaderStatus>> readersAsync() {
-    return inspect(fleet -> fleet.readers(root));
+    return inspect(tree -> new Fleet(tree).readers(root));
   }
 
   /**
@@ -513,7 +523,7 @@ public final class Releases {
 
   /** {@return the result of {@link #rollouts} as a future} */
   public CompletableFuture<List<RolloutStatus>> rolloutsAsync() {
-    return inspect(fleet -> fleet.rollouts(root));
+    return inspect(tree -> new Fleet(tree).rollouts(root));
   }
 
   /**
@@ -580,7 +590,7 @@ public final class Releases {
   }
 
   private CompletableFuture<List<String>> ordersOf(String id) {
-    return inspect(fleet -> fleet.orders(root, id))
+    return inspect(tree -> new Fleet(tree).orders(root, id))
         .thenCompose(
             orders ->
                 orders.isEmpty()
@@ -598,6 +608,7 @@ public final class Releases {
    * {@return the nearest policy at or above a key}
    *
    * @param key the path of a value or a folder below the root
+   * @throws UnreadableRecordException if that policy is damaged or has a newer version
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public Optional<Stages> policy(String key) throws InterruptedException {
@@ -610,12 +621,14 @@ public final class Releases {
    * @param key the path of a value or a folder below the root
    */
   public CompletableFuture<Optional<Stages>> policyAsync(String key) {
-    return inspect(fleet -> fleet.policy(pathOf(key)));
+    return inspect(tree -> new Policies(tree).nearest(pathOf(key)))
+        .thenApply(found -> found.map(Policies.Policy::require));
   }
 
   /**
    * {@return the policies at and below the root, by their paths}
    *
+   * @throws UnreadableRecordException if one of them is damaged or has a newer version
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public SortedMap<String, Stages> policies() throws InterruptedException {
@@ -624,13 +637,21 @@ public final class Releases {
 
   /** {@return the result of {@link #policies} as a future} */
   public CompletableFuture<SortedMap<String, Stages>> policiesAsync() {
-    return inspect(fleet -> fleet.policies(root));
+    return inspect(tree -> new Policies(tree).below(root))
+        .thenApply(
+            found -> {
+              SortedMap<String, Stages> all = new TreeMap<>();
+              found.forEach((path, policy) -> all.put(path, policy.require()));
+              return all;
+            });
   }
 
   /**
    * Requires stages for all values at and below a key. The servers then refuse each write that is
    * not a {@link Rollout} or a rollback. A policy of {@code /config} covers only the values and
    * folders that have a history, because other programs use this folder too.
+   *
+   * <p>It replaces an earlier policy of the key, even one that this process cannot read.
    *
    * @param key the path of a value or a folder below the root
    * @param stages the least that each rollout must do
@@ -652,15 +673,35 @@ public final class Releases {
   public CompletableFuture<Void> setPolicyAsync(String key, Stages stages) {
     String path = policyOf(key);
     boolean coversAll = !pathOf(key).equals(ConfigZnodes.DEFAULT_ROOT);
-    byte[] data = Fleet.encodePolicy(stages, coversAll);
     return (coversAll ? requireOwnValues(pathOf(key)) : completedFuture(true))
         .thenCompose(
             checked ->
-                Futures.recover(
-                    NodeExistsException.class,
-                    client.multiAsync(Op.create(path, data)),
-                    () -> client.multiAsync(Op.set(path, data))))
+                Retries.run(
+                    Retries.immediate(POLICY_ATTEMPTS, Releases::isOutdated),
+                    (pause, task) -> task.run(),
+                    () -> writePolicy(path, stages, coversAll)))
         .thenAccept(done -> {});
+  }
+
+  private CompletableFuture<MultiResult> writePolicy(
+      String path, Stages stages, boolean coversAll) {
+    return Futures.<@Nullable Znode>orIfGone(client.getAsync(path), null)
+        .thenComposeAsync(
+            stored ->
+                client.multiAsync(
+                    stored == null
+                        ? Op.create(path, StoredPolicy.encode(stages, coversAll, null))
+                        : Op.set(
+                            path,
+                            StoredPolicy.encode(stages, coversAll, Reports.dataOf(stored)),
+                            stored.stat().version())),
+            parser);
+  }
+
+  private static boolean isOutdated(Throwable failure) {
+    return failure instanceof BadVersionException
+        || failure instanceof NodeExistsException
+        || Futures.isGone(failure);
   }
 
   /** A policy must not stop another program by surprise. */
@@ -710,13 +751,10 @@ public final class Releases {
     return Protection.pathOf(Attachments.absolute(client.namespace(), pathOf(key)));
   }
 
-  private <T> CompletableFuture<T> inspect(Function<Fleet, T> question) {
+  private <T> CompletableFuture<T> inspect(Function<ZnodeReader, T> question) {
     return client
         .syncAsync()
-        .thenCompose(
-            synced ->
-                RemoteTree.read(
-                    client, path -> true, parser, tree -> question.apply(new Fleet(tree))));
+        .thenCompose(synced -> RemoteTree.read(client, path -> true, parser, question));
   }
 
   private ReleaseNotFoundException unknown(long number) {

@@ -3,7 +3,8 @@ package io.quorate.recipes.config;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.config.internal.protocol.Fleet;
+import io.quorate.recipes.UnreadableRecordException;
+import io.quorate.recipes.config.internal.protocol.Policies;
 import io.quorate.recipes.config.internal.writer.Options;
 import io.quorate.recipes.config.internal.writer.Options.Mode;
 import io.quorate.recipes.config.internal.writer.Plan;
@@ -281,9 +282,9 @@ public final class Rollout {
   /** Returns the different policies of the changed values. Empty stands for values without one. */
   private CompletableFuture<List<Optional<Stages>>> policiesOf(Plan plan) {
     List<String> paths = forced ? List.of() : plan.paths();
-    return RemoteTree.read(
-        client,
-        tree -> paths.stream().map(path -> new Fleet(tree).policy(path)).distinct().toList());
+    return RemoteTree.read(client, tree -> paths.stream().map(new Policies(tree)::nearest).toList())
+        .thenApply(
+            all -> all.stream().map(it -> it.map(Policies.Policy::require)).distinct().toList());
   }
 
   private Proposal propose(Plan plan, List<Optional<Stages>> policies) {
@@ -366,6 +367,8 @@ public final class Rollout {
    * {@return the result} A refusal is a result, so check {@link RolloutStatus#succeeded}. A fault
    * of the draft or a missing permission causes the exception of {@link Draft#publish}.
    *
+   * @throws UnreadableRecordException if this process cannot read the policy of a changed value,
+   *     unless the rollout is forced. Nothing was changed
    * @throws InterruptedException if the thread is interrupted while it waits. The rollout goes on
    */
   public RolloutStatus await() throws InterruptedException {

@@ -203,6 +203,8 @@ public final class Secrets {
         .flatMap(key -> key.decrypt().apply(value).stream())
         .findFirst()
         .orElseThrow(
-            () -> new DecryptionException("It is damaged, or was encrypted for another key."));
+            () ->
+                new DecryptionException(
+                    "It is damaged, was encrypted for another key, or needs a newer build."));
   }
 }

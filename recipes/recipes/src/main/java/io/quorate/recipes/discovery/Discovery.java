@@ -6,8 +6,6 @@ import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Call;
-import io.quorate.recipes.CodecException;
-import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.Task;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
@@ -545,13 +543,7 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
 
   private Roster.@Nullable Change put(String at, @Nullable Znode znode) {
     Roster.Change effect = roster.put(at, znode);
-    CodecException problem = effect == null ? null : effect.problem();
-    checked(
-        at,
-        znode == null || problem == null
-            ? null
-            : new InvalidValueException(
-                at, znode.stat().mzxid(), String.valueOf(problem.getMessage()), problem));
+    checked(at, effect == null ? null : effect.problem());
     return effect;
   }
 

@@ -84,7 +84,7 @@ final class Drain {
       }
       if (awaited.size() < NAMES_MAX) {
         awaited.add(
-            new Awaited(report.signed(it.name()), confirms ? it.delayMillis() : Long.MAX_VALUE));
+            new Awaited(Callers.nameOf(report), confirms ? it.delayMillis() : Long.MAX_VALUE));
       } else {
         unnamed++;
       }

@@ -66,7 +66,10 @@ public final class Instances {
     return entries;
   }
 
-  /** {@return the ids of the registered znodes that do not contain a valid instance} */
+  /**
+   * {@return the ids of the registered znodes that do not contain a valid instance} If this process
+   * could read such a znode earlier, the other lists still have that instance.
+   */
   public List<String> invalid() {
     return invalid;
   }

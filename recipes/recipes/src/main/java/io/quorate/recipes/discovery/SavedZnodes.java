@@ -1,14 +1,11 @@
 package io.quorate.recipes.discovery;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.Znode;
-import io.quorate.data.ZnodeStat;
-import io.quorate.recipes.Codec;
-import io.quorate.recipes.Json;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.discovery.internal.Roster;
+import io.quorate.recipes.discovery.internal.SavedZnode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,10 +17,6 @@ import java.util.stream.Stream;
  * {@link Roster} reads the copy like the data of a server. Thread-safe.
  */
 final class SavedZnodes {
-  /** Each character of the data stands for one byte. */
-  record Saved(ZnodeStat stat, String data) {
-    private static final Codec<Saved> JSON = Json.of(Saved.class);
-  }
 
   private final Map<String, Znode> znodes = new HashMap<>();
   private List<ZnodeChange> restored = List.of();
@@ -36,11 +29,8 @@ final class SavedZnodes {
     }
     Map<String, String> entries = new HashMap<>();
     all.forEach(
-        (path, znode) -> {
-          byte[] data = znode.data();
-          Saved saved = new Saved(znode.stat(), data == null ? "" : new String(data, ISO_8859_1));
-          entries.put(path, new String(Saved.JSON.encode(saved), UTF_8));
-        });
+        (path, znode) ->
+            entries.put(path, new String(SavedZnode.JSON.encode(SavedZnode.of(znode)), UTF_8)));
     return entries;
   }
 
@@ -49,10 +39,8 @@ final class SavedZnodes {
     List<ZnodeChange> created = new ArrayList<>();
     entries.forEach(
         (path, text) -> {
-          Saved saved = Saved.JSON.decode(text.getBytes(UTF_8));
-          created.add(
-              new ZnodeChange(
-                  path, null, new Znode(saved.data().getBytes(ISO_8859_1), saved.stat(), 0)));
+          SavedZnode saved = SavedZnode.JSON.decode(path, text.getBytes(UTF_8));
+          created.add(new ZnodeChange(path, null, saved.toZnode()));
         });
     restored = created;
     return created;

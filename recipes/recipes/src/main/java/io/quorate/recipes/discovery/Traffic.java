@@ -5,16 +5,20 @@ import io.quorate.client.MultiResult;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.client.Znode;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.discovery.internal.Roster;
+import io.quorate.recipes.discovery.internal.StoredOverride;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Retries;
+import io.quorate.recipes.internal.ZnodeReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each change completes with its zxid. It fails with {@link NoInstanceException} if the instance
  * is neither registered nor missing, and with {@link IllegalArgumentException} if {@link
- * TrafficOverride} refuses a value.
+ * TrafficOverride} refuses a value. It fails with {@link UnreadableRecordException} if the instance
+ * or its override has a newer version. A damaged override is replaced.
  */
 public final class Traffic {
   private static final int RETRIES = 8;
@@ -112,14 +117,23 @@ public final class Traffic {
         () ->
             client
                 .syncAsync()
-                .thenCompose(
-                    synced ->
-                        RemoteTree.read(
-                            client, tree -> new Found(Roster.find(tree, path, id), tree.get(at))))
+                .thenCompose(synced -> RemoteTree.read(client, tree -> find(tree, id, at)))
                 .thenCompose(found -> write(id, found, change)));
   }
 
-  private record Found(Instances.@Nullable Entry entry, @Nullable Znode stored) {}
+  /**
+   * @param problem why the instance cannot be read; null if it is readable or absent
+   */
+  private record Found(
+      Instances.@Nullable Entry entry,
+      @Nullable QuorateException problem,
+      @Nullable Znode stored) {}
+
+  private Found find(ZnodeReader tree, String id, String overridePath) {
+    Instances.Entry entry = Roster.find(tree, path, id);
+    return new Found(
+        entry, entry == null ? Roster.problemOf(tree, path, id) : null, tree.get(overridePath));
+  }
 
   private static boolean isConflict(Throwable failure) {
     return failure instanceof BadVersionException
@@ -131,26 +145,45 @@ public final class Traffic {
       String id, Found found, UnaryOperator<TrafficOverride> change) {
     Instances.Entry entry = found.entry();
     if (entry == null) {
-      throw new NoInstanceException(
-          "The service %s has no instance with the id '%s'.".formatted(path, id));
+      throw found.problem() instanceof UnreadableRecordException newer
+          ? newer
+          : new NoInstanceException(
+              "The service %s has no instance with the id '%s'.".formatted(path, id));
     }
-    TrafficOverride was = entry.override();
+    String at = overridePath(id);
+    Znode stored = found.stored();
+    TrafficOverride was = stored == null || isDamaged(at, stored) ? null : entry.override();
     TrafficOverride next =
         change.apply(
             was != null ? was : new TrafficOverride(entry.registration(), false, null, author, ""));
-    String at = overridePath(id);
-    Znode stored = found.stored();
     List<Op> ops = new ArrayList<>(stored == null ? List.of() : deletion(at, stored.stat()));
     if (!next.draining() && next.weight() == null) {
       ops.add(Op.exists(at));
       return client.multiAsync(ops).thenApply(MultiResult::zxid);
     }
-    ops.add(Parents.child(at, Roster.OVERRIDE_CODEC.encode(next), CreateMode.PERSISTENT));
+    byte[] data =
+        was == null || stored == null
+            ? StoredOverride.JSON.encode(StoredOverride.of(next))
+            : StoredOverride.JSON.rewrite(at, stored.data(), StoredOverride.of(next));
+    ops.add(Parents.child(at, data, CreateMode.PERSISTENT));
     return Parents.write(client, at, () -> client.multiAsync(ops))
         .thenCompose(
             done ->
                 deleteUnused(done.stat(ops.size() - 1).ctimeMillis() - UNUSED_KEPT.toMillis())
                     .handle((deleted, failure) -> done.zxid()));
+  }
+
+  /** Throws the refusal of an override with a newer version. */
+  private static boolean isDamaged(String at, Znode override) {
+    try {
+      var unused = StoredOverride.JSON.decode(at, override.data());
+      return false;
+    } catch (UnreadableRecordException e) {
+      if (e.isNewer()) {
+        throw e;
+      }
+      return true;
+    }
   }
 
   private CompletableFuture<?> deleteUnused(long beforeMillis) {
@@ -162,7 +195,8 @@ public final class Traffic {
                 ZnodeStat stat = tree.stat(overridePath(id));
                 if (stat != null
                     && stat.mtimeMillis() < beforeMillis
-                    && Roster.find(tree, path, id) == null) {
+                    && Roster.find(tree, path, id) == null
+                    && Roster.problemOf(tree, path, id) == null) {
                   deletions.add(deletion(overridePath(id), stat));
                 }
               }

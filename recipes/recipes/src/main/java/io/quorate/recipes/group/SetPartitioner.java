@@ -13,10 +13,12 @@ import io.quorate.client.Znode;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.group.internal.Division;
+import io.quorate.recipes.group.internal.ItemList;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Backoff;
 import io.quorate.recipes.internal.CurrentProblem;
@@ -45,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
@@ -108,6 +111,8 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
 
   private Subscription health = () -> {};
   private boolean hasJoined;
+  private @Nullable Fitness fitness;
+  private ItemList list = ItemList.of("", null);
 
   /** How many items this member should have. */
   private int share;
@@ -230,6 +235,7 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
    *
    * @param names at most 10,000, and 1 MiB together. Each must be a valid name of a znode
    * @throws IllegalArgumentException if there are too many, or for an invalid name
+   * @throws UnreadableRecordException if the stored list has a newer version
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void setItems(Collection<String> names) throws InterruptedException {
@@ -243,7 +249,8 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
    */
   public CompletableFuture<Void> setItemsAsync(Collection<String> names) {
     Set<String> wanted = Set.copyOf(names);
-    return updateItemsAsync(
+    return writeItems(
+        true,
         all -> {
           all.clear();
           all.addAll(wanted);
@@ -255,6 +262,7 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
    *
    * @param change adds to the stored names or removes from them. It can run several times, and must
    *     not wait
+   * @throws UnreadableRecordException if the stored list is damaged or has a newer version
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void updateItems(Consumer<Set<String>> change) throws InterruptedException {
@@ -267,6 +275,14 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
    * @param change see {@link #updateItems}
    */
   public CompletableFuture<Void> updateItemsAsync(Consumer<Set<String>> change) {
+    return writeItems(false, change);
+  }
+
+  /**
+   * @param replacesAll whether the change needs no stored item, so that it can repair a damaged
+   *     list
+   */
+  private CompletableFuture<Void> writeItems(boolean replacesAll, Consumer<Set<String>> change) {
     String at = ZnodePath.child(path(), Division.ITEMS);
     return new Attempts(client, "the items of " + path())
         .repeat(
@@ -275,16 +291,20 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
                     .thenCompose(
                         stored ->
                             inTime.multiAsync(
-                                Parents.replace(at, stored, changed(stored, change)))))
+                                Parents.replace(at, stored, changed(stored, replacesAll, change)))))
         .thenCompose(result -> shown(result.zxid()));
   }
 
-  private static byte[] changed(@Nullable Znode stored, Consumer<Set<String>> change) {
-    Set<String> names = Division.itemsIn(stored);
+  private byte[] changed(
+      @Nullable Znode stored, boolean replacesAll, Consumer<Set<String>> change) {
+    ItemList list = ItemList.of(path(), stored);
+    UnreadableRecordException problem = list.problem();
+    if (problem != null && (problem.isNewer() || !replacesAll)) {
+      throw problem;
+    }
+    Set<String> names = new TreeSet<>(list.items());
     change.accept(names);
-    Numbers.inRange("the number of items", names.size(), 0, Division.ITEMS_MAX);
-    names.forEach(name -> RecipePaths.validName(name, "name of an item"));
-    return (String.join("\n", names) + "\n").getBytes(UTF_8);
+    return list.rewrite(names);
   }
 
   /** {@return the id of this member} */
@@ -428,11 +448,23 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
     Map<String, Znode> children = new HashMap<>();
     znodes.forEach((at, znode) -> children.put(at.equals(path()) ? "" : ZnodePath.name(at), znode));
     Known before = known;
-    Division now = changes.isEmpty() && before != null ? before.division() : Division.of(children);
+    String itemsPath = ZnodePath.child(path(), Division.ITEMS);
+    if (changes.stream().anyMatch(change -> change.path().equals(itemsPath))) {
+      list = ItemList.of(path(), children.get(Division.ITEMS));
+      checked(itemsPath, list.problem());
+      showFitness();
+    }
+    Division now =
+        changes.isEmpty() && before != null
+            ? before.division()
+            : Division.of(list.items(), children);
     Znode own = children.get(Division.MEMBER + id);
     known =
         new Known(
-            now, zxid, own == null ? 0 : own.stat().czxid(), children.containsKey(Division.ITEMS));
+            now,
+            zxid,
+            own == null ? 0 : own.stat().czxid(),
+            children.containsKey(Division.ITEMS) && !list.isNewer());
     if (before == null || !before.division().members().equals(now.members())) {
       calmDown();
     }
@@ -441,14 +473,19 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
   }
 
   private void onFitness(Fitness now) {
-    if (!closing) {
-      if (!now.text().equals(membership.get())) {
-        var unused = membership.setAsync(now.text());
-      }
-      if (!hasJoined) {
-        hasJoined = true;
-        membership.start();
-      }
+    fitness = now;
+    showFitness();
+    if (!closing && !hasJoined) {
+      hasJoined = true;
+      membership.start();
+    }
+  }
+
+  /** A member that cannot read the items looks sick, so that the others divide them. */
+  private void showFitness() {
+    Fitness shown = list.isNewer() ? Fitness.SICK : fitness;
+    if (!closing && shown != null && !shown.text().equals(membership.get())) {
+      var unused = membership.setAsync(shown.text());
     }
   }
 

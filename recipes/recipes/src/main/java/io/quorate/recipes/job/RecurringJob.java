@@ -14,9 +14,9 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.CodecException;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.Task;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.group.PersistentNode;
@@ -68,7 +68,8 @@ import org.slf4j.LoggerFactory;
  * executor.
  *
  * <p>The clock of the servers decides when a period is due. A process whose health check fails
- * leaves the job to a healthy one, see {@code Quorate.health}.
+ * leaves the job to a healthy one, see {@code Quorate.health}. So does a process that cannot read
+ * the stored state, for example because a newer build has written it.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
@@ -114,6 +115,9 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
 
   private @Nullable Fitness fitness;
   private boolean standsBack;
+
+  /** Whether this process can read the state and the switch that the view shows. */
+  private boolean canRead = true;
 
   /** Other threads read it too. */
   private volatile boolean isWriting;
@@ -273,12 +277,27 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
         });
     view = new JobZnodes(path(), children);
     viewZxid = zxid;
-    String statePath = view.pathOf(JobZnodes.STATE);
-    if (changes.stream().anyMatch(change -> change.path().equals(statePath))) {
-      checked(statePath, null);
+    List<String> records = List.of(view.pathOf(JobZnodes.STATE), view.pathOf(JobZnodes.SWITCH));
+    if (changes.stream().anyMatch(change -> records.contains(change.path()))) {
+      checkRecords();
     }
     step();
     return null;
+  }
+
+  /** Each process checks, so that the turn goes straight to one that can read the job. */
+  private void checkRecords() {
+    UnreadableRecordException problem = null;
+    try {
+      var unused = view.state();
+    } catch (UnreadableRecordException e) {
+      problem = e;
+    }
+    canRead = problem == null;
+    checked(view.pathOf(JobZnodes.STATE), problem);
+    if (fitness != null) {
+      publish();
+    }
   }
 
   private void onFitness(Fitness now) {
@@ -293,7 +312,7 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
   /** The others must not choose a process that stands back, or whose lost attempt still runs. */
   private void publish() {
     Execution execution = running;
-    boolean isAbsent = standsBack || (execution != null && !execution.run.isHeld());
+    boolean isAbsent = standsBack || !canRead || (execution != null && !execution.run.isHeld());
     String now = isAbsent ? JobZnodes.ABSENT : Objects.requireNonNull(fitness).text();
     if (!closing && !now.equals(runner.get())) {
       var unused = runner.setAsync(now);
@@ -319,22 +338,16 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
     }
     timer.close();
     try {
-      if (view.isTurnOf(runnerName)) {
+      if (canRead && view.isTurnOf(runnerName)) {
         advance();
       }
-    } catch (CodecException e) {
-      onInvalid(view.pathOf(JobZnodes.STATE), "its state", e);
     } catch (RuntimeException | Error e) {
-      onInvalid(path(), "its schedule", e);
+      checked(
+          path(),
+          new InvalidValueException(
+              path(), viewZxid, "its schedule is invalid: " + e.getMessage(), e));
       standBack();
     }
-  }
-
-  private void onInvalid(String where, String what, Throwable cause) {
-    checked(
-        where,
-        new InvalidValueException(
-            where, viewZxid, what + " is invalid: " + cause.getMessage(), cause));
   }
 
   private void advance() {
@@ -409,9 +422,8 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
    */
   private void write(JobState state, boolean beginsAttempt) {
     Map<String, Znode> seen = view.children();
-    List<Op> ops =
-        Parents.replace(
-            view.pathOf(JobZnodes.STATE), seen.get(JobZnodes.STATE), JobZnodes.CODEC.encode(state));
+    byte[] data = view.encode(state);
+    List<Op> ops = Parents.replace(view.pathOf(JobZnodes.STATE), seen.get(JobZnodes.STATE), data);
     String toggle = view.pathOf(JobZnodes.SWITCH);
     ops.add(
         seen.containsKey(JobZnodes.SWITCH)
@@ -435,7 +447,7 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
           pause.reset();
           checked(path(), null);
           if (attempt != null) {
-            begin(state, result.stat(0), Ephemeral.of(result.created(result.size() - 1)));
+            begin(state, data, result.stat(0), Ephemeral.of(result.created(result.size() - 1)));
           }
           isWriting = false;
           proceed();
@@ -473,10 +485,10 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
 
   // ---- running ----------------------------------------------------------------------------------
 
-  private void begin(JobState state, ZnodeStat stored, Ephemeral znode) {
+  private void begin(JobState state, byte[] data, ZnodeStat stored, Ephemeral znode) {
     ZnodeGrant grant = new ZnodeGrant(client, path(), znode, null, List.of(), meters);
     grant.begin();
-    Execution execution = new Execution(state, stored, grant);
+    Execution execution = new Execution(state, data, stored, grant);
     running = execution;
     grant.onLost(loss -> execute(execution::cutOff));
     if (RunningWork.of(client).addTask(grant, () -> execute(this::leave))) {
@@ -490,6 +502,7 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
   /** One attempt in this process. */
   private final class Execution {
     private final JobState state;
+    private final byte[] data;
     private final ZnodeStat stored;
     private final ZnodeGrant grant;
     private final JobRun run;
@@ -502,8 +515,9 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
     /** The end of the hand-over time; null until the close. */
     private @Nullable Subscription deadline;
 
-    Execution(JobState state, ZnodeStat stored, ZnodeGrant grant) {
+    Execution(JobState state, byte[] data, ZnodeStat stored, ZnodeGrant grant) {
       this.state = state;
+      this.data = data;
       this.stored = stored;
       this.grant = grant;
       this.run = new JobRun(grant, Objects.requireNonNull(state.open()));
@@ -600,7 +614,8 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
         LOG.warn("The {} was cut off, and will be repeated.", run);
       } else {
         String at = view.pathOf(JobZnodes.STATE);
-        report.add(Op.set(at, JobZnodes.CODEC.encode(after(failure)), stored.version()));
+        report.add(
+            Op.set(at, JobZnodes.CODEC.rewrite(path(), data, after(failure)), stored.version()));
       }
       CompletableFuture<Boolean> gone = new CompletableFuture<>();
       reported = gone;

@@ -166,7 +166,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
   private StoredLimit stored(Znode znode) {
     StoredLimit stored = StoredLimit.parse(znode.data());
     if (stored == null) {
-      throw Numbers.mismatch("the limit of " + this, limit, List.of());
+      throw StoredLimit.mismatch("the limit of " + this, limit, znode.data());
     }
     return stored;
   }

@@ -567,7 +567,7 @@ class RolloutTest extends EnsembleFixture {
             Map.of(),
             List.of(""),
             true,
-            new ReaderReport.Condition(9, ReaderStatus.State.REJECTED, "no", List.of()),
+            ReaderReport.Condition.of(9, ReaderStatus.State.REJECTED, "no", List.of()),
             "",
             List.of(guess));
     client("stranger")

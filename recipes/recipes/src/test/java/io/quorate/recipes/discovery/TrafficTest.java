@@ -8,7 +8,6 @@ import io.quorate.Quorate;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.data.CreateMode;
 import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.Pick;
@@ -16,7 +15,6 @@ import io.quorate.recipes.discovery.internal.ServiceNames;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.report.Reports;
-import io.quorate.recipes.internal.report.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -267,19 +265,6 @@ class TrafficTest extends EnsembleFixture {
       var unused = registration.closeAsync();
     }
     ensemble.await("no instance", () -> discovery.instances().entries().isEmpty());
-  }
-
-  @Test
-  void invalidReports_doNotStopADrain() throws Exception {
-    QuorateClient client = client("both");
-    Registration registration = started(instance(client, "a"));
-    caller(client);
-    for (String fields : List.of("'name':null,'busy':[]", "'name':'x','busy':null", "[")) {
-      byte[] data =
-          ("{'zxid':0,'delayMillis':0," + fields + "}").replace("'", "\"").getBytes(UTF_8);
-      client.create(Topics.CALLERS.entry(service(), fields), data, CreateMode.EPHEMERAL);
-    }
-    assertThat(get(registration.drainAsync())).isEqualTo(new DrainResult(1, List.of()));
   }
 
   @Test

@@ -7,6 +7,8 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.internal.Attachments;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.internal.stored.RecordCodec;
+import io.quorate.recipes.internal.stored.StoredFormat;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +23,11 @@ class ReportsTest extends EnsembleFixture {
     AtomicInteger decoded = new AtomicInteger();
     Reports<Integer> reports =
         new Reports<>(
-            topic, Codec.of("a count", count -> new byte[1], data -> decoded.incrementAndGet()));
+            topic,
+            RecordCodec.plain(
+                new StoredFormat("The count of", 1, ""),
+                Codec.of("a count", count -> new byte[1], data -> decoded.incrementAndGet())),
+            unreadable -> 0);
 
     assertThat(RemoteTree.read(client, tree -> reports.readBelow(tree, "/deep")).get()).hasSize(2);
     assertThat(decoded).hasValue(2);

@@ -380,7 +380,8 @@ public record ConfigCommand(QuorateCommand quorate) {
     } else if (remove && !releases.removePolicy("")) {
       throw new CommandFailure(path + " has no policy of its own.");
     }
-    display.show(quorate.context(), () -> ConfigPolicies.read(releases));
+    display.show(
+        quorate.context(), () -> ConfigPolicies.read(quorate.client.connect(), releases.root()));
   }
 
   @Command(

@@ -1,15 +1,22 @@
 package io.quorate.server.cli.recipe;
 
-import io.quorate.recipes.config.Releases;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.config.Stages;
+import io.quorate.recipes.config.internal.protocol.Policies;
+import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
-/** The output of {@code quorate config policy}. */
-record ConfigPolicies(List<Policy> policies) implements Display.View {
+/**
+ * The output of {@code quorate config policy}.
+ *
+ * @param problems one message for each policy that cannot be read
+ */
+record ConfigPolicies(List<Policy> policies, List<String> problems) implements Display.View {
   /**
    * The policy that applies to a path.
    *
@@ -42,19 +49,40 @@ record ConfigPolicies(List<Policy> policies) implements Display.View {
     }
   }
 
-  static ConfigPolicies read(Releases releases) throws InterruptedException {
-    List<Policy> all = new ArrayList<>();
-    SortedMap<String, Stages> own = releases.policies();
-    if (!own.containsKey(releases.root())) {
-      releases.policy("").ifPresent(stages -> all.add(Policy.of(releases.root(), true, stages)));
+  static ConfigPolicies read(QuorateClient client, String root) throws InterruptedException {
+    client.sync();
+    return client.join(
+        RemoteTree.read(client, refused -> true, tree -> read(new Policies(tree), root)));
+  }
+
+  private static ConfigPolicies read(Policies stored, String root) {
+    ConfigPolicies all = new ConfigPolicies(new ArrayList<>(), new ArrayList<>());
+    SortedMap<String, Policies.Policy> own = stored.below(root);
+    if (!own.containsKey(root)) {
+      stored.nearest(root).ifPresent(policy -> all.add(root, true, policy));
     }
-    own.forEach((path, stages) -> all.add(Policy.of(path, false, stages)));
-    return new ConfigPolicies(all);
+    own.forEach((path, policy) -> all.add(path, false, policy));
+    return all;
+  }
+
+  private void add(String path, boolean inherited, Policies.Policy policy) {
+    UnreadableRecordException problem = policy.problem();
+    if (problem == null) {
+      policies.add(Policy.of(path, inherited, policy.require()));
+    } else {
+      problems.add(problem.getMessage() + " Until then, it refuses each release without --force.");
+    }
   }
 
   @Override
   public List<String> lines() {
-    return TextTable.lines(
-        List.of("PATH", "STAGES", "OBSERVE", "APPROVAL", "IDENTITIES"), policies, Policy::row);
+    List<String> lines =
+        new ArrayList<>(
+            TextTable.lines(
+                List.of("PATH", "STAGES", "OBSERVE", "APPROVAL", "IDENTITIES"),
+                policies,
+                Policy::row));
+    lines.addAll(problems);
+    return lines;
   }
 }

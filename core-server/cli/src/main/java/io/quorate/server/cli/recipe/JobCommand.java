@@ -43,6 +43,10 @@ public record JobCommand(QuorateCommand quorate) {
       Collections.reverse(newestFirst);
       List<String> lines = new ArrayList<>(table(List.of(job)));
       lines.add("");
+      if (!job.problem().isEmpty()) {
+        lines.add(job.problem());
+        return lines;
+      }
       lines.addAll(
           TextTable.lines(
               List.of("PLANNED", "ATTEMPT", "RESULT", "DURATION", "PROCESS"),
@@ -64,15 +68,18 @@ public record JobCommand(QuorateCommand quorate) {
                     .reduce((earlier, later) -> later)
                     .map(last -> resultOf(last) + " " + time(last.plannedMillis()))
                     .orElse("-"),
-                time(job.state().dueMillis()),
+                job.problem().isEmpty() ? time(job.state().dueMillis()) : "-",
                 String.valueOf(job.runners())));
   }
 
   private static String stateOf(JobZnodes.Status job) {
+    if (!job.problem().isEmpty()) {
+      return job.isDamaged() ? "damaged" : "needs a newer build";
+    }
     JobState.Attempt open = job.state().open();
     List<String> states = new ArrayList<>();
     if (job.overdueMillis() < System.currentTimeMillis()) {
-      states.add(job.isDamaged() ? "damaged" : "overdue");
+      states.add("overdue");
     }
     if (job.isPaused()) {
       states.add("paused");

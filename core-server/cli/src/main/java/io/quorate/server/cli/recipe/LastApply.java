@@ -9,11 +9,13 @@ import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.config.Release;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.StoredValue;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.protocol.AppliedValues;
+import io.quorate.recipes.internal.report.Reports;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,10 +33,16 @@ import org.jspecify.annotations.Nullable;
  * neither a rollback nor the limit of the history affects the list.
  *
  * @param stat of the attachment; null before the first apply
+ * @param data of the attachment; null before the first apply
  * @param zxids the last change of each value
  */
+@SuppressWarnings("ArrayRecordComponent") // nobody compares these records
 record LastApply(
-    String root, String path, @Nullable ZnodeStat stat, SortedMap<String, Long> zxids) {
+    String root,
+    String path,
+    @Nullable ZnodeStat stat,
+    byte @Nullable [] data,
+    SortedMap<String, Long> zxids) {
   /** Stands for the zxid of the transaction that writes the list, which is not known before. */
   static final long NOW = 0;
 
@@ -42,13 +50,14 @@ record LastApply(
     String path = pathOf(client, root);
     try {
       Znode znode = client.get(path, Consistency.LINEARIZABLE);
-      SortedMap<String, Long> zxids = AppliedValues.decode(znode);
+      byte[] data = Reports.dataOf(znode);
+      SortedMap<String, Long> zxids = AppliedValues.decode(path, data);
       zxids.replaceAll((key, zxid) -> zxid == NOW ? znode.stat().mzxid() : zxid);
-      return new LastApply(root, path, znode.stat(), zxids);
+      return new LastApply(root, path, znode.stat(), data, zxids);
     } catch (NoNodeException e) {
-      return new LastApply(root, path, null, new TreeMap<>());
-    } catch (NumberFormatException e) {
-      throw ConfigFolder.refused(path + " is damaged. Delete it with 'quorate delete'.");
+      return new LastApply(root, path, null, null, new TreeMap<>());
+    } catch (UnreadableRecordException e) {
+      throw ConfigFolder.refused(String.valueOf(e.getMessage()));
     }
   }
 
@@ -139,7 +148,7 @@ record LastApply(
 
   /** Returns an operation that fails if another apply was faster. */
   Op replaceWith(SortedMap<String, Long> next) {
-    byte[] data = AppliedValues.encode(next);
-    return stat == null ? Op.create(path, data) : Op.set(path, data, stat.version());
+    byte[] list = AppliedValues.encode(path, data, next);
+    return stat == null ? Op.create(path, list) : Op.set(path, list, stat.version());
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.recipes.group.internal.Division;
+import io.quorate.recipes.group.internal.ItemList;
 import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
@@ -27,8 +28,9 @@ public record PartitionCommand(QuorateCommand quorate) {
 
   /**
    * @param owners by item; empty for a free one
+   * @param problem why the list of items cannot be read; otherwise empty
    */
-  record Partitioner(String path, SortedMap<String, String> owners) {}
+  record Partitioner(String path, SortedMap<String, String> owners, String problem) {}
 
   @Command(
       name = "list",
@@ -46,7 +48,7 @@ public record PartitionCommand(QuorateCommand quorate) {
     Division division = Division.read(tree, path);
     SortedMap<String, String> owners = new TreeMap<>();
     division.items().forEach(item -> owners.put(item, division.owners().getOrDefault(item, "")));
-    return Optional.of(new Partitioner(path, owners));
+    return Optional.of(new Partitioner(path, owners, ItemList.problemAt(tree, path)));
   }
 
   private static List<String> table(List<Partitioner> all) {
@@ -54,6 +56,8 @@ public record PartitionCommand(QuorateCommand quorate) {
     for (Partitioner it : all) {
       it.owners().forEach((item, owner) -> rows.add(List.of(it.path(), item, owner)));
     }
-    return TextTable.lines(rows);
+    List<String> lines = new ArrayList<>(TextTable.lines(rows));
+    all.stream().map(Partitioner::problem).filter(it -> !it.isEmpty()).forEach(lines::add);
+    return lines;
   }
 }

@@ -2,17 +2,22 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.Znode;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.Addresses;
+import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.discovery.DrainResult;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.recipes.discovery.internal.Callers;
+import io.quorate.recipes.discovery.internal.InstancePayload;
 import io.quorate.recipes.discovery.internal.InstanceStatus;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
@@ -139,6 +144,15 @@ public record ServiceCommand(QuorateCommand quorate) {
     return all;
   }
 
+  private static String whyInvalid(ZnodeReader tree, String path) {
+    Znode znode = tree.get(path);
+    UnreadableRecordException newer =
+        znode == null ? null : InstancePayload.newer(path, znode.data());
+    return newer == null
+        ? path + " is left out, because it is invalid or you may not read it."
+        : String.valueOf(newer.getMessage());
+  }
+
   private static void add(QuorateClient client, String service, Services all)
       throws InterruptedException {
     String path = pathOf(service);
@@ -147,10 +161,16 @@ public record ServiceCommand(QuorateCommand quorate) {
     for (Instances.Entry entry : found.entries()) {
       all.instances().add(InstanceStatus.of(service, entry, preferred.contains(entry.instance())));
     }
-    for (String id : found.invalid()) {
-      all.problems()
-          .add(path + "/" + id + " is left out, because it is invalid or you may not read it.");
-    }
+    all.problems()
+        .addAll(
+            client.join(
+                RemoteTree.read(
+                    client,
+                    refused -> true,
+                    tree ->
+                        found.invalid().stream()
+                            .map(id -> whyInvalid(tree, ZnodePath.child(path, id)))
+                            .toList())));
     Map<String, Integer> callers = new TreeMap<>();
     client
         .join(

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.Protection;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.ProgramFixture;
 import io.quorate.server.cli.io.ExitCodes;
@@ -248,7 +250,23 @@ class ConfigRolloutTest extends ProgramFixture {
     run(64, "set @/v new --stages 50%");
     assertThat(run(0, "set @/v new --force") + run(0, "rollback @ 1")).doesNotContain("Stage");
     run(1, "policy @/v --remove");
-    assertThat(run(0, "policy @ --remove --json")).isEqualTo("{\"policies\":[]}\n");
+    assertThat(run(0, "policy @ --remove --json")).isEqualTo("{\"policies\":[],\"problems\":[]}\n");
+  }
+
+  @Test
+  void unreadablePolicy_refusesEachRelease_andCanBeShownAndReplaced() throws InterruptedException {
+    String problem = "The policy of " + path + " has version 2";
+    Protection newer = new Protection(true, ReleaseLabel.UNDER_POLICY, "{\"formatVersion\":2}");
+    quorate.client().create(Protection.pathOf(path), newer.encode());
+
+    assertThat(run(0, "policy @") + run(0, "policy @/v")).contains(problem, "Upgrade this process");
+    CommandRun refused = start("set @/v new" + STAGED);
+    assertThat(exitCode(refused)).isOne();
+    assertThat(refused.err()).contains(problem).doesNotContain("Exception");
+    assertThat(quorate.releases(path).newest()).isOne();
+
+    run(0, "set @/v new --force");
+    assertThat(run(0, "policy @" + STAGED)).contains("zone=a,100%").doesNotContain(problem);
   }
 
   @Test

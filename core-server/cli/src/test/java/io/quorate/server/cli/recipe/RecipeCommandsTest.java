@@ -88,6 +88,29 @@ class RecipeCommandsTest {
   }
 
   @Test
+  void recordsOfANewerBuild_areNamed_andNotCalledDamaged() {
+    String newer = "{\"formatVersion\":2}";
+    for (String parent : List.of("/newer", "/services", "/services/newer")) {
+      ann.client().createAsync(parent, null).exceptionally(exists -> null).join();
+    }
+    succeed("create", "/newer/job-state", newer);
+    succeed("create", "/newer/partition-items", "/formatVersion 2");
+    succeed("create", "/services/newer/a", newer);
+
+    assertThat(succeed("job", "show", "/newer"))
+        .contains("needs a newer build", "The state of the job /newer has version 2")
+        .doesNotContainIgnoringCase("damaged", "delete", "overdue");
+    assertThat(succeed("partition", "ls", "/newer")).contains("/newer has version 2");
+    assertThat(succeed("service", "ls", "newer", "--json"))
+        .contains("/services/newer/a has version 2");
+
+    succeed("set", "/newer/job-state", "{oops");
+    assertThat(succeed("job", "show", "/newer")).contains("damaged", "delete /newer/job-state");
+    succeed("delete", "-r", "/newer");
+    succeed("delete", "-r", "/services/newer");
+  }
+
+  @Test
   void partition_listsTheOwners() throws InterruptedException {
     try (SetPartitioner member = ann.partitioner("/shards", "one")) {
       member.setItems(List.of("s0", "s1"));

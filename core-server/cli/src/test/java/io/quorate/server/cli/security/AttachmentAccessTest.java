@@ -26,6 +26,8 @@ import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.report.Report;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.internal.stored.RecordCodec;
+import io.quorate.recipes.internal.stored.StoredFormat;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.security.Users;
@@ -305,7 +307,11 @@ class AttachmentAccessTest {
 
   @Test
   void report_hasItsAuthor_andReturnsInTheNextSession() throws Exception {
-    Reports<String> reports = new Reports<>(Topics.READERS, Codec.TEXT);
+    Reports<String> reports =
+        new Reports<>(
+            Topics.READERS,
+            RecordCodec.plain(new StoredFormat("The report about", 1, ""), Codec.TEXT),
+            Reports.Unreadable::problem);
     QuorateClient app = connect("app", "/");
     Supplier<List<Reports.Filed<String>>> all =
         () -> RemoteTree.read(as("owner"), tree -> reports.read(tree, value, 9)).join();

@@ -201,6 +201,7 @@ export function ReleaseDialog({ title, request, next, onClose }) {
         A policy requires the stages ${steps}, observed for ${seconds} s${approval && ', with approval'}.
       <//>`,
       )}
+      ${data?.problems.map((problem) => html`<${Notice} tone="bad">${problem}<//>`)}
       ${!force && html`<${StageFields} staging=${staging} policy=${data?.policies[0]} onChange=${setChosen} />`}
       <label class="choice"><input type="checkbox" checked=${force} onChange=${() => setForce(!force)} />
         Force: skip asking, stages and policies. The history and the audit log record this.</label>

@@ -5,6 +5,7 @@ import {
   Badge,
   EditHint,
   Empty,
+  Notice,
   Section,
   Table,
   Tiles,
@@ -27,7 +28,9 @@ function resultOf({ ending, error, startMillis }) {
   return ending.toLowerCase() + (error && ` (${error})`);
 }
 
-function stateOf({ overdueMillis, isPaused, isRequested, runningSinceMillis, state }) {
+function stateOf({ problem, isDamaged, overdueMillis, isPaused, isRequested, runningSinceMillis, state }) {
+  if (isDamaged) return html`<${Badge} tone="bad">damaged<//>`;
+  if (problem) return html`<${Badge} tone="weak">needs a newer build<//>`;
   if (overdueMillis < now()) return html`<${Badge} tone="bad">overdue<//>`;
   if (runningSinceMillis) return html`<${Badge} tone="holds">running<//>`;
   if (isPaused) return html`<${Badge} tone="weak">paused<//>`;
@@ -49,7 +52,8 @@ function Strip({ history }) {
   </svg>`;
 }
 
-function lastRunOf({ state: { history } }) {
+function lastRunOf({ problem, state: { history } }) {
+  if (problem) return 'unknown';
   const run = history.at(-1);
   return run ? html`<${Badge} tone=${TONES[run.ending]}>${resultOf(run)}<//> ${time(run.plannedMillis)}` : 'none yet';
 }
@@ -63,7 +67,7 @@ export const JobTable = ({
     ['State', stateOf],
     ['Last run', lastRunOf, 'wide'],
     ['History', (job) => html`<${Strip} history=${job.state.history} />`, 'extra'],
-    ['Next period', (job) => time(job.state.dueMillis), 'short extra'],
+    ['Next period', (job) => (job.problem ? 'unknown' : time(job.state.dueMillis)), 'short extra'],
     ['Processes', (job) => job.runners, 'number extra'],
   ]} />`;
 
@@ -98,6 +102,7 @@ function Controls({ job: { path, isPaused, isRequested } }) {
 }
 
 function Runs({ job }) {
+  if (job.problem) return html`<${Notice} tone="bad">${job.problem}<//>`;
   const { dueMillis, open, history } = job.state;
   return html`<${Tiles} tiles=${[
     { label: 'Next period', value: time(dueMillis), note: job.isPaused && 'paused', tone: 'weak' },
@@ -145,6 +150,7 @@ export const Partitioner = ({ parameters }) => html`<${RecipeDetail} kind="PARTI
   ${({ partitioners: [it] }) =>
     it
       ? html`<${Section} title="Owners">
+        ${it.problem && html`<${Notice} tone="bad">${it.problem}<//>`}
         <${Table} rows=${Object.entries(it.owners)} id=${([item]) => item} empty="There is no item." columns=${[
           ['Item', ([item]) => item],
           ['Owner', ([, owner]) => owner || html`<${Badge} tone="weak">none<//>`],

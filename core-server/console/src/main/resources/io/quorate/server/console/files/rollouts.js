@@ -137,12 +137,15 @@ export function RolloutBars({ root }) {
     ${it.stage > 0 && `Stage ${it.stage}`}<${Progress} rollout=${it} />
   </div>`,
   )}
+  ${data?.problems.map((problem) => html`<${Notice} tone="bad">${problem}<//>`)}
   ${data?.policies[root] && html`<${Notice}>A policy requires the stages ${data.policies[root]}.<//>`}`;
 }
 
 export const Policies = ({ root }) => html`<${Section} title="Policies">
-  <${Loaded} result=${useApi('rollouts', { root })}>${({ policies }) => html`
-    <${Table} rows=${Object.entries(policies)} empty="None. Set one with “quorate config policy”." columns=${[
+  <${Loaded} result=${useApi('rollouts', { root })}>${({ policies, problems }) => html`
+    ${problems.map((problem) => html`<${Notice} tone="bad">${problem}<//>`)}
+    <${Table} rows=${Object.entries(policies)}
+      empty=${problems.length ? 'No other policy.' : 'None. Set one with “quorate config policy”.'} columns=${[
       ['Path', ([path]) => path, 'data'],
       ['Stages', ([, stages]) => stages, 'wide'],
     ]} />`}<//>

@@ -111,7 +111,7 @@ export const InstanceTable = ({ service }) => html`<${Table} rows=${service.inst
 function Instances({ service }) {
   const { count, preferred, missing, invalid, callerCount } = service;
   return html`
-    ${invalid.length > 0 && html`<${Notice} tone="weak">Callers ignore invalid znodes: ${invalid.join(', ')}.<//>`}
+    ${invalid.length > 0 && html`<${Notice} tone="weak">Invalid or newer instances: ${invalid.join(', ')}.<//>`}
     <${Tiles} tiles=${[
       { label: 'Registered', value: number(count) },
       { label: 'Missing', value: number(missing), note: missing > 0 && 'crashed or cut off', tone: 'weak' },

@@ -4,12 +4,13 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.Json;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.report.Report;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.internal.stored.StoredFormat;
+import io.quorate.recipes.internal.stored.StoredJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +22,11 @@ import java.util.function.Supplier;
  */
 public final class Callers {
   public static final Reports<Confirmation> REPORTS =
-      new Reports<>(Topics.CALLERS, Json.of(Confirmation.class));
+      new Reports<>(
+          Topics.CALLERS,
+          new StoredJson<>(
+              new StoredFormat("The report about", 1, "Restart its process."), Confirmation.class),
+          Confirmation::never);
   private static final int REPORTS_TO_FIND_ONE = 8;
 
   /**
@@ -46,12 +51,23 @@ public final class Callers {
       busy = List.copyOf(busy);
     }
 
+    /** A caller whose report cannot be read may still use any instance. */
+    private static Confirmation never(Reports.Unreadable report) {
+      return new Confirmation(report.text("name", "?"), -1, List.of(), 0);
+    }
+
     public boolean confirms(String id, long drainZxid) {
       return zxid >= drainZxid && !busy.contains(id.hashCode());
     }
   }
 
   private Callers() {}
+
+  /** Returns the name of a caller, and why its report cannot be read if that is so. */
+  public static String nameOf(Reports.Filed<Confirmation> report) {
+    String name = report.signed(report.value().name());
+    return report.problem().isEmpty() ? name : name + " (" + report.problem() + ")";
+  }
 
   public static Report<Confirmation> report(
       QuorateClient client, String servicePath, Supplier<Confirmation> state) {
@@ -71,7 +87,7 @@ public final class Callers {
         .map(
             it ->
                 new Caller(
-                    it.signed(it.value().name()),
+                    nameOf(it),
                     it.session(),
                     it.stat().ctimeMillis(),
                     Duration.ofMillis(it.value().delayMillis())))

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.internal.stored.StoredFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -56,6 +57,7 @@ final class InstanceFields {
   @Nullable String registration;
   @Nullable String process;
   @Nullable String client;
+  @Nullable String formatVersion;
   final List<UriPart> uriParts = new ArrayList<>(1);
 
   /** Describes a field of the wrong type. The other fields are still read. */
@@ -149,6 +151,7 @@ final class InstanceFields {
         case "registration" -> registration = anyText();
         case "process" -> process = anyText();
         case "client" -> client = anyText();
+        case StoredFormat.VERSION -> formatVersion = anyText();
         default -> parser.skipChildren();
       }
     }

@@ -5,11 +5,15 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.internal.Numbers;
+import io.quorate.recipes.internal.stored.StoredFormat;
+import io.quorate.recipes.internal.stored.StoredJson;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +37,9 @@ public final class InstancePayload {
 
   /** Callers read the data of thousands of instances at once. */
   static final int BYTES_MAX = 64 << 10;
+
+  private static final StoredFormat FORMAT =
+      new StoredFormat("The instance", 1, "Register it again.");
 
   private static final String HTTPS = "https";
 
@@ -113,6 +120,7 @@ public final class InstancePayload {
             registered -> new byte[0],
             data -> {
               InstanceFields fields = InstanceFields.parse(data);
+              FORMAT.requireSupported(id, fields.formatVersion);
               String time = requireNonNullElse(fields.registrationTime, "");
               return new Registered(
                   instance(id, fields),
@@ -120,6 +128,37 @@ public final class InstancePayload {
                   requireNonNullElse(fields.client, ""));
             })
         .decode(bytes == null ? new byte[0] : bytes);
+  }
+
+  /** Returns the refusal of an instance with a newer version; null for all other data. */
+  public static @Nullable UnreadableRecordException newer(String path, byte @Nullable [] bytes) {
+    try {
+      FORMAT.requireSupported(path, StoredJson.peek(bytes, StoredFormat.VERSION));
+      return null;
+    } catch (UnreadableRecordException e) {
+      return e.isNewer() ? e : null;
+    }
+  }
+
+  /**
+   * Returns the changed data of an instance with the stored fields that this build does not know.
+   * Damaged data is replaced.
+   *
+   * @throws UnreadableRecordException if the stored instance has a newer version
+   */
+  public static byte[] rewrite(String path, byte @Nullable [] stored, byte[] changed) {
+    UnreadableRecordException newer = newer(path, stored);
+    if (newer != null) {
+      throw newer;
+    }
+    try {
+      Registered was = read("any", stored);
+      // With these values, the encoder also writes its optional fields.
+      byte[] understood = encode("any", was.instance().warmth(1), "a", "b", "c");
+      return StoredJson.keepUnknownFields(Objects.requireNonNull(stored), understood, changed);
+    } catch (CodecException | IllegalArgumentException | UncheckedIOException e) {
+      return changed;
+    }
   }
 
   /** Returns whether a process wrote these bytes. */

@@ -2,12 +2,13 @@ package io.quorate.recipes.discovery.internal;
 
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
-import io.quorate.recipes.Json;
+import io.quorate.recipes.InvalidValueException;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
@@ -39,12 +40,12 @@ import org.jspecify.annotations.Nullable;
  * Reads the instances of a service from its znodes, for {@link Discovery}, HTTP, DNS and the
  * console. Applications do not need it. Not thread-safe.
  *
- * <p>The result depends only on the present znodes, so all readers agree. A znode with invalid data
- * counts as absent.
+ * <p>The result depends only on the present znodes, so all readers agree, unless a znode cannot be
+ * read. A roster then keeps what it has read there before. Without that, an unreadable instance is
+ * only listed as invalid, and an unreadable override counts as the weight 0.
  */
 public final class Roster {
   public static final String OVERRIDES = ZnodePath.HIDDEN_PREFIX + "overrides";
-  public static final Codec<TrafficOverride> OVERRIDE_CODEC = Json.of(TrafficOverride.class);
 
   /** The folders of the missing instances and of the overrides are one level below the service. */
   public static final int LEVELS = 2;
@@ -54,6 +55,7 @@ public final class Roster {
 
   private static final int BRIEF_CHILDREN_MAX = 10_000;
   private static final int LOAD_RETRIES = 3;
+  private static final int PROBLEM_CHARS_MAX = 500;
 
   private static final int REGISTERED = 0;
   private static final int MISSING = 1;
@@ -89,6 +91,7 @@ public final class Roster {
 
   private long zxid;
   private boolean isComplete = true;
+  private @Nullable QuorateException lastInstanceProblem;
 
   /** One process, without an override. */
   private record Worker(String name, Instances.Entry state) {}
@@ -122,7 +125,7 @@ public final class Roster {
       }
       Instances.Entry best = workers.get(0).state();
       Decoded stored = znodes[OVERRIDE];
-      TrafficOverride override = stored == null ? null : stored.override();
+      TrafficOverride override = stored == null ? null : stored.overrideOf(best);
       return override == null || !applies(override)
           ? best
           : new Instances.Entry(
@@ -160,11 +163,27 @@ public final class Roster {
       Instances.@Nullable Entry was,
       Instances.@Nullable Entry now,
       boolean drains,
-      @Nullable CodecException problem) {}
+      @Nullable QuorateException problem) {}
 
-  /** Has neither value if the data is invalid. */
+  /**
+   * The last readable content of a znode.
+   *
+   * @param problem why its present data cannot be read; otherwise null
+   */
   private record Decoded(
-      ZnodeStat stat, @Nullable Worker own, @Nullable TrafficOverride override) {}
+      ZnodeStat stat,
+      @Nullable Worker own,
+      @Nullable TrafficOverride override,
+      @Nullable String problem) {
+    /**
+     * An unreadable override may be a drain, but must not take the last instance from its callers.
+     */
+    @Nullable TrafficOverride overrideOf(Instances.Entry instance) {
+      return override != null || problem == null
+          ? override
+          : new TrafficOverride(instance.registration(), false, 0, "?", problem);
+    }
+  }
 
   /**
    * Creates an empty roster.
@@ -253,6 +272,16 @@ public final class Roster {
    * @param id the id of the instance
    */
   public static Instances.@Nullable Entry find(ZnodeReader tree, String path, String id) {
+    Slot slot = readOne(tree, path, id).slots.get(id);
+    return slot == null ? null : slot.entry;
+  }
+
+  /** Returns why a znode of one instance cannot be read; null if there is no such znode. */
+  public static @Nullable QuorateException problemOf(ZnodeReader tree, String path, String id) {
+    return readOne(tree, path, id).lastInstanceProblem;
+  }
+
+  private static Roster readOne(ZnodeReader tree, String path, String id) {
     Roster roster = new Roster(path);
     for (int folder = 0; folder < roster.folders.size(); folder++) {
       roster.refresh(tree, folder, id);
@@ -263,8 +292,7 @@ public final class Roster {
           .takeWhile(name -> name.startsWith(prefix))
           .forEach(name -> roster.refresh(tree, folder, name));
     }
-    Slot slot = roster.slots.get(id);
-    return slot == null ? null : slot.entry;
+    return roster;
   }
 
   /**
@@ -354,7 +382,8 @@ public final class Roster {
           Decoded registered = slot.znodes[REGISTERED];
           if (slot.entry != null) {
             entries.add(slot.entry);
-          } else if (registered != null && registered.own() == null) {
+          }
+          if (registered != null && registered.problem() != null) {
             invalid.add(name);
           }
         });
@@ -380,24 +409,20 @@ public final class Roster {
 
   private Change put(int folder, String name, @Nullable Znode znode) {
     String id = Workers.idOf(name);
-    Decoded decoded = null;
-    CodecException problem = null;
-    if (znode != null) {
-      zxid = Math.max(zxid, znode.zxid());
-      byte[] data = Objects.requireNonNullElse(znode.data(), new byte[0]);
-      try {
-        decoded =
-            folder == OVERRIDE
-                ? new Decoded(znode.stat(), null, override(data))
-                : new Decoded(
-                    znode.stat(), worker(name, data, znode.stat(), folder == MISSING), null);
-      } catch (CodecException e) {
-        decoded = new Decoded(znode.stat(), null, null);
-        problem = e;
-      }
-    }
     Slot slot = slots.computeIfAbsent(id, absent -> new Slot());
     Slot named = name.equals(id) ? slot : slots.computeIfAbsent(name, absent -> new Slot());
+    Decoded decoded = null;
+    QuorateException problem = null;
+    if (znode != null) {
+      zxid = Math.max(zxid, znode.zxid());
+      try {
+        decoded = decode(folder, name, znode);
+      } catch (InvalidValueException | UnreadableRecordException e) {
+        decoded = kept(named.znodes[folder], znode.stat(), e);
+        problem = e;
+        lastInstanceProblem = folder == OVERRIDE ? lastInstanceProblem : e;
+      }
+    }
     named.worker().ifPresent(slot::remove);
     named.znodes[folder] = decoded;
     named.worker().ifPresent(slot::add);
@@ -410,6 +435,33 @@ public final class Roster {
     Worker own = decoded == null ? null : decoded.own();
     boolean drains = own != null && own.state().instance().draining();
     return new Change(id, was, slot.entry, drains, problem);
+  }
+
+  private Decoded decode(int folder, String name, Znode znode) {
+    byte[] data = Objects.requireNonNullElse(znode.data(), new byte[0]);
+    if (folder == OVERRIDE) {
+      return new Decoded(
+          znode.stat(), null, override(ZnodePath.child(folders.get(folder), name), data), null);
+    }
+    try {
+      return new Decoded(
+          znode.stat(), worker(name, data, znode.stat(), folder == MISSING), null, null);
+    } catch (CodecException e) {
+      String at = ZnodePath.child(folders.get(folder), name);
+      UnreadableRecordException newer = InstancePayload.newer(at, data);
+      throw newer != null
+          ? newer
+          : new InvalidValueException(at, znode.stat().mzxid(), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** A new znode belongs to another process or another decision, so it inherits nothing. */
+  private Decoded kept(@Nullable Decoded before, ZnodeStat stat, QuorateException problem) {
+    String message = isBrief ? "" : String.valueOf(problem.getMessage());
+    String text = message.substring(0, Math.min(message.length(), PROBLEM_CHARS_MAX));
+    return before == null || before.stat().czxid() != stat.czxid()
+        ? new Decoded(stat, null, null, text)
+        : new Decoded(stat, before.own(), before.override(), text);
   }
 
   private Worker worker(String name, byte[] data, ZnodeStat stat, boolean isMissing) {
@@ -426,8 +478,8 @@ public final class Roster {
             stat.mtimeMillis()));
   }
 
-  private TrafficOverride override(byte[] data) {
-    TrafficOverride full = OVERRIDE_CODEC.decode(data);
+  private TrafficOverride override(String at, byte[] data) {
+    TrafficOverride full = StoredOverride.JSON.decode(at, data).toOverride();
     return isBrief
         ? new TrafficOverride(
             RecipePaths.sha256(full.registration()), full.draining(), full.weight(), "-", "")

@@ -69,7 +69,11 @@ public final class ServiceZnodes {
     Znode znode = isCandidate ? tree.get(path) : null;
     byte[] data = znode == null ? null : znode.data();
     // A search meets many znodes with other data, and an exception for each would be slow.
-    return data != null && data.length > 0 && data[0] == '{' && registrationIn(data).isPresent();
+    return data != null
+        && data.length > 0
+        && data[0] == '{'
+        && (registrationIn(data).isPresent()
+            || (path.startsWith(ROOT + "/") && InstancePayload.newer(path, data) != null));
   }
 
   /**

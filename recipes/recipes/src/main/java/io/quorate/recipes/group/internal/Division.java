@@ -15,8 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Division(SortedSet<String> items, List<String> members, Map<String, String> owners) {
 
-  /** The znode with the names of the items, one in each line. */
+  /** The znode with the {@link ItemList}. */
   public static final String ITEMS = "partition-items";
 
   /** Begins the name of each member's ephemeral znode, which has its {@link Fitness}. */
@@ -45,9 +43,8 @@ public record Division(SortedSet<String> items, List<String> members, Map<String
 
   private static final int ID_BYTES_MAX = 3 * RecipePaths.NAME_CHARS_MAX;
 
-  /** Reads the children of a partitioner's path, by their names. */
-  public static Division of(Map<String, Znode> children) {
-    SortedSet<String> items = itemsIn(children.get(ITEMS));
+  /** Reads the members and the owners from the children of a partitioner's path, by their names. */
+  public static Division of(SortedSet<String> items, Map<String, Znode> children) {
     List<String> members = new ArrayList<>();
     Map<String, String> owners = new TreeMap<>();
     children.forEach(
@@ -76,18 +73,7 @@ public record Division(SortedSet<String> items, List<String> members, Map<String
       int bytesMax = name.equals(ITEMS) ? Integer.MAX_VALUE : ID_BYTES_MAX;
       children.computeIfAbsent(name, any -> tree.getIfSmall(ZnodePath.child(path, name), bytesMax));
     }
-    return of(children);
-  }
-
-  /** Leaves out the lines that cannot name an item. The result is mutable. */
-  public static SortedSet<String> itemsIn(@Nullable Znode stored) {
-    return textOf(stored)
-        .lines()
-        .filter(
-            it -> !it.isEmpty() && !it.contains("/") && it.length() <= RecipePaths.NAME_CHARS_MAX)
-        .filter(it -> ZnodePath.isValid("/" + ITEM + it))
-        .limit(ITEMS_MAX)
-        .collect(Collectors.toCollection(TreeSet::new));
+    return of(ItemList.of(path, children.get(ITEMS)).items(), children);
   }
 
   private static String textOf(@Nullable Znode znode) {

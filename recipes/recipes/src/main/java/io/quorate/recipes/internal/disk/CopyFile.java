@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.UnavailableException;
 import io.quorate.client.internal.ClientSpi;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.stored.StoredFormat;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
@@ -41,6 +44,9 @@ import org.slf4j.LoggerFactory;
  * connection, only the addresses of the servers identify an ensemble. Each list of servers has its
  * own file, and a reader takes the newest one that names one of its servers.
  *
+ * <p>A write moves a file that it cannot read to a name with the suffix {@code .newer} or {@code
+ * .unreadable}. Readers look there too, so a newer build still finds its copy.
+ *
  * <p>Thread-safe.
  */
 public final class CopyFile {
@@ -57,6 +63,10 @@ public final class CopyFile {
   private static final String TIME = "time";
   private static final String CHECKSUM = "checksum";
   private static final String ENTRY = "entry.";
+
+  /** The version also covers the texts of the entries. */
+  private static final StoredFormat FORMAT =
+      new StoredFormat("The local copy", 1, "The next answer of a server replaces it.");
 
   /**
    * The content of a file.
@@ -138,6 +148,17 @@ public final class CopyFile {
    */
   public void write(Content content) {
     Map<String, String> fields = new TreeMap<>();
+    UnreadableRecordException problem = null;
+    try {
+      fields.putAll(fieldsOf(file));
+      fields.keySet().removeIf(key -> key.startsWith(ENTRY) || key.equals(StoredFormat.VERSION));
+    } catch (NoSuchFileException e) {
+      LOG.debug("Writing the first local copy of {}.", source);
+    } catch (IOException e) {
+      problem = FORMAT.damaged(file.toString(), e.toString(), e);
+    } catch (UnreadableRecordException e) {
+      problem = e;
+    }
     content.entries().forEach((key, text) -> fields.put(ENTRY + key, text));
     fields.put(SOURCE, source);
     fields.put(SERVERS, String.join(",", servers));
@@ -153,12 +174,26 @@ public final class CopyFile {
           stored.store(out, "A local copy from Quorate. Do not edit it.");
           out.getFD().sync();
         }
+        if (problem != null) {
+          setAside(problem);
+        }
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
       } finally {
         Files.deleteIfExists(next);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write the local copy %s: %s".formatted(file, e), e);
+    }
+  }
+
+  private void setAside(UnreadableRecordException problem) throws IOException {
+    Path aside =
+        file.resolveSibling(file.getFileName() + (problem.isNewer() ? ".newer" : ".unreadable"));
+    try {
+      Files.move(file, aside, StandardCopyOption.ATOMIC_MOVE);
+      LOG.warn("{} The file is now {}.", problem.getMessage(), aside.getFileName());
+    } catch (NoSuchFileException e) {
+      LOG.debug("Another process has moved {}.", file);
     }
   }
 
@@ -230,6 +265,8 @@ public final class CopyFile {
           usable.add(parse(each));
         } catch (IOException | IllegalArgumentException e) {
           faults.add(each.getFileName() + ": " + e);
+        } catch (UnreadableRecordException e) {
+          faults.add(e.getMessage());
         }
       }
     } catch (IOException e) {
@@ -238,17 +275,28 @@ public final class CopyFile {
     return usable.stream().min(Comparator.comparing(Content::age));
   }
 
-  private Content parse(Path path) throws IOException {
+  /**
+   * Returns the fields of a file without its checksum. A newer version can have another checksum.
+   */
+  private Map<String, String> fieldsOf(Path path) throws IOException {
     Properties stored = new Properties();
     try (InputStream in = Files.newInputStream(path)) {
       stored.load(in);
+    } catch (IllegalArgumentException e) {
+      throw FORMAT.damaged(path.toString(), "it is no properties file", e);
     }
+    FORMAT.requireSupported(path.toString(), stored.getProperty(StoredFormat.VERSION));
     Map<String, String> fields = new TreeMap<>();
     stored.stringPropertyNames().forEach(key -> fields.put(key, stored.getProperty(key)));
     String checksum = fields.remove(CHECKSUM);
     if (!checksum(fields).equals(checksum) || !source.equals(fields.get(SOURCE))) {
-      throw new IOException("The file is damaged.");
+      throw FORMAT.damaged(path.toString(), "it is damaged", null);
     }
+    return fields;
+  }
+
+  private Content parse(Path path) throws IOException {
+    Map<String, String> fields = fieldsOf(path);
     List<String> theirs = List.of(fields.getOrDefault(SERVERS, "").split(",", -1));
     if (Collections.disjoint(servers, theirs)) {
       throw new IOException(

@@ -3,7 +3,6 @@ package io.quorate.recipes.internal.lock;
 import io.quorate.client.Op;
 import io.quorate.client.Znode;
 import io.quorate.recipes.CountMismatchException;
-import io.quorate.recipes.internal.Numbers;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -29,10 +28,10 @@ public record PermitPolicy(String directory, int permits, int expected) implemen
     StoredLimit stored = znode == null ? null : StoredLimit.parse(znode.data());
     if (znode == null || stored == null || (expected != 0 && stored.limit() != expected)) {
       return new Decision.Refused(
-          Numbers.mismatch(
+          StoredLimit.mismatch(
               "the limit of semaphore " + directory,
               expected == 0 ? permits : expected,
-              stored == null ? List.of() : List.of(stored.limit())));
+              znode == null ? null : znode.data()));
     }
     if (permits > stored.limit()) {
       return new Decision.Refused(

@@ -1,5 +1,8 @@
 package io.quorate.recipes.internal.lock;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.recipes.CountMismatchException;
 import io.quorate.recipes.internal.Numbers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param highest the largest limit so far. Requests further back in the queue hold no permits
  */
 public record StoredLimit(int limit, int highest) {
+  private static final int QUOTED_BYTES_MAX = 40;
+
   public static StoredLimit of(int limit) {
     return new StoredLimit(limit, limit);
   }
@@ -24,6 +29,24 @@ public record StoredLimit(int limit, int highest) {
     int limit = numbers.get(0);
     int highest = numbers.get(numbers.size() - 1);
     return limit < 1 || highest < limit ? null : new StoredLimit(limit, highest);
+  }
+
+  /**
+   * Returns the failure of a caller that expects another limit than the data has.
+   *
+   * @param what describes the limit, for example "the limit of semaphore /a"
+   */
+  public static CountMismatchException mismatch(String what, int expected, byte @Nullable [] data) {
+    StoredLimit stored = parse(data);
+    if (stored != null || data == null || data.length == 0) {
+      return Numbers.mismatch(what, expected, stored == null ? List.of() : List.of(stored.limit));
+    }
+    String text = new String(data, 0, Math.min(data.length, QUOTED_BYTES_MAX), UTF_8);
+    return new CountMismatchException(
+        "%s: expected %d, found '%s'. If a newer build has written that, upgrade this process."
+            .formatted(what, expected, text.replaceAll("\\p{C}", "?")),
+        expected,
+        0);
   }
 
   public StoredLimit changedTo(int another) {

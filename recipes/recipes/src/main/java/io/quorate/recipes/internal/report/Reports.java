@@ -6,21 +6,26 @@ import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.Codec;
-import io.quorate.recipes.CodecException;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.internal.stored.RecordCodec;
+import io.quorate.recipes.internal.stored.StoredJson;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the attachments of one topic. One that cannot be decoded is left out. All subjects are
- * absolute paths, see {@link Attachments#absolute}.
+ * Reads the attachments of one topic. All subjects are absolute paths, see {@link
+ * Attachments#absolute}.
  *
  * @param <T> the type of their data
+ * @param standIn returns the value that takes the place of an unreadable report, so that its author
+ *     stays visible
  */
-public record Reports<T>(Attachments topic, Codec<T> codec) {
+public record Reports<T>(Attachments topic, RecordCodec<T> codec, Function<Unreadable, T> standIn) {
   private static final int NAME_CHARS_MAX = 100;
   private static final int AUTHOR_CHARS_MAX = 64;
 
@@ -28,8 +33,9 @@ public record Reports<T>(Attachments topic, Codec<T> codec) {
    * A report with its znode.
    *
    * @param author the identity that the servers have seen
+   * @param problem why the value is only a stand-in; empty if the report can be read
    */
-  public record Filed<T>(String path, String author, T value, ZnodeStat stat) {
+  public record Filed<T>(String path, String author, T value, ZnodeStat stat, String problem) {
     /**
      * Returns the name that a process gives itself, with its login, as in {@code pod-1
      * [user:shop]}. Each client can claim any name, so only the login tells who has written the
@@ -53,6 +59,33 @@ public record Reports<T>(Attachments topic, Codec<T> codec) {
 
     public String subject() {
       return Attachments.subjectOf(path);
+    }
+  }
+
+  /** A report that is damaged, or has a newer version. */
+  public static final class Unreadable {
+    private final String path;
+    private final String problem;
+    private final byte @Nullable [] data;
+
+    private Unreadable(String path, String problem, byte @Nullable [] data) {
+      this.path = path;
+      this.problem = problem;
+      this.data = data;
+    }
+
+    public String path() {
+      return path;
+    }
+
+    /** Returns what cannot be read, and what to do. */
+    public String problem() {
+      return problem;
+    }
+
+    /** Returns a field that only describes the author, or a default if the data has none. */
+    public String text(String field, String otherwise) {
+      return Objects.requireNonNullElse(StoredJson.peek(data, field), otherwise);
     }
   }
 
@@ -92,27 +125,28 @@ public record Reports<T>(Attachments topic, Codec<T> codec) {
         : tree.once(List.of(this, path), () -> decode(path, znode));
   }
 
-  /** Returns empty for a missing znode, for a folder, and for invalid data. */
+  /** Returns empty for a missing znode, for a folder, and after {@link Report#leave}. */
   public Optional<Filed<T>> decode(String path, @Nullable Znode znode) {
-    if (znode == null) {
+    if (znode == null || !Attachments.isEntry(path)) {
       return Optional.empty();
     }
     Attachments.Signed content = Attachments.Signed.of(znode.data());
-    return decode(codec, content.data())
-        .map(value -> new Filed<>(path, content.author(), value, znode.stat()));
+    byte[] data = content.data();
+    if (data != null && data.length == 0) {
+      return Optional.empty();
+    }
+    try {
+      T value = codec.decode(Attachments.subjectOf(path), data);
+      return Optional.of(new Filed<>(path, content.author(), value, znode.stat(), ""));
+    } catch (UnreadableRecordException e) {
+      String problem = String.valueOf(e.getMessage());
+      T value = standIn.apply(new Unreadable(path, problem, data));
+      return Optional.of(new Filed<>(path, content.author(), value, znode.stat(), problem));
+    }
   }
 
   /** Returns the data that the author of an attachment has written. */
   public static byte @Nullable [] dataOf(Znode attachment) {
     return Attachments.Signed.of(attachment.data()).data();
-  }
-
-  /** Returns empty for missing data, and for invalid data of another client. */
-  public static <V> Optional<V> decode(Codec<V> codec, byte @Nullable [] data) {
-    try {
-      return Optional.ofNullable(data).map(codec::decode);
-    } catch (CodecException e) {
-      return Optional.empty();
-    }
   }
 }

@@ -8,6 +8,8 @@ import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.internal.stored.RecordCodec;
+import io.quorate.recipes.internal.stored.StoredFormat;
 import java.util.List;
 
 /**
@@ -19,7 +21,12 @@ import java.util.List;
  */
 public record SickCandidate(String id, String session, String reason, long sinceMillis) {
   /** Each has the reason, a line feed and the id. */
-  private static final Reports<String> REPORTS = new Reports<>(Topics.SICK, Codec.TEXT);
+  private static final Reports<String> REPORTS =
+      new Reports<>(
+          Topics.SICK,
+          RecordCodec.plain(
+              new StoredFormat("The report about", 1, "Restart its process."), Codec.TEXT),
+          unreadable -> unreadable.problem() + "\n?");
 
   private static final int READ_MAX = 100;
   private static final int TEXT_CHARS_MAX = 300;

@@ -4,16 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.Znode;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.Codec;
-import io.quorate.recipes.CodecException;
-import io.quorate.recipes.Json;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.internal.Fitness;
 import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.internal.stored.StoredFormat;
+import io.quorate.recipes.internal.stored.StoredJson;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -41,7 +41,18 @@ public record JobZnodes(String path, Map<String, Znode> children) {
   public static final String ABSENT = "ABSENT";
 
   public static final String PAUSED = "paused";
-  public static final Codec<JobState> CODEC = Json.of(JobState.class);
+  private static final StoredFormat STATE_FORMAT =
+      new StoredFormat(
+          "The state of the job",
+          1,
+          "Repair or delete PATH/" + STATE + ", as the runbook describes.");
+
+  private static final StoredFormat SWITCH_FORMAT =
+      new StoredFormat("The switch of the job", 1, "Run 'quorate job resume PATH'.");
+
+  public static final StoredJson<JobState> CODEC =
+      new StoredJson<>(STATE_FORMAT, JobState.class)
+          .identifying("open", "plannedMillis", "isManual");
 
   private static final long OVERDUE_MILLIS = 60_000;
   private static final int CHILDREN_MAX = 1_000;
@@ -55,13 +66,16 @@ public record JobZnodes(String path, Map<String, Znode> children) {
    * A job for people.
    *
    * @param state its progress. An open attempt waits for its repetition unless the job is running
-   * @param isDamaged whether the state cannot be read. The job is then overdue
+   * @param problem why this build cannot read the job, and what to do; otherwise empty. The other
+   *     components then say nothing about its runs
+   * @param isDamaged whether no build can read the state. The job is then overdue
    * @param runningSinceMillis 0 unless it is running
    * @param overdueMillis from when on it is overdue, unless a run begins
    */
   public record Status(
       String path,
       JobState state,
+      String problem,
       boolean isDamaged,
       boolean isPaused,
       boolean isRequested,
@@ -92,15 +106,46 @@ public record JobZnodes(String path, Map<String, Znode> children) {
       children.computeIfAbsent(
           name, any -> tree.getIfSmall(ZnodePath.child(path, name), STATE_BYTES_MAX));
     }
-    long runners =
-        tree.page(path, RUNNER, CHILDREN_MAX).stream().filter(it -> it.startsWith(RUNNER)).count();
+    List<String> runners =
+        tree.page(path, RUNNER, CHILDREN_MAX).stream().filter(it -> it.startsWith(RUNNER)).toList();
     try {
       JobZnodes job = new JobZnodes(path, children);
-      return job.state().map(state -> job.status(state, (int) runners));
-    } catch (CodecException e) {
-      return Optional.of(
-          new Status(
-              path, JobState.first(0, JobState.NEVER), true, false, false, 0, 0, (int) runners));
+      job.requireShown();
+      return job.state().map(state -> job.status(state, runners.size()));
+    } catch (UnreadableRecordException e) {
+      return Optional.of(unreadable(tree, path, runners, e));
+    }
+  }
+
+  /** A newer runner may well run the job. It is overdue only if each runner stands back. */
+  private static Status unreadable(
+      ZnodeReader tree, String path, List<String> runners, UnreadableRecordException e) {
+    byte[] absent = ABSENT.getBytes(UTF_8);
+    boolean goesOn =
+        e.isNewer()
+            && runners.stream()
+                .map(name -> tree.getIfSmall(ZnodePath.child(path, name), absent.length))
+                .anyMatch(runner -> runner != null && !Arrays.equals(runner.data(), absent));
+    return new Status(
+        path,
+        JobState.first(0, JobState.NEVER),
+        e.getMessage() + (goesOn || !e.isNewer() ? "" : " No running process can read the job."),
+        !e.isNewer(),
+        false,
+        false,
+        0,
+        goesOn ? JobState.NEVER : 0,
+        runners.size());
+  }
+
+  /** This build writes no state that is too large to show, but a newer one could. */
+  private void requireShown() {
+    Znode stored = children.get(STATE);
+    if (stored != null && stored.stat().dataLength() > STATE_BYTES_MAX) {
+      throw STATE_FORMAT.newer(
+          path,
+          "has %d bytes, but this process shows at most %d"
+              .formatted(stored.stat().dataLength(), STATE_BYTES_MAX));
     }
   }
 
@@ -114,6 +159,7 @@ public record JobZnodes(String path, Map<String, Znode> children) {
     return new Status(
         path,
         state,
+        "",
         false,
         isPaused(),
         children.containsKey(REQUEST),
@@ -125,16 +171,29 @@ public record JobZnodes(String path, Map<String, Znode> children) {
   /**
    * Returns the progress; empty for a new job.
    *
-   * @throws CodecException if it is damaged
+   * @throws UnreadableRecordException if the state or the switch is damaged, or a newer build has
+   *     written it
    */
   public Optional<JobState> state() {
+    String position = textOf(SWITCH);
+    if (!position.isEmpty() && !position.equals(PAUSED)) {
+      throw SWITCH_FORMAT.unknown(path, position);
+    }
     Znode stored = children.get(STATE);
     if (stored == null) {
       return Optional.empty();
     }
-    JobState state = CODEC.decode(Objects.requireNonNullElse(stored.data(), new byte[0]));
+    JobState state = CODEC.decode(path, stored.data());
     return Optional.of(
         children.containsKey(RUN) ? state : state.withoutRunner(stored.stat().mtimeMillis()));
+  }
+
+  /**
+   * Returns the data of the next state, with the fields of this one that this build does not know.
+   */
+  public byte[] encode(JobState next) {
+    Znode stored = children.get(STATE);
+    return stored == null ? CODEC.encode(next) : CODEC.rewrite(path, stored.data(), next);
   }
 
   public boolean isPaused() {

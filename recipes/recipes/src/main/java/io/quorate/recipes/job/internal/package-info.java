@@ -11,8 +11,9 @@
  * </ul>
  *
  * <p>A job has no leader. The healthy process with the highest name starts each run, and only one
- * can create {@code job-run}. A process is absent while its lost attempt still runs, and for a
- * backoff after its executor or schedule has failed. A run costs two writes, and an idle job none.
+ * can create {@code job-run}. A process is absent while its lost attempt still runs, while it
+ * cannot read the state or the switch, and for a backoff after its executor or schedule has failed.
+ * A run costs two writes, and an idle job none.
  *
  * <p>In the table {@code quorate_fence}, the rows {@code PATH/job-state} and {@code
  * PATH/job-request} have the last committed planned times.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.internal.EnsembleFixture;
+import io.quorate.server.faults.CapturedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,6 +87,52 @@ class CopyFileTest {
         file.read().ifPresent(read -> assertThat(read.entries()).isEqualTo(Map.of("key", "12345")));
       }
     }
+  }
+
+  @Test
+  void fileThatCannotBeRead_isNotUsed_andIsSetAsideBeforeAWrite() throws IOException {
+    CopyFile file = open(SERVER).file("a");
+    file.write(content("1"));
+    Path stored = onlyFile();
+    for (List<String> each :
+        List.of(
+            List.of("formatVersion=2\n", ".newer", "has version 2"),
+            List.of("entry.key=1\n", ".unreadable", "it is damaged"))) {
+      Files.writeString(stored, each.get(0));
+      assertThat(file.read()).isEmpty();
+      assertThat(get(file.peek())).isEmpty();
+
+      try (CapturedLog log = new CapturedLog()) {
+        file.write(content("2"));
+        assertThat(log.text()).contains(each.get(2), stored.getFileName() + each.get(1));
+      }
+
+      assertThat(Path.of(stored + each.get(1))).hasContent(each.get(0));
+      assertThat(text(file)).contains("2");
+    }
+  }
+
+  @Test
+  void fileOfVersion1_keepsItsName_andItsAddedField() throws IOException {
+    CopyFile file = open(SERVER).file("config /a");
+    Files.writeString(
+        path.resolve("copy/config-a.f8c4413384f08a52.5cbf926b3e94e03e"),
+        """
+        checksum=7e13edd364d87fc0
+        entry.key=1
+        owner=ann
+        servers=127.0.0.1\\:1
+        source=config /a in the namespace /
+        time=5
+        """);
+    assertThat(text(file)).contains("1");
+
+    file.write(new CopyFile.Content(Map.of("other", "2"), Duration.ZERO));
+
+    assertThat(file.read().orElseThrow().entries()).isEqualTo(Map.of("other", "2"));
+    assertThat(Files.readAllLines(onlyFile()))
+        .contains("owner=ann")
+        .noneMatch(line -> line.startsWith("formatVersion"));
   }
 
   /** nacos#8163: the clients of two clusters used one file. */

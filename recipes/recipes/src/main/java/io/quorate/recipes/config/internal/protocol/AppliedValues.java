@@ -1,22 +1,26 @@
 package io.quorate.recipes.config.internal.protocol;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorate.client.Znode;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.internal.stored.StoredFormat;
+import io.quorate.recipes.internal.stored.StoredLines;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The attachment that lists the values of the last {@code config apply} below a root. Each line has
  * a zxid and a key. A hash of the data would let a reader guess a password.
  */
 public final class AppliedValues {
+  private static final StoredFormat FORMAT =
+      new StoredFormat("The list of applied values", 1, "Delete it with 'quorate delete PATH'.");
+
   private AppliedValues() {}
 
   /** Returns the path of the attachment of an absolute root. */
@@ -24,43 +28,60 @@ public final class AppliedValues {
     return Topics.APPLIED.entry(root, "values");
   }
 
-  /** Returns whether a value came from an applied folder, which usually is in Git. */
+  /**
+   * Returns whether a value came from an applied folder, which usually is in Git. An unreadable
+   * list may include any value.
+   */
   public static boolean include(ZnodeReader tree, String path) {
     for (String root = path; !root.equals(ZnodePath.ROOT); ) {
       root = ZnodePath.parent(root);
-      Znode list = tree.get(pathOf(Attachments.absolute(tree.namespace(), root)));
+      String at = pathOf(Attachments.absolute(tree.namespace(), root));
+      Znode list = tree.get(at);
       String key = ZnodePath.keyOf(root, path);
-      if (list != null && linesOf(list).anyMatch(line -> keyIn(line).equals(key))) {
+      if (list != null && mayInclude(at, list, key)) {
         return true;
       }
     }
     return false;
   }
 
+  private static boolean mayInclude(String path, Znode list, String key) {
+    try {
+      return decode(path, Reports.dataOf(list)).containsKey(key);
+    } catch (UnreadableRecordException e) {
+      return true;
+    }
+  }
+
   /**
    * Returns the zxids by their keys.
    *
-   * @throws NumberFormatException if the list is damaged
+   * @throws UnreadableRecordException if the list is damaged or has a newer version
    */
-  public static SortedMap<String, Long> decode(Znode list) {
+  public static SortedMap<String, Long> decode(String path, byte @Nullable [] data) {
     SortedMap<String, Long> zxids = new TreeMap<>();
-    linesOf(list)
-        .forEach(
-            line ->
-                zxids.put(
-                    keyIn(line), Long.parseLong(line, 0, Math.max(0, line.indexOf(' ')), 16)));
+    for (String line : StoredLines.decode(FORMAT, path, data).elements()) {
+      try {
+        zxids.put(keyIn(line), Long.parseLong(line, 0, Math.max(0, line.indexOf(' ')), 16));
+      } catch (NumberFormatException e) {
+        throw FORMAT.damaged(path, "a line does not begin with a zxid", e);
+      }
+    }
     return zxids;
   }
 
-  public static byte[] encode(SortedMap<String, Long> zxids) {
-    StringBuilder text = new StringBuilder();
-    zxids.forEach((key, zxid) -> text.append(Long.toHexString(zxid) + " " + key + "\n"));
-    return text.toString().getBytes(UTF_8);
-  }
-
-  private static Stream<String> linesOf(Znode list) {
-    byte[] data = Reports.dataOf(list);
-    return (data == null ? "" : new String(data, UTF_8)).lines();
+  /**
+   * Returns the data of the next list.
+   *
+   * @param replaced the data of the present list, whose unknown fields stay; null if there is none
+   */
+  public static byte[] encode(
+      String path, byte @Nullable [] replaced, SortedMap<String, Long> zxids) {
+    return StoredLines.decode(FORMAT, path, replaced)
+        .rewrite(
+            zxids.entrySet().stream()
+                .map(it -> Long.toHexString(it.getValue()) + " " + it.getKey())
+                .toList());
   }
 
   private static String keyIn(String line) {

@@ -2,9 +2,11 @@ package io.quorate.recipes.config.internal.protocol;
 
 import io.quorate.client.Znode;
 import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.stored.RecordCodec;
+import io.quorate.recipes.internal.stored.StoredFormat;
+import io.quorate.recipes.internal.stored.StoredJson;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,11 @@ public record Order(
     int round,
     Audience audience,
     Starts starts) {
-  public static final Codec<Order> CODEC = Places.json(Order.class);
+  public static final RecordCodec<Order> CODEC =
+      new StoredJson<>(
+          new StoredFormat(
+              "The order of a rollout of", 1, "Abort that rollout with 'quorate config abort'."),
+          Order.class);
 
   /** What the readers shall do. */
   public enum Step {

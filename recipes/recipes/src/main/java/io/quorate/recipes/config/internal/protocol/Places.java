@@ -2,12 +2,8 @@ package io.quorate.recipes.config.internal.protocol;
 
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.Codec;
-import io.quorate.recipes.Json;
 import io.quorate.recipes.internal.report.Topics;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** The paths of the znodes of rollouts, for a client with a namespace. */
@@ -50,12 +46,8 @@ public record Places(String namespace) {
         .toList();
   }
 
-  /** Returns a codec that loads Jackson on its first use, so that no value waits for that. */
-  static <T> Codec<T> json(Class<T> type) {
-    Map<Class<T>, Codec<T>> loaded = new ConcurrentHashMap<>();
-    return Codec.of(
-        type.getSimpleName(),
-        value -> loaded.computeIfAbsent(type, Json::of).encode(value),
-        bytes -> loaded.computeIfAbsent(type, Json::of).decode(bytes));
+  /** Returns a path for a message. It stays absolute if it is outside the namespace. */
+  public String shown(String absolute) {
+    return ZnodePath.isInSubtree(absolute, namespace) ? relative(absolute) : absolute;
   }
 }

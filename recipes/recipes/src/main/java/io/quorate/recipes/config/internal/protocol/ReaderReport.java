@@ -3,17 +3,21 @@ package io.quorate.recipes.config.internal.protocol;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Reports.Filed;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.internal.stored.RecordCodec;
+import io.quorate.recipes.internal.stored.StoredFormat;
+import io.quorate.recipes.internal.stored.StoredJson;
+import io.quorate.recipes.internal.stored.StoredWords;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The report of one reader. Its texts come from another client, so they are cleaned. A reader that
@@ -35,18 +39,41 @@ public record ReaderReport(
     Condition condition,
     String rollout,
     List<RoundAnswer> answers) {
-  private static final Codec<ReaderReport> JSON = Places.json(ReaderReport.class);
+  private static final StoredJson<ReaderReport> JSON =
+      new StoredJson<>(
+          new StoredFormat("The report about", 1, "Restart its process."), ReaderReport.class);
 
   public static final Reports<ReaderReport> ALL =
-      new Reports<>(Topics.READERS, Codec.of("a report", ReaderReport::encode, JSON::decode));
+      new Reports<>(
+          Topics.READERS,
+          new RecordCodec<>() {
+            @Override
+            public byte[] encode(ReaderReport report) {
+              return report.encode();
+            }
+
+            @Override
+            public ReaderReport decode(String path, byte @Nullable [] data) {
+              return JSON.decode(path, data);
+            }
+          },
+          ReaderReport::standIn);
 
   /** The components of the same names in {@link ReaderStatus}. */
-  public record Condition(
-      long release, ReaderStatus.State state, String reason, List<String> unprovenKeys) {
+  public record Condition(long release, String state, String reason, List<String> unprovenKeys) {
     public Condition {
-      Objects.requireNonNull(state, "state");
+      state = StoredWords.of(StoredWords.parse(ReaderStatus.State.class, state));
       reason = Texts.reason(reason);
       unprovenKeys = Texts.names(unprovenKeys);
+    }
+
+    public static Condition of(
+        long release, ReaderStatus.State state, String reason, List<String> unprovenKeys) {
+      return new Condition(release, StoredWords.of(state), reason, unprovenKeys);
+    }
+
+    public ReaderStatus.State toState() {
+      return StoredWords.parse(ReaderStatus.State.class, state);
     }
   }
 
@@ -61,6 +88,21 @@ public record ReaderReport(
     keys = List.copyOf(keys);
     Objects.requireNonNull(condition, "condition");
     answers = List.copyOf(answers);
+  }
+
+  /** An unreadable report may be about any value below its subject, and may reject it. */
+  private static ReaderReport standIn(Reports.Unreadable report) {
+    String reason = "The program that shows this list cannot tell its state. " + report.problem();
+    return new ReaderReport(
+        report.text("name", "?"),
+        report.text("application", ""),
+        report.text("host", ""),
+        Map.of(),
+        List.of(""),
+        true,
+        Condition.of(0, ReaderStatus.State.REJECTED, reason, List.of()),
+        "",
+        List.of());
   }
 
   /** If the report is too large, its last answers wait until earlier rollouts have ended. */
@@ -101,7 +143,7 @@ public record ReaderReport(
         it.host,
         it.labels,
         it.condition.release,
-        it.condition.state,
+        it.condition.toState(),
         it.condition.reason,
         it.condition.unprovenKeys,
         it.rollout);

@@ -10,11 +10,27 @@ import java.util.Objects;
  * @param unchanged those during the rollout, with the stored values
  * @param changed those with the candidate
  */
-public record RequestTotals(RequestCounts earlier, RequestCounts unchanged, RequestCounts changed) {
+public record RequestTotals(Counts earlier, Counts unchanged, Counts changed) {
+  /** The stored form of {@link RequestCounts}. */
+  public record Counts(long served, long failed) {
+    static Counts of(RequestCounts counts) {
+      return new Counts(counts.served(), counts.failed());
+    }
+
+    public RequestCounts toRequestCounts() {
+      return new RequestCounts(served, failed);
+    }
+  }
+
   public RequestTotals {
     Objects.requireNonNull(earlier, "earlier");
     Objects.requireNonNull(unchanged, "unchanged");
     Objects.requireNonNull(changed, "changed");
+  }
+
+  public static RequestTotals of(
+      RequestCounts earlier, RequestCounts unchanged, RequestCounts changed) {
+    return new RequestTotals(Counts.of(earlier), Counts.of(unchanged), Counts.of(changed));
   }
 
   public boolean serves() {

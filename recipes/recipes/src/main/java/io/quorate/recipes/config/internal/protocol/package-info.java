@@ -53,6 +53,12 @@
  * reports. If the answer is lost, the writer looks for the release in the history. If it finds
  * none, it deletes an order, so that the multi cannot succeed later, and looks again.
  *
+ * <h2>Unreadable records</h2>
+ *
+ * <p>A writer fails if it cannot read the policy. It takes an unreadable report for a refusal, if
+ * the author can certainly read a changed value. It takes an unreadable order for a rollout in
+ * stages. A reader that cannot read an order keeps the stored values, and says why in its report.
+ *
  * <h2>What others can read</h2>
  *
  * <p>A report has the names of keys and the kinds of faults. Its only values are the numbers,

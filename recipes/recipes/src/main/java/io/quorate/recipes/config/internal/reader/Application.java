@@ -1,6 +1,7 @@
 package io.quorate.recipes.config.internal.reader;
 
 import io.quorate.client.QuorateException;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
@@ -57,4 +58,11 @@ public interface Application {
    * @param refusal null if it can be read again. {@code ClientClosedException} is the last call
    */
   default void refused(String path, @Nullable QuorateException refusal) {}
+
+  /**
+   * Tells that the process takes no part in a rollout, because it cannot read the order.
+   *
+   * @param problem null if no such rollout is left
+   */
+  default void missesRollout(@Nullable UnreadableRecordException problem) {}
 }

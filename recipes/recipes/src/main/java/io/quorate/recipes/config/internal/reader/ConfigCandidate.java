@@ -3,6 +3,7 @@ package io.quorate.recipes.config.internal.reader;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.Attachments;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Places;
@@ -14,10 +15,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,9 +46,13 @@ record ConfigCandidate(
    * Returns the candidates by id and owner, so that a writer cannot join the rollout of another.
    *
    * @param znodes values and the entries about them
+   * @param unreadable gets the problem of each rollout whose order cannot be read
    */
   static Map<String, ConfigCandidate> allIn(
-      Map<String, Znode> znodes, Set<String> ignored, Places places) {
+      Map<String, Znode> znodes,
+      Set<String> ignored,
+      Places places,
+      Consumer<UnreadableRecordException> unreadable) {
     Map<String, SortedMap<String, Znode>> orders = new TreeMap<>();
     znodes.forEach(
         (path, znode) -> {
@@ -60,11 +65,18 @@ record ConfigCandidate(
           }
         });
     Map<String, ConfigCandidate> all = new TreeMap<>();
-    orders.forEach((key, own) -> of(own, znodes, places).ifPresent(found -> all.put(key, found)));
+    orders.forEach(
+        (key, own) -> {
+          try {
+            all.put(key, of(own, znodes, places));
+          } catch (UnreadableRecordException e) {
+            unreadable.accept(e);
+          }
+        });
     return all;
   }
 
-  private static Optional<ConfigCandidate> of(
+  private static ConfigCandidate of(
       SortedMap<String, Znode> orders, Map<String, Znode> znodes, Places places) {
     String id = Places.idOf(orders.firstKey());
     List<Order> decoded = new ArrayList<>();
@@ -73,11 +85,8 @@ record ConfigCandidate(
     SortedMap<String, Znode> changes = new TreeMap<>();
     boolean isOverwritten = false;
     for (Map.Entry<String, Znode> entry : orders.entrySet()) {
-      Order order = Reports.decode(Order.CODEC, Reports.dataOf(entry.getValue())).orElse(null);
-      if (order == null) {
-        return Optional.empty();
-      }
       String path = places.relative(Attachments.subjectOf(entry.getKey()));
+      Order order = Order.CODEC.decode(path, Reports.dataOf(entry.getValue()));
       decoded.add(order);
       named.addAll(order.audience().sessions());
       indexes.put(path, order.index());
@@ -90,16 +99,15 @@ record ConfigCandidate(
     }
     boolean isComplete = changes.size() == orders.size();
     ZnodeStat stat = orders.values().iterator().next().stat();
-    return Optional.of(
-        new ConfigCandidate(
-            id,
-            decoded.get(0),
-            stat,
-            named,
-            indexes,
-            changes,
-            isComplete,
-            isComplete && !isOverwritten));
+    return new ConfigCandidate(
+        id,
+        decoded.get(0),
+        stat,
+        named,
+        indexes,
+        changes,
+        isComplete,
+        isComplete && !isOverwritten);
   }
 
   String key() {

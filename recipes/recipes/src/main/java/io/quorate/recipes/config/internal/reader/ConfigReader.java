@@ -8,6 +8,7 @@ import io.quorate.client.Subscription;
 import io.quorate.client.Znode;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
@@ -314,6 +315,17 @@ public final class ConfigReader implements AutoCloseable {
     }
   }
 
+  /** Tells the application and the writer why this reader does not answer an order. */
+  private void missRollout(@Nullable UnreadableRecordException problem) {
+    String text = problem == null ? "" : Texts.of(problem);
+    if (reporter.missesRollout(text)) {
+      if (problem != null && !context.isRemote) {
+        LOG.warn("This process keeps the stored values, and takes no part in a rollout. {}", text);
+      }
+      application.missesRollout(problem);
+    }
+  }
+
   private void deliver(Values base, @Nullable Trial trial) {
     Values values = trial == null ? base : trial.candidate().over(base);
     View source = loaded;
@@ -410,7 +422,7 @@ public final class ConfigReader implements AutoCloseable {
       } else {
         application.unchanged(zxid);
       }
-      if (changedValues < changes.size() || !trials.isEmpty()) {
+      if (isRescoped || changedValues < changes.size() || !trials.isEmpty()) {
         findTrials(znodes);
       }
       loaded = this;
@@ -431,7 +443,10 @@ public final class ConfigReader implements AutoCloseable {
 
     private void findTrials(Map<String, Znode> znodes) {
       // No event tells of the end of a candidate that this client may no longer read.
-      Map<String, ConfigCandidate> found = ConfigCandidate.allIn(znodes, refusedCandidates, places);
+      List<UnreadableRecordException> unreadable = new ArrayList<>();
+      Map<String, ConfigCandidate> found =
+          ConfigCandidate.allIn(znodes, refusedCandidates, places, unreadable::add);
+      missRollout(unreadable.isEmpty() ? null : unreadable.get(0));
       trials.forEach((key, trial) -> trial.see(found.get(key), loaded == this));
       found.forEach((key, now) -> trials.computeIfAbsent(key, any -> new Trial(context, now, 0)));
     }

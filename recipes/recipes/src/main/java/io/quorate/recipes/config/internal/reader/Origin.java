@@ -23,13 +23,20 @@ public record Origin(long clusterId, SortedMap<String, Znode> kept) {
   /** The entry of a local copy that has the id. No value has such a name. */
   public static final String ENTRY = ".ensemble";
 
+  /** A copy whose ensemble is in doubt counts as that of another one, so its values are kept. */
+  private static final long UNREADABLE_ID = -1;
+
   public static final Origin UNKNOWN = new Origin(0, Collections.emptySortedMap());
 
   /** Returns the origin of a local copy, as if all its values were kept. */
   public static Origin ofCopy(Map<String, String> entries, Map<String, byte[]> values) {
     SortedMap<String, Znode> all = new TreeMap<>();
     values.forEach((path, data) -> all.put(path, ConfigCandidate.valueOf(data, 0, 0)));
-    return new Origin(Long.parseLong(entries.getOrDefault(ENTRY, "0")), all);
+    try {
+      return new Origin(Long.parseLong(entries.getOrDefault(ENTRY, "0")), all);
+    } catch (NumberFormatException e) {
+      return new Origin(UNREADABLE_ID, all);
+    }
   }
 
   /** Adds the id to the entries of a local copy. */

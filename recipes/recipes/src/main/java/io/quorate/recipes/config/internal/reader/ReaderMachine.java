@@ -440,7 +440,7 @@ final class ReaderMachine {
       return null;
     }
     RequestCounts split = takenIn == 0 ? requests() : taken;
-    return new RequestTotals(first, between(first, split), between(split, requests()));
+    return RequestTotals.of(first, between(first, split), between(split, requests()));
   }
 
   private RequestCounts requests() {

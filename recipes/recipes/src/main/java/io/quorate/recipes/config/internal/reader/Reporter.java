@@ -63,6 +63,10 @@ final class Reporter {
   private @Nullable Result shown;
 
   private long release;
+
+  /** Why the reader cannot read the order of a rollout; otherwise empty. */
+  private String missedRollout = "";
+
   private @Nullable Subscription timer;
   private boolean isDue;
   private boolean isLookingUp;
@@ -78,6 +82,13 @@ final class Reporter {
     subjects = places;
     roots = readable;
     deep = withChildren;
+  }
+
+  /** Shows why the reader does not answer an order, and returns whether that is news. */
+  boolean missesRollout(String problem) {
+    boolean isNew = !problem.equals(missedRollout);
+    missedRollout = problem;
+    return isNew;
   }
 
   void applying(CompletableFuture<?> call) {
@@ -211,19 +222,22 @@ final class Reporter {
             : trials.stream().flatMap(it -> it.damage().stream()).findFirst();
     Fault fault = verdict.fault();
     if (damage.isPresent() && fault == null) {
-      return new Condition(release, State.NEEDS_RESTART, damage.get(), keys);
+      return Condition.of(release, State.NEEDS_RESTART, damage.get(), keys);
     }
     // During a rollout, "pending" would cost one more write at each commit.
     if (result == null || (!applying.isDone() && !isInRollout())) {
-      return new Condition(release, State.PENDING, "", List.of());
+      return Condition.of(release, State.PENDING, "", List.of());
     }
     if (fault != null) {
-      return new Condition(release, State.REJECTED, fault.describe(null), List.of());
+      return Condition.of(release, State.REJECTED, fault.describe(null), List.of());
     }
     Optional<String> problem = result.values.origin().problem();
     State state = keys.isEmpty() ? State.APPLIED : State.UNPROVEN;
-    return new Condition(
-        release, problem.isPresent() ? State.OTHER_ENSEMBLE : state, problem.orElse(""), keys);
+    return Condition.of(
+        release,
+        problem.isPresent() ? State.OTHER_ENSEMBLE : state,
+        problem.orElse(missedRollout),
+        keys);
   }
 
   /** Says that the reader stops in order, before it returns. Any thread. */

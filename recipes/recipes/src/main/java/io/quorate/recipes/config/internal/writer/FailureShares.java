@@ -47,9 +47,10 @@ record FailureShares(ReaderGroup group, RequestCounts changed, RequestCounts unc
   }
 
   private static RequestCounts sum(
-      List<ReaderProcess> members, Function<RequestTotals, RequestCounts> part) {
+      List<ReaderProcess> members, Function<RequestTotals, RequestTotals.Counts> part) {
     return members.stream()
         .flatMap(it -> it.traffic().map(part).stream())
+        .map(RequestTotals.Counts::toRequestCounts)
         .reduce(new RequestCounts(0, 0), FailureShares::plus);
   }
 

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param values the indexes of the changed values that it follows
  * @param isTrusted whether it can certainly read a changed value, even if it has not answered
  * @param isRunning whether it has applied stored values, and needs no restart
+ * @param unreadable why one of its reports cannot be read; otherwise empty
  */
 record ReaderProcess(
     long session,
@@ -34,7 +35,8 @@ record ReaderProcess(
     List<Integer> values,
     List<RoundAnswer> answers,
     boolean isTrusted,
-    boolean isRunning) {
+    boolean isRunning,
+    String unreadable) {
 
   /** Joins the readers of one session. */
   ReaderProcess and(ReaderProcess other) {
@@ -48,12 +50,23 @@ record ReaderProcess(
         Stream.concat(values.stream(), other.values.stream()).toList(),
         Stream.concat(answers.stream(), other.answers.stream()).toList(),
         isTrusted || other.isTrusted,
-        isRunning && other.isRunning);
+        isRunning && other.isRunning,
+        unreadable.isEmpty() ? other.unreadable : unreadable);
   }
 
   ReaderProcess gone() {
     return new ReaderProcess(
-        session, name, group, host, labels, List.of(), values, answers, isTrusted, false);
+        session,
+        name,
+        group,
+        host,
+        labels,
+        List.of(),
+        values,
+        answers,
+        isTrusted,
+        false,
+        unreadable);
   }
 
   boolean isGone() {

@@ -19,6 +19,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Release;
@@ -265,9 +266,15 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
             .limit(1)
             .map(it -> it.map(this::withPath))
             .toList();
-    if (!proven.isEmpty()) {
+    boolean isUnreadable = !filed.problem().isEmpty();
+    boolean isTrusted =
+        !proven.isEmpty()
+            || (isUnreadable && hasProof(Objects.requireNonNull(znode)))
+            || values.stream().anyMatch(it -> isOpen(subject, it) || mayRead(filed.author(), it));
+    if (!proven.isEmpty() || (isUnreadable && isTrusted)) {
       quoted.add(subject);
     }
+    ReaderStatus.State state = report.condition().toState();
     return new ReaderProcess(
         filed.session(),
         Texts.name(filed.signed(report.name())),
@@ -279,10 +286,17 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
             .map(it -> proposal.plan.paths().indexOf(proposal.places.relative(it)))
             .toList(),
         proven,
-        !proven.isEmpty()
-            || values.stream().anyMatch(it -> isOpen(subject, it) || mayRead(filed.author(), it)),
-        report.condition().state() != ReaderStatus.State.PENDING
-            && report.condition().state() != ReaderStatus.State.NEEDS_RESTART);
+        isTrusted,
+        state != ReaderStatus.State.PENDING && state != ReaderStatus.State.NEEDS_RESTART,
+        filed.problem());
+  }
+
+  /** Returns whether a report contains an answer to this rollout, without decoding it. */
+  private boolean hasProof(Znode report) {
+    byte[] data = report.data();
+    return data != null
+        && new String(data, ISO_8859_1)
+            .contains(Order.proof(proposal.nonce, report.stat().ephemeralOwner()));
   }
 
   private static ReaderGroup groupOf(Filed<ReaderReport> filed) {
@@ -330,8 +344,7 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
       return true;
     }
     tooMany.add(author);
-    return new String(data, ISO_8859_1)
-        .contains(Order.proof(proposal.nonce, now.stat().ephemeralOwner()));
+    return hasProof(now);
   }
 
   @Override
@@ -403,13 +416,18 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
   private Optional<String> oldestStagedRollout() {
     return znodes.entrySet().stream()
         .filter(it -> Topics.CANDIDATES.has(it.getKey()) && it.getKey().endsWith(Places.ORDER))
-        .filter(
-            it ->
-                Reports.decode(Order.CODEC, Reports.dataOf(it.getValue()))
-                    .filter(Order::staged)
-                    .isPresent())
+        .filter(it -> mayBeStaged(it.getKey(), it.getValue()))
         .min(Comparator.comparingLong(it -> it.getValue().stat().czxid()))
         .map(it -> Places.idOf(it.getKey()));
+  }
+
+  /** Two rollouts must not try the same value, so an unreadable order counts as one in stages. */
+  private static boolean mayBeStaged(String path, Znode order) {
+    try {
+      return Attachments.isEntry(path) && Order.CODEC.decode(path, Reports.dataOf(order)).staged();
+    } catch (UnreadableRecordException e) {
+      return true;
+    }
   }
 
   private void showProcesses() {

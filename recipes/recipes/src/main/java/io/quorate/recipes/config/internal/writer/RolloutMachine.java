@@ -167,7 +167,10 @@ final class RolloutMachine {
         .forEach(it -> missed.remove(it.session()));
     boolean isInStage = stage > 0 && !isStored && phase != Phase.WITHDRAWING;
     Optional<String> fault =
-        members.where(it -> isInStage).stream().flatMap(it -> faultOf(it).stream()).findFirst();
+        members.where(it -> isInStage).stream()
+            .flatMap(it -> faultOf(it).stream())
+            .findFirst()
+            .or(this::unreadableAnswer);
     if (fault.isPresent()) {
       fail(fault.get());
       return;
@@ -183,6 +186,17 @@ final class RolloutMachine {
       }
       default -> {}
     }
+  }
+
+  /** A report that cannot be read may contain a refusal. */
+  private Optional<String> unreadableAnswer() {
+    boolean canRefuse = options.mode() != Mode.FORCED && !isStored && phase != Phase.WITHDRAWING;
+    return members.where(it -> canRefuse && it.isTrusted() && !it.unreadable().isEmpty()).stream()
+        .findFirst()
+        .map(
+            it ->
+                "the writer cannot read the answer of %s, so it counts as a refusal unless you overrule it. %s"
+                    .formatted(it.name(), Texts.reason(it.unreadable())));
   }
 
   /** The {@link #timeout} has passed, and {@link #see} has shown all answers up to then. */

@@ -109,7 +109,8 @@ class RolloutMachineTest {
           List.of(0),
           round == 0 && ticket == 0 ? List.of() : List.of(answer),
           isTrusted,
-          isRunning);
+          isRunning,
+          "");
     }
   }
 
@@ -961,7 +962,7 @@ class RolloutMachineTest {
 
   private static RequestTotals traffic(
       long earlier, RequestCounts unchanged, RequestCounts changed) {
-    return new RequestTotals(new RequestCounts(earlier, 0), unchanged, changed);
+    return RequestTotals.of(new RequestCounts(earlier, 0), unchanged, changed);
   }
 
   @ParameterizedTest
@@ -995,7 +996,7 @@ class RolloutMachineTest {
   @CsvSource({"19, STORING", "20, ENDED"})
   void requestsBeforeTheRollout_countOnlyIfTooFewFollowed(long unchanged, Phase expected) {
     add("gateway", 1).get(0).traffic =
-        new RequestTotals(
+        RequestTotals.of(
             new RequestCounts(1000, 900),
             new RequestCounts(unchanged, 0),
             new RequestCounts(100, 90));
