@@ -76,7 +76,8 @@ class ServiceEndpointsTest extends HttpFixture {
     assertThat(pay().at("/invalid/0").asText()).isEqualTo("a");
 
     client.set(at, Codec.TEXT.encode(stored.replaceFirst("}$", ",\"rack\":7}")));
-    post("drain", "lease", lease).ok();
+    String revision = pay().at("/instances/0/revision").asText();
+    post("drain", "lease", lease, "ifRevision", revision).ok();
     assertThat(client.get(at).data()).asString().contains("\"draining\":true", "\"rack\":7");
   }
 

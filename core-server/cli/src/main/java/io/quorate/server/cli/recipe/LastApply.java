@@ -33,15 +33,14 @@ import org.jspecify.annotations.Nullable;
  * neither a rollback nor the limit of the history affects the list.
  *
  * @param stat of the attachment; null before the first apply
- * @param data of the attachment; null before the first apply
+ * @param unknownFields the lines of the list that a newer build has added
  * @param zxids the last change of each value
  */
-@SuppressWarnings("ArrayRecordComponent") // nobody compares these records
 record LastApply(
     String root,
     String path,
     @Nullable ZnodeStat stat,
-    byte @Nullable [] data,
+    List<String> unknownFields,
     SortedMap<String, Long> zxids) {
   /** Stands for the zxid of the transaction that writes the list, which is not known before. */
   static final long NOW = 0;
@@ -50,12 +49,12 @@ record LastApply(
     String path = pathOf(client, root);
     try {
       Znode znode = client.get(path, Consistency.LINEARIZABLE);
-      byte[] data = Reports.dataOf(znode);
-      SortedMap<String, Long> zxids = AppliedValues.decode(path, data);
+      AppliedValues list = AppliedValues.decode(path, Reports.dataOf(znode));
+      SortedMap<String, Long> zxids = new TreeMap<>(list.zxids());
       zxids.replaceAll((key, zxid) -> zxid == NOW ? znode.stat().mzxid() : zxid);
-      return new LastApply(root, path, znode.stat(), data, zxids);
+      return new LastApply(root, path, znode.stat(), list.unknownFields(), zxids);
     } catch (NoNodeException e) {
-      return new LastApply(root, path, null, null, new TreeMap<>());
+      return new LastApply(root, path, null, List.of(), new TreeMap<>());
     } catch (UnreadableRecordException e) {
       throw ConfigFolder.refused(String.valueOf(e.getMessage()));
     }
@@ -148,7 +147,7 @@ record LastApply(
 
   /** Returns an operation that fails if another apply was faster. */
   Op replaceWith(SortedMap<String, Long> next) {
-    byte[] list = AppliedValues.encode(path, data, next);
-    return stat == null ? Op.create(path, list) : Op.set(path, list, stat.version());
+    byte[] data = new AppliedValues(next, unknownFields).encode();
+    return stat == null ? Op.create(path, data) : Op.set(path, data, stat.version());
   }
 }

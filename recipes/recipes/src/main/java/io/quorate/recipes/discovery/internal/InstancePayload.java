@@ -13,7 +13,6 @@ import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.stored.StoredFormat;
 import io.quorate.recipes.internal.stored.StoredJson;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -156,7 +155,7 @@ public final class InstancePayload {
       // With these values, the encoder also writes its optional fields.
       byte[] understood = encode("any", was.instance().warmth(1), "a", "b", "c");
       return StoredJson.keepUnknownFields(Objects.requireNonNull(stored), understood, changed);
-    } catch (CodecException | IllegalArgumentException | UncheckedIOException e) {
+    } catch (CodecException | IllegalArgumentException e) {
       return changed;
     }
   }

@@ -9,6 +9,7 @@ import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.stored.StoredFormat;
 import io.quorate.recipes.internal.stored.StoredLines;
 import java.util.Collection;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +18,13 @@ import org.jspecify.annotations.Nullable;
  * The stored items of a partitioner, one in each line.
  *
  * @param items those that this build can read. A list of a newer version has none
+ * @param unknownFields see {@link StoredLines#fields}
  * @param problem null if this build can read the whole list
  */
 public record ItemList(
-    SortedSet<String> items, StoredLines lines, @Nullable UnreadableRecordException problem) {
+    SortedSet<String> items,
+    List<String> unknownFields,
+    @Nullable UnreadableRecordException problem) {
   private static final StoredFormat FORMAT =
       new StoredFormat("The list of items of", 1, "Replace it with setItems.");
 
@@ -36,7 +40,7 @@ public record ItemList(
     try {
       lines = StoredLines.decode(FORMAT, path, stored == null ? null : stored.data());
     } catch (UnreadableRecordException e) {
-      return new ItemList(items, StoredLines.EMPTY, e);
+      return new ItemList(items, List.of(), e);
     }
     String fault = null;
     int count = 0;
@@ -50,7 +54,8 @@ public record ItemList(
         break;
       }
     }
-    return new ItemList(items, lines, fault == null ? null : FORMAT.damaged(path, fault, null));
+    return new ItemList(
+        items, lines.fields(), fault == null ? null : FORMAT.damaged(path, fault, null));
   }
 
   /** Returns why the list of a partitioner cannot be read; empty if it can. */
@@ -75,6 +80,6 @@ public record ItemList(
   public byte[] rewrite(Collection<String> names) {
     Numbers.inRange("the number of items", names.size(), 0, Division.ITEMS_MAX);
     names.forEach(name -> RecipePaths.validName(name, "name of an item"));
-    return lines.rewrite(names);
+    return new StoredLines(List.copyOf(names), unknownFields).encode();
   }
 }

@@ -66,8 +66,12 @@ public final class StoredJson<T> implements RecordCodec<T> {
    */
   public byte[] rewrite(String path, byte @Nullable [] stored, T changed) {
     byte[] understood = encode(decode(path, stored));
-    return new UnknownFields(identities)
-        .carry(Objects.requireNonNull(stored), understood, encode(changed));
+    byte[] next = encode(changed);
+    try {
+      return new UnknownFields(identities).carry(Objects.requireNonNull(stored), understood, next);
+    } catch (IllegalArgumentException e) {
+      throw format.damaged(path, "an unknown field has invalid JSON", e);
+    }
   }
 
   private int versionOf(T value) {
@@ -86,6 +90,7 @@ public final class StoredJson<T> implements RecordCodec<T> {
    * As {@link #rewrite}, for a record with a parser of its own.
    *
    * @param understood the stored record, decoded and encoded again
+   * @throws IllegalArgumentException if an unknown field has invalid JSON
    */
   public static byte[] keepUnknownFields(byte[] stored, byte[] understood, byte[] changed) {
     return new UnknownFields(Map.of()).carry(stored, understood, changed);

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.recipes.UnreadableRecordException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param fields the lines of the fields that this build does not know
  */
 public record StoredLines(List<String> elements, List<String> fields) {
-  public static final StoredLines EMPTY = new StoredLines(List.of(), List.of());
 
   private static final String VERSION = "/" + StoredFormat.VERSION + " ";
 
@@ -39,9 +37,8 @@ public record StoredLines(List<String> elements, List<String> fields) {
     return new StoredLines(elements, fields);
   }
 
-  /** Encodes other elements with the same fields. */
-  public byte[] rewrite(Collection<String> changed) {
-    return Stream.concat(changed.stream(), fields.stream())
+  public byte[] encode() {
+    return Stream.concat(elements.stream(), fields.stream())
         .map(line -> line + "\n")
         .collect(Collectors.joining())
         .getBytes(UTF_8);

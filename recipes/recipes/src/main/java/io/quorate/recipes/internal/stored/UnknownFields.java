@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -36,7 +35,7 @@ record UnknownFields(Map<String, List<String>> identities) {
       carry(before, treeOf(understood), next);
       return StoredMapper.JSON.writeValueAsBytes(next);
     } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
+      throw new IllegalArgumentException(e.getOriginalMessage(), e);
     }
   }
 

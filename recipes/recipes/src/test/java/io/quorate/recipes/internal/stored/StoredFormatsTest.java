@@ -38,7 +38,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -199,10 +198,10 @@ class StoredFormatsTest {
   void appliedValues_followTheRule() {
     byte[] stored = "1f a b.yml\n/commit 7\n".getBytes(UTF_8);
 
-    assertThat(AppliedValues.decode("/a", stored)).isEqualTo(Map.of("a b.yml", 31L));
-    assertThat(AppliedValues.encode("/a", stored, new TreeMap<>(Map.of("c", 32L))))
-        .asString(UTF_8)
-        .isEqualTo("20 c\n/commit 7\n");
+    AppliedValues list = AppliedValues.decode("/a", stored);
+
+    assertThat(list.zxids()).isEqualTo(Map.of("a b.yml", 31L));
+    assertThat(list.encode()).isEqualTo(stored);
     assertThatThrownBy(() -> AppliedValues.decode("/a", "x y\n/formatVersion 2\n".getBytes(UTF_8)))
         .hasMessageContaining("/a has version 2")
         .hasMessageNotContaining("Delete");

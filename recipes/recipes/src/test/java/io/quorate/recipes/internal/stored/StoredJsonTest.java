@@ -93,6 +93,14 @@ class StoredJsonTest {
   }
 
   @Test
+  void unknownFieldThatCannotBeCopied_countsAsDamage() {
+    byte[] stored = json("{'name':'a','done':[],'x':1e99999999999}");
+
+    assertThatThrownBy(() -> older.rewrite("/a", stored, older.decode("/a", stored)))
+        .isInstanceOf(UnreadableRecordException.class);
+  }
+
+  @Test
   void modulesOnTheClassPath_doNotReachTheMapper() {
     assertThat(ObjectMapper.findModules()).isNotEmpty();
     assertThat(StoredMapper.JSON.getRegisteredModuleIds()).isEmpty();

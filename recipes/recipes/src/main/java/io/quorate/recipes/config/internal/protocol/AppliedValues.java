@@ -9,6 +9,7 @@ import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.internal.stored.StoredFormat;
 import io.quorate.recipes.internal.stored.StoredLines;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The attachment that lists the values of the last {@code config apply} below a root. Each line has
  * a zxid and a key. A hash of the data would let a reader guess a password.
+ *
+ * @param zxids by their keys
+ * @param unknownFields see {@link StoredLines#fields}
  */
-public final class AppliedValues {
+public record AppliedValues(SortedMap<String, Long> zxids, List<String> unknownFields) {
   private static final StoredFormat FORMAT =
       new StoredFormat("The list of applied values", 1, "Delete it with 'quorate delete PATH'.");
-
-  private AppliedValues() {}
 
   /** Returns the path of the attachment of an absolute root. */
   public static String pathOf(String root) {
@@ -47,41 +49,36 @@ public final class AppliedValues {
 
   private static boolean mayInclude(String path, Znode list, String key) {
     try {
-      return decode(path, Reports.dataOf(list)).containsKey(key);
+      return decode(path, Reports.dataOf(list)).zxids.containsKey(key);
     } catch (UnreadableRecordException e) {
       return true;
     }
   }
 
   /**
-   * Returns the zxids by their keys.
+   * Reads a list.
    *
    * @throws UnreadableRecordException if the list is damaged or has a newer version
    */
-  public static SortedMap<String, Long> decode(String path, byte @Nullable [] data) {
+  public static AppliedValues decode(String path, byte @Nullable [] data) {
     SortedMap<String, Long> zxids = new TreeMap<>();
-    for (String line : StoredLines.decode(FORMAT, path, data).elements()) {
+    StoredLines lines = StoredLines.decode(FORMAT, path, data);
+    for (String line : lines.elements()) {
       try {
         zxids.put(keyIn(line), Long.parseLong(line, 0, Math.max(0, line.indexOf(' ')), 16));
       } catch (NumberFormatException e) {
         throw FORMAT.damaged(path, "a line does not begin with a zxid", e);
       }
     }
-    return zxids;
+    return new AppliedValues(zxids, lines.fields());
   }
 
-  /**
-   * Returns the data of the next list.
-   *
-   * @param replaced the data of the present list, whose unknown fields stay; null if there is none
-   */
-  public static byte[] encode(
-      String path, byte @Nullable [] replaced, SortedMap<String, Long> zxids) {
-    return StoredLines.decode(FORMAT, path, replaced)
-        .rewrite(
-            zxids.entrySet().stream()
-                .map(it -> Long.toHexString(it.getValue()) + " " + it.getKey())
-                .toList());
+  public byte[] encode() {
+    List<String> lines =
+        zxids.entrySet().stream()
+            .map(it -> Long.toHexString(it.getValue()) + " " + it.getKey())
+            .toList();
+    return new StoredLines(lines, unknownFields).encode();
   }
 
   private static String keyIn(String line) {
