@@ -3,7 +3,6 @@ package io.quorate.server.console;
 import io.quorate.client.Znode;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.ValueChange;
@@ -26,6 +25,7 @@ import java.util.stream.Collectors;
 /** The readers, rollouts and policies of the configuration, as far as a user may read them. */
 record ConfigFleet(ReadableTree tree) {
   private static final int READERS_MAX = 1_000;
+  private static final int PROBLEMS_MAX = 20;
   private static final int ROLLOUTS_MAX = 20;
 
   /**
@@ -37,7 +37,7 @@ record ConfigFleet(ReadableTree tree) {
 
   /**
    * @param policies by their paths. The root also has a policy that it inherits
-   * @param problems one message for each of these policies that this server cannot read
+   * @param problems the messages about the first policies that this server cannot read
    */
   record Rollouts(
       List<RolloutStatus> running, SortedMap<String, String> policies, List<String> problems) {}
@@ -103,11 +103,10 @@ record ConfigFleet(ReadableTree tree) {
     stored.nearest(root).ifPresent(policy -> found.put(root, policy));
     found.forEach(
         (path, policy) -> {
-          UnreadableRecordException problem = policy.problem();
-          if (problem == null) {
+          if (policy.problem().isEmpty()) {
             policies.put(path, policy.require().toString());
-          } else {
-            problems.add(String.valueOf(problem.getMessage()));
+          } else if (problems.size() < PROBLEMS_MAX) {
+            problems.add(policy.problem());
           }
         });
     return new Rollouts(

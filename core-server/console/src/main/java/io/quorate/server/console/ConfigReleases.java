@@ -142,8 +142,8 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
               .toList();
       List<String> problems =
           found.stream()
-              .flatMap(it -> Stream.ofNullable(it.problem()))
-              .map(it -> String.valueOf(it.getMessage()))
+              .map(Policies.Policy::problem)
+              .filter(problem -> !problem.isEmpty())
               .distinct()
               .toList();
       List<String> applied =

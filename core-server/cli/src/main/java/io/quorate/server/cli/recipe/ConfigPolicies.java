@@ -1,7 +1,6 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.internal.protocol.Policies;
 import io.quorate.recipes.internal.RemoteTree;
@@ -66,11 +65,10 @@ record ConfigPolicies(List<Policy> policies, List<String> problems) implements D
   }
 
   private void add(String path, boolean inherited, Policies.Policy policy) {
-    UnreadableRecordException problem = policy.problem();
-    if (problem == null) {
+    if (policy.problem().isEmpty()) {
       policies.add(Policy.of(path, inherited, policy.require()));
     } else {
-      problems.add(problem.getMessage() + " Until then, it refuses each release without --force.");
+      problems.add(policy.problem() + " Until then, it refuses each release without --force.");
     }
   }
 

@@ -154,7 +154,12 @@ class HostileTenantTest {
     // The reports of a Spring application are about the whole shared folder too.
     assertThat(
             billing.create(
-                Topics.READERS.entry("/config", "own"), new byte[16_000], CreateMode.EPHEMERAL))
+                Topics.READERS.entry("/config", "own"),
+                READER
+                    .formatted("n".repeat(15_800))
+                    .replace("[\"\"]", "[\"other\"]")
+                    .getBytes(UTF_8),
+                CreateMode.EPHEMERAL))
         .isNotNull();
     follow(billing, LIMIT);
 
@@ -169,7 +174,9 @@ class HostileTenantTest {
 
   @Test
   void fullRoomOfANeighbour_turnsNoConfirmedDrainOff() throws Exception {
-    fill(Topics.CALLERS, "/services/billing", "x".repeat(16_000));
+    String confirmed =
+        CALLER.formatted("1,".repeat(7_950)).replace("\"zxid\":0", "\"zxid\":" + Long.MAX_VALUE);
+    fill(Topics.CALLERS, "/services/billing", confirmed);
     fill(Topics.CALLERS, "/services", "x");
     QuorateClient billing = connect("billing", "billing-1");
     billing.create(

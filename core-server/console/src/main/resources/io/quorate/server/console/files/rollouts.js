@@ -146,9 +146,9 @@ export const Policies = ({ root }) => html`<${Section} title="Policies">
     ${problems.map((problem) => html`<${Notice} tone="bad">${problem}<//>`)}
     <${Table} rows=${Object.entries(policies)}
       empty=${problems.length ? 'No other policy.' : 'None. Set one with “quorate config policy”.'} columns=${[
-      ['Path', ([path]) => path, 'data'],
-      ['Stages', ([, stages]) => stages, 'wide'],
-    ]} />`}<//>
+        ['Path', ([path]) => path, 'data'],
+        ['Stages', ([, stages]) => stages, 'wide'],
+      ]} />`}<//>
 <//>`;
 
 // ---- one rollout

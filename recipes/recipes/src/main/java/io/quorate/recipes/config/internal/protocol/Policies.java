@@ -9,7 +9,6 @@ import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.report.Reports;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,18 +16,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the policies of configuration, including those that this build cannot read. */
 public final class Policies {
-  /** A stored policy, which has either its stages or a problem. */
-  public record Policy(@Nullable Stages stages, @Nullable UnreadableRecordException problem) {
+  /**
+   * A stored policy. It keeps no exception, because a server can list thousands of them.
+   *
+   * @param stages null if the policy cannot be read
+   * @param problem why it cannot be read; otherwise empty
+   */
+  public record Policy(String path, @Nullable Stages stages, String problem, boolean isNewer) {
     /**
      * Returns the stages.
      *
      * @throws UnreadableRecordException if the policy is damaged or has a newer version
      */
     public Stages require() {
-      if (problem != null) {
-        throw problem.forCaller();
+      if (stages == null) {
+        throw new UnreadableRecordException(problem, path, isNewer, null);
       }
-      return Objects.requireNonNull(stages);
+      return stages;
     }
   }
 
@@ -74,10 +78,11 @@ public final class Policies {
   }
 
   private Policy decode(String subject, Znode znode) {
+    String path = places.shown(subject);
     try {
-      return new Policy(StoredPolicy.decode(places.shown(subject), Reports.dataOf(znode)), null);
+      return new Policy(path, StoredPolicy.decode(path, Reports.dataOf(znode)), "", false);
     } catch (UnreadableRecordException e) {
-      return new Policy(null, e);
+      return new Policy(path, null, Texts.of(e), e.isNewer());
     }
   }
 }
