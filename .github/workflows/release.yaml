@@ -11,7 +11,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The API check needs the release tags.
+          fetch-depth: 0 # The checks of compatibility build an older commit.
           persist-credentials: false
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17, cache: maven }
