@@ -115,6 +115,7 @@
 
     <!-- A module with a name of its own is published. -->
     <quorate.module>io.quorate.unpublished</quorate.module>
+    <quorate.manifest>${project.build.directory}/commit/MANIFEST.MF</quorate.manifest>
     <!-- Modules with an API turn this off. It has an effect only with -Papi. -->
     <japicmp.skip>true</japicmp.skip>
 
@@ -444,6 +445,9 @@
             <quiet>true</quiet>
             <excludePackageNames>io.quorate.client.*:io.quorate.protocol:io.quorate.protocol.*:io.quorate.tls:*.internal:*.internal.*</excludePackageNames>
             <nohelp>true</nohelp>
+            <archive>
+              <manifestFile>${quorate.manifest}</manifestFile>
+            </archive>
           </configuration>
         </plugin>
         <plugin>
@@ -461,6 +465,7 @@
             <!-- With -Dmaven.test.skip, Maven still resolves the test jars. They are then empty. -->
             <skip>false</skip>
             <archive>
+              <manifestFile>${quorate.manifest}</manifestFile>
               <manifestEntries>
                 <Automatic-Module-Name>${quorate.module}</Automatic-Module-Name>
               </manifestEntries>
@@ -515,7 +520,6 @@
                 <artifact>*:*</artifact>
                 <excludes>
                   <exclude>module-info.class</exclude>
-                  <exclude>META-INF/MANIFEST.MF</exclude>
                   <exclude>META-INF/versions/*/module-info.class</exclude>
                   <exclude>META-INF/versions/*/org/yaml/**</exclude>
                   <exclude>META-INF/maven/**</exclude>
@@ -536,12 +540,8 @@
               </filter>
             </filters>
             <transformers>
-              <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                <manifestEntries>
-                  <Implementation-Version>${project.version}</Implementation-Version>
-                  <Automatic-Module-Name>${quorate.module}</Automatic-Module-Name>
-                </manifestEntries>
-              </transformer>
+              <!-- Keeps the manifest of the module's own jar. -->
+              <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer" />
             </transformers>
           </configuration>
           <executions>
@@ -685,6 +685,56 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <!-- Writes the manifest. The commit comes from Git, else from the file that git archive fills in, else it is "unknown". -->
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <!-- With the explicit directory, Git ignores a repository around an unpacked archive. -->
+                <exec executable="git" dir="${maven.multiModuleProjectDirectory}" failifexecutionfails="false"
+                      outputproperty="commit.head" errorproperty="commit.error" resultproperty="commit.exit">
+                  <arg line="--git-dir=.git rev-parse HEAD" />
+                </exec>
+                <exec executable="git" dir="${maven.multiModuleProjectDirectory}" failifexecutionfails="false"
+                      outputproperty="commit.changes" errorproperty="commit.error">
+                  <arg line="--git-dir=.git --no-optional-locks status --porcelain --untracked-files=normal" />
+                </exec>
+                <loadfile property="commit.archived" srcFile="${maven.multiModuleProjectDirectory}/.mvn/commit" quiet="true">
+                  <filterchain>
+                    <striplinebreaks />
+                  </filterchain>
+                </loadfile>
+                <condition property="commit.mark" value="" else="-dirty">
+                  <equals arg1="${commit.changes}" arg2="" />
+                </condition>
+                <condition property="commit.id" value="${commit.head}${commit.mark}">
+                  <equals arg1="${commit.exit}" arg2="0" />
+                </condition>
+                <condition property="commit.id" value="${commit.archived}" else="unknown">
+                  <matches string="${commit.archived}" pattern="^[0-9a-f]+$" />
+                </condition>
+
+                <!-- The jar plugin would keep a jar of which only the manifest is outdated. -->
+                <condition property="commit.outdated" value="nothing" else="*.jar commit/*">
+                  <available file="${project.build.directory}/commit/${commit.id}" />
+                </condition>
+                <delete dir="${project.build.directory}" includes="${commit.outdated}" quiet="true" />
+                <echo file="${project.build.directory}/commit/${commit.id}" />
+                <echo file="${quorate.manifest}"
+                      message="Implementation-Version: ${project.version}${line.separator}Quorate-Commit: ${commit.id}${line.separator}" />
+              </target>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -873,7 +923,7 @@
       </properties>
     </profile>
 
-    <!-- Source and Javadoc jars, as Maven Central requires them. `samples/bin/dev release` uses it. -->
+    <!-- Source and Javadoc jars. The commands install, deploy and release of `samples/bin/dev` use it. -->
     <profile>
       <id>release</id>
       <build>
@@ -892,6 +942,11 @@
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
             <version>3.4.0</version>
+            <configuration>
+              <archive>
+                <manifestFile>${quorate.manifest}</manifestFile>
+              </archive>
+            </configuration>
             <executions>
               <execution>
                 <id>sources</id>

@@ -416,6 +416,7 @@ public final class NativeCodec {
             .setAdminPort(status.host().adminPort())
             .setAdminUsesTls(status.host().adminUsesTls())
             .setCertificateExpiryMillis(status.host().certificateExpiryMillis())
+            .setCommit(status.host().commit())
             .addAllMembers(status.members());
     for (ServerStatus.Peer peer : status.peers()) {
       wire.addPeers(
@@ -475,6 +476,9 @@ public final class NativeCodec {
         status.getStartId(),
         status.getMembersZxid(),
         new ServerStatus.Host(
-            status.getAdminPort(), status.getAdminUsesTls(), status.getCertificateExpiryMillis()));
+            status.getAdminPort(),
+            status.getAdminUsesTls(),
+            status.getCertificateExpiryMillis(),
+            status.getCommit()));
   }
 }

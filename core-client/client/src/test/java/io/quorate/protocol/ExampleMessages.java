@@ -195,7 +195,7 @@ public final class ExampleMessages {
                 -20,
                 21,
                 22,
-                new ServerStatus.Host(23, true, 24))));
+                new ServerStatus.Host(23, true, 24, "8263a0f4e"))));
     return messages.stream();
   }
 }

@@ -185,7 +185,8 @@ public final class QuorateServer implements AutoCloseable {
         new ServerStatus.Host(
             admin == null ? 0 : admin.address().getPort(),
             config.tls().adminMode() != Need.OFF,
-            security.firstExpiry().map(Instant::toEpochMilli).orElse(0L));
+            security.firstExpiry().map(Instant::toEpochMilli).orElse(0L),
+            Build.CURRENT.commit());
     post(
         node -> {
           node.setFileProblems(fileProblems);
@@ -426,16 +427,15 @@ public final class QuorateServer implements AutoCloseable {
   private ServerInfo info(Sockets sockets) {
     return new ServerInfo(
         atSamePort(sockets),
-        release(),
+        Build.CURRENT.version(),
         () -> RealDisk.logBytes(config.dataDir()),
         () -> RealDisk.snapshotBytes(config.dataDir()),
         options.meters());
   }
 
-  /** Returns the version of this program; "unreleased" if it does not run from a jar. */
+  /** Returns the version and the commit of this program, for logs, metrics and the console. */
   public static String release() {
-    String release = QuorateServer.class.getPackage().getImplementationVersion();
-    return release == null ? "unreleased" : release;
+    return Build.CURRENT.label();
   }
 
   /**

@@ -143,9 +143,11 @@ public record ServerStatus(
    * @param adminUsesTls whether that port accepts TLS
    * @param certificateExpiryMillis when its first certificate or its authority expires, since 1970;
    *     0 without TLS
+   * @param commit the Git commit of its build; empty if the server does not report it
    */
-  public record Host(int adminPort, boolean adminUsesTls, long certificateExpiryMillis) {
+  public record Host(
+      int adminPort, boolean adminUsesTls, long certificateExpiryMillis, String commit) {
     /** A process without an admin port and without TLS. */
-    public static final Host NONE = new Host(0, false, 0);
+    public static final Host NONE = new Host(0, false, 0, "");
   }
 }

@@ -3,7 +3,7 @@ package io.quorate.server.cli.command;
 import io.quorate.Quorate;
 import io.quorate.client.Consistency;
 import io.quorate.data.internal.WriteOp;
-import io.quorate.server.QuorateServer;
+import io.quorate.server.Build;
 import io.quorate.server.cli.io.CliContext;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -114,7 +114,7 @@ public final class QuorateCommand {
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
-      return new String[] {"quorate " + QuorateServer.release()};
+      return new String[] {"quorate " + Build.CURRENT.describe()};
     }
   }
 

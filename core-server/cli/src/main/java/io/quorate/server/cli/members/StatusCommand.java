@@ -59,6 +59,7 @@ public final class StatusCommand extends Subcommand {
           "WATCHES",
           "ZNODES",
           "UP",
+          "COMMIT",
           "CERTIFICATE-UNTIL");
 
   @Mixin private final Display display = new Display();
@@ -140,6 +141,7 @@ public final class StatusCommand extends Subcommand {
         String.valueOf(status.watches()),
         String.valueOf(status.znodes()),
         Display.brief(Duration.ofMillis(status.uptimeMillis())),
+        status.host().commit().isEmpty() ? "unknown" : status.host().commit(),
         expiryMillis == 0
             ? "-"
             : LocalDate.ofInstant(Instant.ofEpochMilli(expiryMillis), ZoneOffset.UTC).toString());
