@@ -20,6 +20,8 @@ jobs:
             run: mvn -B -ntp -Plong verify -Dquorate.tags='!long'
           - name: The shop under faults, and older versions of Spring Boot
             run: .ci/run shop-long
+          - name: Applications with a deployed version
+            run: .ci/run deploy
           - name: All mutants of the server
             run: samples/bin/dev mutants
           # Each night has other seeds. A failure prints the command that repeats it.
