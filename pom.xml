@@ -51,6 +51,7 @@
     <module>samples/tour</module>
     <module>samples/benchmark</module>
     <module>samples/doc-tests</module>
+    <module>samples/compatibility</module>
   </modules>
 
   <properties>
@@ -102,22 +103,24 @@
     <!-- The version that jetcd uses. -->
     <grpc.version>1.82.0</grpc.version>
     <sqlite.version>3.55.0.0</sqlite.version>
+    <jedis.version>8.0.2</jedis.version>
+    <awssdk.version>2.61.4</awssdk.version>
     <kerby.version>2.1.2</kerby.version>
 
     <!-- Tools. Newer formatters than 1.28.0 and newer Error Prones than 2.42.0 do not run on JDK 17. -->
     <google-java-format.version>1.28.0</google-java-format.version>
 
     <!--
-      The supported packages. The compiler requires their complete Javadoc, and the profile `api` checks their
-      compatibility. SupportedApiTest compares the other places with this list. javac allows no spaces in it.
+      The supported packages. The compiler requires their complete Javadoc.
+      SupportedApiTest compares the other places with this list. javac allows no spaces in it.
     -->
     <quorate.api>io.quorate,io.quorate.client,io.quorate.data,io.quorate.grpc,io.quorate.recipes,io.quorate.recipes.cache,io.quorate.recipes.config,io.quorate.recipes.discovery,io.quorate.recipes.group,io.quorate.recipes.jdbc,io.quorate.recipes.job,io.quorate.recipes.leader,io.quorate.recipes.lock,io.quorate.shedlock,io.quorate.server.embedded,io.quorate.spring,io.quorate.spring.config,io.quorate.spring.discovery,io.quorate.spring.test</quorate.api>
 
     <!-- A module with a name of its own is published. -->
     <quorate.module>io.quorate.unpublished</quorate.module>
     <quorate.manifest>${project.build.directory}/commit/MANIFEST.MF</quorate.manifest>
-    <!-- Modules with an API turn this off. It has an effect only with -Papi. -->
-    <japicmp.skip>true</japicmp.skip>
+    <!-- True in the modules with supported packages. The Javadoc of the site and SupportedApiTest look for it. -->
+    <quorate.hasApi>false</quorate.hasApi>
 
     <!-- The search for unused dependencies needs the compiled tests. -->
     <quorate.analysisPhase>test-compile</quorate.analysisPhase>
@@ -966,42 +969,6 @@
                 <phase>prepare-package</phase>
                 <goals>
                   <goal>jar</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <!-- Fails if the API is not compatible with that of the last release. `samples/bin/dev api` uses it. -->
-    <profile>
-      <id>api</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <version>0.27.0</version>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${quorate.baseline}/${project.artifactId}.jar</path>
-                </file>
-              </oldVersion>
-              <parameter>
-                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <onlyModified>true</onlyModified>
-                <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
-                <includeExclusively>true</includeExclusively>
-                <includes>${quorate.api}</includes>
-              </parameter>
-            </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>cmp</goal>
                 </goals>
               </execution>
             </executions>

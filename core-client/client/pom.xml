@@ -17,7 +17,7 @@
 
   <properties>
     <quorate.module>io.quorate.client</quorate.module>
-    <japicmp.skip>false</japicmp.skip>
+    <quorate.hasApi>true</quorate.hasApi>
   </properties>
 
   <dependencies>

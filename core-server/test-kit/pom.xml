@@ -17,7 +17,7 @@
 
   <properties>
     <quorate.module>io.quorate.testkit</quorate.module>
-    <japicmp.skip>false</japicmp.skip>
+    <quorate.hasApi>true</quorate.hasApi>
     <!-- The version that belongs to the parent's spring-boot.version. -->
     <spring.version>6.2.19</spring.version>
   </properties>

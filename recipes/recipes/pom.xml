@@ -17,7 +17,7 @@
 
   <properties>
     <quorate.module>io.quorate.recipes</quorate.module>
-    <japicmp.skip>false</japicmp.skip>
+    <quorate.hasApi>true</quorate.hasApi>
     <reactor.version>3.9.1</reactor.version>
     <kotlinx-coroutines.version>1.11.0</kotlinx-coroutines.version>
     <!-- The Spring module tests the older versions that Spring Boot 3.5 manages. -->

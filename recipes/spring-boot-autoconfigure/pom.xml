@@ -17,7 +17,7 @@
 
   <properties>
     <quorate.module>io.quorate.spring</quorate.module>
-    <japicmp.skip>false</japicmp.skip>
+    <quorate.hasApi>true</quorate.hasApi>
     <!-- Only for the health classes, which Spring Boot 4 has moved. -->
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
   </properties>

@@ -18,8 +18,6 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <hazelcast.version>5.7.0</hazelcast.version>
-    <jedis.version>8.0.2</jedis.version>
-    <awssdk.version>2.61.4</awssdk.version>
     <kafka.version>3.9.2</kafka.version>
   </properties>
 

@@ -24,12 +24,11 @@ class SupportedApiTest {
   private final List<String> supported = repository.supportedPackages();
   private final List<Source> sources = repository.sources();
 
-  /** The sources of the modules that the profile {@code api} compares. */
+  /** The sources of the modules that declare {@code quorate.hasApi}. */
   private final List<Source> libraries = sourcesOfLibraries();
 
   @Test
-  void apiCheck_coversEachSupportedPackage() {
-    assertThat(repository.read("pom.xml")).contains("<includes>${quorate.api}</includes>");
+  void eachSupportedPackage_isInAModuleWithAnApi() {
     assertThat(libraries).extracting(Source::packageName).containsAll(supported);
     assertThat(supported).noneMatch(name -> name.contains("internal"));
   }
@@ -109,7 +108,7 @@ class SupportedApiTest {
   private List<Source> sourcesOfLibraries() {
     List<String> poms =
         repository.files(".*/pom.xml").stream()
-            .filter(pom -> repository.read(pom).contains("<japicmp.skip>false"))
+            .filter(pom -> repository.read(pom).contains("<quorate.hasApi>true"))
             .toList();
     return sources.stream().filter(it -> poms.contains(it.module() + "/pom.xml")).toList();
   }
