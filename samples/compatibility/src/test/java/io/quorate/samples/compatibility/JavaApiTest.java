@@ -7,6 +7,7 @@ import static japicmp.model.JApiCompatibilityChangeType.CLASS_NO_LONGER_PUBLIC;
 import static japicmp.model.JApiCompatibilityChangeType.CLASS_REMOVED;
 import static japicmp.model.JApiCompatibilityChangeType.CLASS_TYPE_CHANGED;
 import static japicmp.model.JApiCompatibilityChangeType.METHOD_REMOVED;
+import static japicmp.model.JApiCompatibilityChangeType.METHOD_RETURN_TYPE_CHANGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,6 +15,7 @@ import io.quorate.docs.JavaBlock;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.filter.JavadocLikePackageFilter;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiBehavior;
 import japicmp.model.JApiClass;
@@ -23,14 +25,17 @@ import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiParameter;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.spi.ToolProvider;
@@ -89,7 +94,8 @@ class JavaApiTest {
             "io.quorate.server.embedded.EmbeddedEnsemble#heal()")
         .doesNotContain("io.quorate.server.embedded.EmbeddedEnsemble#followers()");
 
-    Map<String, List<JApiCompatibilityChangeType>> changes = compare(olderJars, olderPath);
+    Map<String, List<JApiCompatibilityChangeType>> changes =
+        compare(olderJars, olderPath, declarations.values());
     assertThat(changes.keySet()).containsAll(declarations.values());
     Map<String, String> broken = new TreeMap<>();
     shown
@@ -102,17 +108,17 @@ class JavaApiTest {
     declarations.forEach(
         (name, declaration) -> {
           List<JApiCompatibilityChangeType> found = new ArrayList<>(changes.get(declaration));
-          // An inherited method may move, as long as the shown type has it.
           if (!name.equals(declaration) && name.endsWith(")")) {
-            found.remove(METHOD_REMOVED);
-            if (!hasMethod(name)) {
-              found.add(METHOD_REMOVED);
-            }
+            ignoreChangesOfTheBase(name, found);
           }
           if (!found.isEmpty()) {
             broken.put(name, found.toString());
           }
         });
+    // One entry for a type covers its members.
+    broken
+        .keySet()
+        .removeIf(name -> name.contains("#") && broken.containsKey(name.split("#", 2)[0]));
     Breaks.listed().assertExactly(Breaks.Kind.JAVA, broken);
   }
 
@@ -157,12 +163,17 @@ class JavaApiTest {
     return Files.isDirectory(path) || path.getFileName().toString().startsWith("quorate-");
   }
 
-  /** Returns the incompatible changes for each name of the older build. */
+  /** Returns the incompatible changes for each name in the packages of these names. */
   private Map<String, List<JApiCompatibilityChangeType>> compare(
-      List<String> olderJars, List<String> olderPath) throws IOException {
+      List<String> olderJars, List<String> olderPath, Collection<String> names) throws IOException {
     JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
     options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
     options.setAccessModifier(AccessModifier.PACKAGE_PROTECTED); // for the base of a public class
+    names.stream()
+        .map(name -> name.replaceFirst("\\.[A-Z].*", ""))
+        .distinct()
+        .forEach(
+            it -> options.getFilters().getIncludes().add(new JavadocLikePackageFilter(it, true)));
     options.setOldClassPath(olderPath);
     options.setNewClassPath(classPath);
     options.setNoAnnotations(true);
@@ -222,19 +233,31 @@ class JavaApiTest {
         .collect(Collectors.joining(",", "(", ")"));
   }
 
-  private boolean hasMethod(String name) {
+  /** An inherited method may move to another class, as long as the shown type has it. */
+  private void ignoreChangesOfTheBase(String name, List<JApiCompatibilityChangeType> changes) {
+    Optional<Method> method = method(name);
+    changes.remove(METHOD_REMOVED);
+    if (method.isEmpty()) {
+      changes.add(METHOD_REMOVED);
+    } else if (method.get().getReturnType().isAssignableFrom(method.get().getDeclaringClass())) {
+      changes.remove(METHOD_RETURN_TYPE_CHANGED); // an option, which returns its recipe
+    }
+  }
+
+  private Optional<Method> method(String name) {
     String[] typeAndMethod = name.split("#", 2);
     try {
       return Stream.of(
               Class.forName(typeAndMethod[0], false, getClass().getClassLoader()).getMethods())
-          .map(
+          .filter(
               method ->
                   Stream.of(method.getParameterTypes())
                       .map(Class::getTypeName)
-                      .collect(Collectors.joining(",", method.getName() + "(", ")")))
-          .anyMatch(typeAndMethod[1]::equals);
+                      .collect(Collectors.joining(",", method.getName() + "(", ")"))
+                      .equals(typeAndMethod[1]))
+          .findFirst();
     } catch (ClassNotFoundException e) {
-      return false;
+      return Optional.empty();
     }
   }
 

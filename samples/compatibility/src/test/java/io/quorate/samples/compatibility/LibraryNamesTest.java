@@ -70,14 +70,23 @@ class LibraryNamesTest {
             .collect(Collectors.toSet());
     return names.stream()
         .filter(name -> words.containsAll(List.of(name.replaceFirst("^\\w+\\.", "").split("[()]"))))
-        .filter(name -> !name.endsWith(".__init__"))
+        .filter(name -> !name.endsWith(".__init__") && !name.endsWith("(self)"))
         .toList();
+  }
+
+  private static boolean isLost(String name, List<String> shown, List<String> current) {
+    return shown.contains(name) && !current.contains(name);
   }
 
   private static void assertKept(Breaks.Kind kind, List<String> shown, List<String> current) {
     Map<String, String> broken =
         shown.stream()
             .filter(name -> !current.contains(name))
+            // One entry for a type or a method covers its parts.
+            .filter(
+                name ->
+                    !name.contains(".")
+                        || !isLost(name.replaceFirst("\\(.*|\\.\\w+$", ""), shown, current))
             .collect(Collectors.toMap(name -> name, name -> "The library does not have it."));
     Breaks.listed().assertExactly(kind, broken);
   }

@@ -158,7 +158,8 @@ final class ShownNames {
     new TreePathScanner<@Nullable Void, @Nullable Void>() {
       @Override
       public @Nullable Void scan(@Nullable Tree tree, @Nullable Void unused) {
-        if (tree != null) {
+        // The child of a call names the same method, and also its receiver.
+        if (tree != null && tree.getKind() != Tree.Kind.METHOD_INVOCATION) {
           TreePath path = new TreePath(getCurrentPath(), tree);
           Element element = trees.getElement(path);
           if (element instanceof TypeElement type) {
