@@ -701,13 +701,14 @@
               <goal>run</goal>
             </goals>
             <configuration>
-              <target>
+              <target xmlns:if="ant:if">
+                <available property="commit.isClone" file="${maven.multiModuleProjectDirectory}/.git" />
                 <!-- With the explicit directory, Git ignores a repository around an unpacked archive. -->
-                <exec executable="git" dir="${maven.multiModuleProjectDirectory}" failifexecutionfails="false"
+                <exec if:set="commit.isClone" executable="git" dir="${maven.multiModuleProjectDirectory}" failifexecutionfails="false"
                       outputproperty="commit.head" errorproperty="commit.error" resultproperty="commit.exit">
                   <arg line="--git-dir=.git rev-parse HEAD" />
                 </exec>
-                <exec executable="git" dir="${maven.multiModuleProjectDirectory}" failifexecutionfails="false"
+                <exec if:set="commit.isClone" executable="git" dir="${maven.multiModuleProjectDirectory}" failifexecutionfails="false"
                       outputproperty="commit.changes" errorproperty="commit.error">
                   <arg line="--git-dir=.git --no-optional-locks status --porcelain --untracked-files=normal" />
                 </exec>

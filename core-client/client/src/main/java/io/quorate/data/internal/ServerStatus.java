@@ -143,7 +143,7 @@ public record ServerStatus(
    * @param adminUsesTls whether that port accepts TLS
    * @param certificateExpiryMillis when its first certificate or its authority expires, since 1970;
    *     0 without TLS
-   * @param commit the Git commit of its build; empty if the server does not report it
+   * @param commit the commit of its build; empty if the server does not report it
    */
   public record Host(
       int adminPort, boolean adminUsesTls, long certificateExpiryMillis, String commit) {
