@@ -21,6 +21,7 @@ use_jdk() {
 
 run ci 'both tiers and the other usual steps of .ci/run' .ci/run
 run planted-breaks 'removed names in Java, Python, Node, HTTP and the command line' .ci/plant-breaks
+run planted-formats 'a changed encoding, rule and JSON field' .ci/plant-formats
 run shop-long 'faults, and older versions of Spring Boot' '.ci/run shop-long'
 run deploy 'applications build against a deployed version' '.ci/run deploy'
 run windows 'under Wine' '.ci/run windows'

@@ -35,7 +35,7 @@ class FilesTest {
   @Test
   void scripts_passShellcheck() {
     shell.run(
-        "cd %s/core-server; shellcheck -x --severity warning ../.ci/{run,prove,deploy,plant-breaks,*.sh} ../samples/bin/* ../recipes/bin/* install-tests/bin/* $(find cli/src -name '*.sh') distribution/src/{build/*,main/{bin/{archive-classes,quorate,quorate-setup},image/*,debian/p*}}"
+        "cd %s/core-server; shellcheck -x --severity warning ../.ci/{run,prove,deploy,plant-*,*.sh} ../samples/bin/* ../recipes/bin/* install-tests/bin/* $(find cli/src -name '*.sh') distribution/src/{build/*,main/{bin/{archive-classes,quorate,quorate-setup},image/*,debian/p*}}"
             .formatted(Shell.REPOSITORY));
     shell.run("cd %s/samples/languages/shell; shellcheck -x *.sh".formatted(Shell.REPOSITORY));
   }
