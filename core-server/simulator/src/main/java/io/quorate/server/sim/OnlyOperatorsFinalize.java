@@ -33,7 +33,7 @@ final class OnlyOperatorsFinalize extends Checker {
   private int inForce = StateMachine.VERSION;
 
   OnlyOperatorsFinalize(Simulation simulation, SimConfig config) {
-    super("R25");
+    super("R37");
     this.simulation = simulation;
     random = simulation.scheduler().random("upgrades");
     isFoundedByNextBuild = config.faults().upgrade() && random.chance(1, 4);

@@ -70,7 +70,7 @@ public record UpgradeCommand(QuorateCommand quorate) {
 
   @Command(
       name = "finalize",
-      header = "Allow the new operations, and end the way back",
+      header = "Allow the new operations, and rule out a rollback",
       footer = "quorate upgrade finalize",
       description = {
         "Switches the ensemble to the newest version of the state machine that its servers know."
