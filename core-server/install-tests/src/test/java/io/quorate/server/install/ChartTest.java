@@ -50,7 +50,8 @@ class ChartTest {
   @Test
   void chart_passesLint_andHasTheVersionOfTheServer() {
     shell.run("helm lint --strict chart");
-    String version = shell.run("quorate --version").replaceAll("quorate |-SNAPSHOT", "");
+    String version =
+        shell.run("quorate --version").replaceAll("quorate |-SNAPSHOT| \\(commit .*", "");
     assertThat(shell.run("helm show chart chart").lines())
         .contains("version: " + version, "appVersion: " + version);
   }

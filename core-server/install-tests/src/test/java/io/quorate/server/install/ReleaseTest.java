@@ -62,7 +62,7 @@ class ReleaseTest {
     shell.run("tar -xf first/quorate-%s.tar.gz".formatted(version));
 
     assertThat(shell.run("quorate-%s/bin/quorate --version".formatted(version)))
-        .isEqualTo("quorate " + version);
+        .matches("quorate \\Q" + version + "\\E \\(commit [0-9a-f]{9}\\)");
     assertThat(shell.run("dpkg-deb --field first/*.deb Version")).isEqualTo(version);
     assertThat(shell.run("helm template q first/quorate-chart-*.tgz"))
         .contains("quorate:" + version);
