@@ -59,8 +59,8 @@ public final class StatusCommand extends Subcommand {
           "WATCHES",
           "ZNODES",
           "UP",
-          "COMMIT",
-          "CERTIFICATE-UNTIL");
+          "CERTIFICATE-UNTIL",
+          "COMMIT");
 
   @Mixin private final Display display = new Display();
 
@@ -141,10 +141,10 @@ public final class StatusCommand extends Subcommand {
         String.valueOf(status.watches()),
         String.valueOf(status.znodes()),
         Display.brief(Duration.ofMillis(status.uptimeMillis())),
-        status.host().commit().isEmpty() ? "unknown" : status.host().commit(),
         expiryMillis == 0
             ? "-"
-            : LocalDate.ofInstant(Instant.ofEpochMilli(expiryMillis), ZoneOffset.UTC).toString());
+            : LocalDate.ofInstant(Instant.ofEpochMilli(expiryMillis), ZoneOffset.UTC).toString(),
+        status.host().commit().isEmpty() ? "unknown" : status.host().commit());
   }
 
   private static String lag(ServerStatus status) {
