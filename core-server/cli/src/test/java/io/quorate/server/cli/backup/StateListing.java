@@ -112,6 +112,7 @@ final class StateListing {
       long zxid = entry.zxid() - commands.size();
       for (Command command : commands) {
         OpResult result = state.apply(++zxid, entry.timeMillis(), command).answer();
+        int code = result instanceof OpResult.Failure failure ? failure.code().wireNumber() : 0;
         lines.add(
             "%x command %d%s: code %d, digest %016x"
                 .formatted(
@@ -120,7 +121,7 @@ final class StateListing {
                     command instanceof Command.Write write
                         ? ", operation " + write.op().kind().wireNumber() + " " + write.op().path()
                         : "",
-                    result instanceof OpResult.Failure failure ? failure.code().wireNumber() : 0,
+                    code,
                     state.digest()));
       }
     }
