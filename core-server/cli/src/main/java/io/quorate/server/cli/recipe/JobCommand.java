@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -183,7 +184,10 @@ public record JobCommand(QuorateCommand quorate) {
 
   private void turn(String path, String position) throws InterruptedException {
     var unused = require(path);
-    quorate.client.connect().set(ZnodePath.child(path, JobZnodes.SWITCH), position.getBytes(UTF_8));
+    QuorateClient client = quorate.client.connect();
+    String at = ZnodePath.child(path, JobZnodes.SWITCH);
+    new JobZnodes(path, Map.of(JobZnodes.SWITCH, client.get(at))).requireKnownSwitch();
+    client.set(at, position.getBytes(UTF_8));
   }
 
   private JobZnodes.Status require(String path) throws InterruptedException {

@@ -104,6 +104,11 @@ class RecipeCommandsTest {
     assertThat(succeed("service", "ls", "newer", "--json"))
         .contains("/services/newer/a has version 2");
 
+    succeed("create", "/newer/job-switch", "paused-until-monday");
+    assertThat(run("job", "resume", "/newer").err()).contains("Upgrade this process");
+    assertThat(succeed("get", "/newer/job-switch")).startsWith("paused-until-monday");
+    succeed("delete", "/newer/job-switch");
+
     succeed("set", "/newer/job-state", "{oops");
     assertThat(succeed("job", "show", "/newer")).contains("damaged", "delete /newer/job-state");
     succeed("delete", "-r", "/newer");

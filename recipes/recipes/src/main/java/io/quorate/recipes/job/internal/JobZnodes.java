@@ -48,7 +48,7 @@ public record JobZnodes(String path, Map<String, Znode> children) {
           "Repair or delete PATH/" + STATE + ", as the runbook describes.");
 
   private static final StoredFormat SWITCH_FORMAT =
-      new StoredFormat("The switch of the job", 1, "Run 'quorate job resume PATH'.");
+      new StoredFormat("The switch of the job", 1, "Empty it with 'quorate set'.");
 
   public static final StoredJson<JobState> CODEC =
       new StoredJson<>(STATE_FORMAT, JobState.class)
@@ -175,10 +175,7 @@ public record JobZnodes(String path, Map<String, Znode> children) {
    *     written it
    */
   public Optional<JobState> state() {
-    String position = textOf(SWITCH);
-    if (!position.isEmpty() && !position.equals(PAUSED)) {
-      throw SWITCH_FORMAT.unknown(path, position);
-    }
+    requireKnownSwitch();
     Znode stored = children.get(STATE);
     if (stored == null) {
       return Optional.empty();
@@ -186,6 +183,14 @@ public record JobZnodes(String path, Map<String, Znode> children) {
     JobState state = CODEC.decode(path, stored.data());
     return Optional.of(
         children.containsKey(RUN) ? state : state.withoutRunner(stored.stat().mtimeMillis()));
+  }
+
+  /** Throws {@link UnreadableRecordException} if a newer build has set the switch. */
+  public void requireKnownSwitch() {
+    String position = textOf(SWITCH);
+    if (!position.isEmpty() && !position.equals(PAUSED)) {
+      throw SWITCH_FORMAT.unknown(path, position);
+    }
   }
 
   /**
