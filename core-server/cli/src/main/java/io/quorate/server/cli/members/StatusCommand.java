@@ -78,8 +78,8 @@ public final class StatusCommand extends Subcommand {
    */
   record Ensemble(
       List<ServerStatus> servers,
-      List<String> alarms,
       String upgrade,
+      List<String> alarms,
       @JsonIgnore List<String> lines)
       implements Display.View {}
 
@@ -107,7 +107,7 @@ public final class StatusCommand extends Subcommand {
             .filter(UpgradeState::isPending)
             .map(pending -> pending.describe() + ". " + pending.advice());
     upgrade.ifPresent(lines::add);
-    return new Ensemble(survey.statuses(), survey.alarms(), upgrade.orElse(""), lines);
+    return new Ensemble(survey.statuses(), upgrade.orElse(""), survey.alarms(), lines);
   }
 
   private Standbys standbys(Path file) throws InterruptedException {
