@@ -230,8 +230,11 @@ public final class SavedState {
   private BackupException needsNewerRelease(LogEntry entry) {
     return new BackupException(
         ("This release of Quorate cannot apply entry %s. Use the release that the servers ran, or"
-                + " add --at %s to stop before it.")
-            .formatted(Zxid.format(entry.zxid()), Zxid.format(state.appliedZxid())));
+                + " add --at %s to stop before it, which loses all later writes. %s")
+            .formatted(
+                Zxid.format(entry.zxid()),
+                Zxid.format(state.appliedZxid()),
+                UnreadableStateException.WAY_OUT));
   }
 
   /** Whether one of the logs had entries after this state. */

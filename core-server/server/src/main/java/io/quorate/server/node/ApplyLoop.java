@@ -1,11 +1,13 @@
 package io.quorate.server.node;
 
+import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.Zxid;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.config.WatchConfig;
 import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.LogEntry;
+import io.quorate.server.request.EarlyPolicies;
 import io.quorate.server.request.Replies;
 import io.quorate.server.request.RequestAdmission;
 import io.quorate.server.request.RequestPath;
@@ -200,7 +202,24 @@ final class ApplyLoop {
     for (String warning : live.takeQuotaWarnings()) {
       ports.observers().forEach(each -> each.notice(warning, true));
     }
+    if (result.answer() instanceof OpResult.Failure) {
+      noteEarlyPolicy(zxid, command);
+    }
     replies.applied(zxid, command, result, startNanos);
+  }
+
+  /**
+   * A server of format 1 logs the same entry for an older command line, and refuses it. So this
+   * server must not stop, although a server of that older build would have stored the policy.
+   */
+  private void noteEarlyPolicy(long zxid, Command command) {
+    if (command instanceof Command.Write write
+        && write.op().ops().stream().anyMatch(EarlyPolicies::isCreatedBy)) {
+      String text =
+          "The log entry %s sets a policy as build 485b04a6 does. THAT POLICY IS NOT IN FORCE. Set it again with 'quorate config policy' of this build."
+              .formatted(Zxid.format(zxid));
+      ports.observers().forEach(each -> each.notice(text, true));
+    }
   }
 
   /** The checksum of the entry is right, so another build has written what cannot be decoded. */

@@ -5,6 +5,7 @@ import io.quorate.server.base.FaultHandler;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.codec.SnapshotLoader;
 import io.quorate.server.replication.SnapshotMeta;
+import io.quorate.server.request.EarlyPolicies;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.statemachine.UnreadableStateException;
@@ -193,11 +194,10 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
     try {
       state = loader.finish();
     } catch (UnreadableStateException e) {
-      throw new NodeHaltedException(
-          "The snapshot at %s is intact, but %s. %s"
-              .formatted(
-                  Zxid.format(meta.zxid()), e.getMessage(), UnreadableStateException.WAY_OUT),
-          e);
+      throw unreadable(meta, String.valueOf(e.getMessage()));
+    }
+    if (EarlyPolicies.areIn(state)) {
+      throw unreadable(meta, "this build would ignore the policies in " + EarlyPolicies.FOLDER);
     }
     if (state.appliedZxid() != meta.zxid() || state.digest() != meta.digest()) {
       throw new StorageException(
@@ -205,6 +205,12 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
               .formatted(meta.zxid(), meta.digest(), state.appliedZxid(), state.digest()));
     }
     return state;
+  }
+
+  private static NodeHaltedException unreadable(SnapshotMeta meta, String problem) {
+    return new NodeHaltedException(
+        "The snapshot at %s is intact, but %s. %s"
+            .formatted(Zxid.format(meta.zxid()), problem, UnreadableStateException.WAY_OUT));
   }
 
   /** Gives up the present work, and waits for the end of the thread. */

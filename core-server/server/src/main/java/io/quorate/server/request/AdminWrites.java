@@ -32,6 +32,9 @@ final class AdminWrites {
     List<WriteOp> ops = write.ops();
     for (int i = 0; i < ops.size(); i++) {
       WriteOp op = ops.get(i);
+      if (EarlyPolicies.isCreatedBy(op)) {
+        return i;
+      }
       if (SystemPaths.isOfZooKeeper(op.path())
           && changes(op)
           && !setsMembers(op) // its list is read-only, unless an admin has changed that

@@ -43,7 +43,8 @@ public final class StateCheck {
       try {
         verify(path, cursor.znode());
       } catch (IllegalArgumentException e) {
-        throw new UnreadableStateException("the history at " + path, e);
+        throw new UnreadableStateException(
+            "the history of /" + path.replaceFirst("^" + HistoryStore.TOP + "/?", ""), e);
       }
     }
   }

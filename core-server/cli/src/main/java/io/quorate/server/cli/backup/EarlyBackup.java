@@ -11,6 +11,7 @@ import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.ByteReader;
+import io.quorate.server.request.EarlyPolicies;
 import io.quorate.server.statemachine.OperationFormat;
 import io.quorate.server.statemachine.StateCheck;
 import io.quorate.server.statemachine.StateEditor;
@@ -43,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class EarlyBackup {
   private static final int SUMMARY_BYTES = 24;
-  private static final String MIRROR = "/zookeeper/.quorate-mirror";
-  private static final String POLICIES = MIRROR + "/policies";
+  private static final String MIRROR = ZnodePath.parent(EarlyPolicies.FOLDER);
+  private static final String POLICIES = EarlyPolicies.FOLDER;
   private static final String CONFIG = "/config";
   private static final List<String> KINDS_UNDER_POLICY =
       List.of("staged-release", "forced-release", "rollback", "forced-rollback");
@@ -113,6 +114,7 @@ final class EarlyBackup {
   boolean needsConversion() {
     return editor.summaries().stream().anyMatch(EarlyBackup::isEarlySummary)
         || editor.versions().stream().anyMatch(part -> Version.of(part) != null)
+        || EarlyPolicies.areIn(state)
         || mirror().stream().anyMatch(path -> ZnodePath.isHidden(path.substring(MIRROR.length())))
         || hasUnreadableAnswer();
   }

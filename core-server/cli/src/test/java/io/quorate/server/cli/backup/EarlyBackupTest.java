@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.request.EarlyPolicies;
 import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,13 +53,24 @@ class EarlyBackupTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"data-log", "data-snapshot"})
+  @ValueSource(strings = {"data-log", "data-snapshot", "data-policy-snapshot"})
   void server_stopsAtItsDataDirectory_andNamesTheWay(String data) {
     files.start(data);
 
     Await.until("the server to stop", () -> !files.faults.isEmpty());
     assertThat(files.faults.get(0))
         .hasMessageContainingAll("485b04a6", "'quorate backup'", "'quorate restore --convert'");
+  }
+
+  /** A server of format 1 logs the same entry for that build's command line, and refuses it. */
+  @Test
+  void policyThatIsOnlyInTheLog_isNamed_andNoClientCanCreateOne() {
+    files.start("data-policy-log");
+    files.awaitServing();
+
+    assertThat(files.notices).anyMatch(text -> text.contains("THAT POLICY IS NOT IN FORCE"));
+    files.run("create " + ZnodePath.parent(EarlyPolicies.FOLDER));
+    assertThat(files.attempt("create " + EarlyPolicies.FOLDER).exitCode()).isNotZero();
   }
 
   @Test

@@ -10,12 +10,15 @@ import io.quorate.server.ServerOptions;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.node.RealClock;
+import io.quorate.server.status.NodeObserver;
 import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A copy of the files that an older build wrote, and one server of this build for them. */
@@ -24,6 +27,9 @@ final class StoredFiles implements AutoCloseable {
 
   /** Why the server has stopped. */
   final List<Throwable> faults = new CopyOnWriteArrayList<>();
+
+  /** The messages of the server for operators. */
+  final List<String> notices = new CopyOnWriteArrayList<>();
 
   private QuorateServer server;
 
@@ -83,10 +89,23 @@ final class StoredFiles implements AutoCloseable {
             folder.resolve("users"),
             "auth.admins",
             "user:admin");
+    NodeObserver observer =
+        new NodeObserver() {
+          @Override
+          public void notice(String text, boolean urgent) {
+            notices.add(text);
+          }
+        };
     server =
         QuorateServer.start(
             config,
-            ServerOptions.of((where, cause) -> faults.add(cause), new SimpleMeterRegistry()));
+            new ServerOptions(
+                (where, cause) -> faults.add(cause),
+                new SimpleMeterRegistry(),
+                observer,
+                UnaryOperator.identity(),
+                new RealClock(),
+                true));
   }
 
   void awaitServing() {
