@@ -521,13 +521,18 @@ class AccessMatrixTest {
 
   // ---- commands
 
-  /** The rows run in this order. A row with ! is not run for the allowed clients. */
+  /**
+   * The rows run in this order. A row with ! is not run for the allowed clients. No upgrade is
+   * pending here, so finalizing only reads; {@code FinalizeTest} checks the rights for a real one.
+   */
   private static final String COMMANDS =
       """
       ALL        status
+      ALL        upgrade list
       IDENTIFIED whoami
       IDENTIFIED sync
       IDENTIFIED member list
+      IDENTIFIED upgrade finalize
       OWNER      create -p /billing/cli/a data
       OWNER      set /billing/cli/a new
       READERS    get /billing/config

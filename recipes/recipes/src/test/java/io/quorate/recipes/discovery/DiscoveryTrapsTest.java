@@ -417,10 +417,10 @@ class DiscoveryTrapsTest {
     assertThat(discovery.instances().find("older").orElseThrow().weight()).isEqualTo(1);
     assertThat(discovery.call(Instance::isAvailable)).isTrue();
 
-    // A running caller keeps the last valid data, although a new one cannot know it.
+    // A new reader cannot know the last valid data, and all readers must agree.
     writer.set(path("older"), "]".getBytes(UTF_8));
     assertThat(pathOf(take(problems))).isEqualTo(path("older"));
-    fixture.awaitIds(discovery, "good", "newer", "older");
+    fixture.awaitIds(discovery, "good", "newer");
     writer.set(path("older"), "{\"address\":\"h\",\"weight\":7}".getBytes(UTF_8));
     fixture.ensemble.await(
         "the next good payload",
