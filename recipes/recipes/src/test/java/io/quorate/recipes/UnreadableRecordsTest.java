@@ -408,14 +408,12 @@ class UnreadableRecordsTest extends EnsembleFixture {
   }
 
   @Test
-  void instanceThatBecomesUnreadable_staysInUse_andIsAProblem() throws Exception {
+  void instanceWithANewerVersion_staysInUse_andADamagedOneIsInvalid() throws Exception {
     register("a");
     String at = service() + "/b";
     client.create(at, json("{'address':'h','port':2,'version':'7.1'}"));
     Discovery discovery = discover();
 
-    client.set(at, json("{oops"));
-    awaitProblem(discovery::problem, "cannot be read");
     client.set(at, json("{'address':'h','port':3,'formatVersion':2}"));
     awaitProblem(discovery::problem, "The instance " + at + UPGRADE);
 
@@ -424,6 +422,11 @@ class UnreadableRecordsTest extends EnsembleFixture {
     assertThat(preferred(discover())).as("a new caller").containsExactly("a");
     assertThatThrownBy(() -> get(new Traffic(client, service(), "ann").drain("b", "")))
         .hasMessageEndingWith(UPGRADE);
+
+    client.set(at, json("{oops"));
+    await("the same choice as a new caller", () -> preferred(discovery).equals(List.of("a")));
+    awaitProblem(discovery::problem, "cannot be read");
+    assertThat(discovery.instances().invalid()).containsExactly("b");
   }
 
   @Test

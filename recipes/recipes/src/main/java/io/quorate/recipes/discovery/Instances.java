@@ -67,8 +67,8 @@ public final class Instances {
   }
 
   /**
-   * {@return the ids of the registered znodes that do not contain a valid instance} If this process
-   * could read such a znode earlier, the other lists still have that instance.
+   * {@return the ids of the registered znodes that do not contain a valid instance} If such a znode
+   * has changed to a newer version, the other lists still have its last readable state.
    */
   public List<String> invalid() {
     return invalid;

@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  * Reads the instances of a service from its znodes, for {@link Discovery}, HTTP, DNS and the
  * console. Applications do not need it. Not thread-safe.
  *
- * <p>The result depends only on the present znodes, so all readers agree, unless a znode cannot be
- * read. A roster then keeps what it has read there before. Without that, an unreadable instance is
- * only listed as invalid, and an unreadable override counts as the weight 0.
+ * <p>The result depends only on the present znodes, so all readers agree. An unreadable instance is
+ * listed as invalid, and an unreadable override counts as the weight 0. The only exception is a
+ * record with a newer version: a roster keeps what it has read in that znode before.
  */
 public final class Roster {
   public static final String OVERRIDES = ZnodePath.HIDDEN_PREFIX + "overrides";
@@ -455,11 +455,15 @@ public final class Roster {
     }
   }
 
-  /** A new znode belongs to another process or another decision, so it inherits nothing. */
+  /**
+   * A newer version is valid for the readers that know it, so the last state stays close to theirs.
+   * A new znode belongs to another process or another decision, so it inherits nothing.
+   */
   private Decoded kept(@Nullable Decoded before, ZnodeStat stat, QuorateException problem) {
     String message = isBrief ? "" : String.valueOf(problem.getMessage());
     String text = message.substring(0, Math.min(message.length(), PROBLEM_CHARS_MAX));
-    return before == null || before.stat().czxid() != stat.czxid()
+    boolean isNewer = problem instanceof UnreadableRecordException record && record.isNewer();
+    return !isNewer || before == null || before.stat().czxid() != stat.czxid()
         ? new Decoded(stat, null, null, text)
         : new Decoded(stat, before.own(), before.override(), text);
   }
