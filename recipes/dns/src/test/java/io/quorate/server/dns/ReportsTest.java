@@ -239,7 +239,7 @@ class ReportsTest {
   }
 
   @Test
-  void invalidData_isAProblem_andTheLastAddressStays_likeDiscovery() throws InterruptedException {
+  void invalidData_isLeftOut_likeDiscovery() throws InterruptedException {
     register("broken", Instance.at("10.0.0.1", 80));
     client.create(
         "/services/broken/byHand", "{\"address\":\"10.0.0.2\",\"port\":80}".getBytes(UTF_8));
@@ -247,9 +247,8 @@ class ReportsTest {
     client.set("/services/broken/byHand", "{".getBytes(UTF_8));
     client.create("/services/broken/noData", null);
     Await.until("two problems", () -> member.gauge("incomplete") == 2);
-    await("broken.test", A, "10.0.0.1", "10.0.0.2");
-    client.delete("/services/broken/byHand");
     await("broken.test", A, "10.0.0.1");
+    client.delete("/services/broken/byHand");
     client.delete("/services/broken/noData");
     Await.until("no problem", () -> member.gauge("incomplete") == 0);
   }
