@@ -70,7 +70,7 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     }
     Grant grant;
     try {
-      grant = lock.tryAcquire();
+      grant = lock.tryAcquire().orElse(null);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();

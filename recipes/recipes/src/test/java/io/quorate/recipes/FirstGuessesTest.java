@@ -91,6 +91,6 @@ class FirstGuessesTest extends EnsembleFixture {
                         }))
         .isSameAs(failure);
 
-    assertThat(quorate.lock(path).tryAcquire(LONG)).isNotNull();
+    assertThat(quorate.lock(path).tryAcquire(LONG)).isPresent();
   }
 }

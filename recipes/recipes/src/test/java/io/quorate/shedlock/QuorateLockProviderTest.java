@@ -63,7 +63,7 @@ class QuorateLockProviderTest extends EnsembleFixture {
   }
 
   private boolean isFree() throws InterruptedException {
-    try (Grant grant = other.lock(path, NAME).tryAcquire()) {
+    try (Grant grant = other.lock(path, NAME).tryAcquire().orElse(null)) {
       return grant != null;
     }
   }

@@ -45,7 +45,7 @@ class ShedLockSuiteTest extends AbstractExtensibleLockProviderIntegrationTest {
   }
 
   private boolean isFree(String name) {
-    try (Grant grant = other.lock("/locks", name).tryAcquireAsync().join()) {
+    try (Grant grant = other.lock("/locks", name).tryAcquireAsync().join().orElse(null)) {
       return grant != null;
     }
   }

@@ -84,7 +84,7 @@ final class LockSource implements GrantSource {
         GrantScope shared = GrantScope.share(enclosing, at);
         return shared != null
             ? GrantSource.await(quorate.get().client(), nest(admit(shared)))
-            : scope(skip ? lock(at).tryAcquire(timeout) : lock(at).acquire(timeout));
+            : scope(skip ? lock(at).tryAcquire(timeout).orElse(null) : lock(at).acquire(timeout));
       }
 
       @Override
@@ -94,7 +94,7 @@ final class LockSource implements GrantSource {
           return branchOf(admit(shared));
         }
         return skip
-            ? GrantSource.then(lock(at).tryAcquireAsync(timeout), LockSource.this::scope)
+            ? GrantSource.then(lock(at).tryAcquireAsync(timeout), it -> scope(it.orElse(null)))
             : GrantSource.then(lock(at).acquireAsync(timeout), LockSource.this::scope);
       }
     };

@@ -92,7 +92,7 @@ class ApplicationTest {
 
     ensemble.restart(1);
     ensemble.await("health UP again", () -> health(shop).getStatus().getCode().equals("UP"));
-    assertThat(same.tryAcquire()).isNull();
+    assertThat(same.tryAcquire()).isEmpty();
     lock.unlock();
     same.acquire(TIMEOUT).close();
     assertThat(

@@ -144,7 +144,7 @@ class LockedTest {
   }
 
   private static boolean isFree(QuorateClient other, String path) throws InterruptedException {
-    try (Grant grant = Quorate.on(other).lock(path).tryAcquire()) {
+    try (Grant grant = Quorate.on(other).lock(path).tryAcquire().orElse(null)) {
       return grant != null;
     }
   }
@@ -779,7 +779,7 @@ class LockedTest {
     work.value("m", () -> List.of(work.often("m"), work.hourly("m"), work.often("m")));
     shop.close();
 
-    assertThat(Quorate.on(other).lock("/locks/m").tryAcquire(Duration.ofMillis(500))).isNull();
+    assertThat(Quorate.on(other).lock("/locks/m").tryAcquire(Duration.ofMillis(500))).isEmpty();
   }
 
   @Test

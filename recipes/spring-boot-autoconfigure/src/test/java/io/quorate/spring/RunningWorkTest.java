@@ -14,6 +14,7 @@ import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -189,6 +190,7 @@ class RunningWorkTest {
               .readWriteLock("/work/a")
               .writeLock()
               .tryAcquireAsync(TIMEOUT)
+              .thenApply(Optional::orElseThrow)
               .thenAcceptAsync(this::workUnder, threads);
       case READ_LOCK ->
           quorate.readWriteLock("/work/a").readLock().run(TIMEOUT, grant -> work.run());
@@ -227,7 +229,7 @@ class RunningWorkTest {
   private static void assertHeldUntilItEnds(Stubborn running, QuorateClient other)
       throws InterruptedException {
     DistributedLock lock = Quorate.on(other).lock("/work/a");
-    try (Grant early = lock.tryAcquire(Duration.ofMillis(60))) {
+    try (Grant early = lock.tryAcquire(Duration.ofMillis(60)).orElse(null)) {
       assertThat(early).as("a grant while the work runs").isNull();
     } finally {
       running.mayEnd.complete(true);

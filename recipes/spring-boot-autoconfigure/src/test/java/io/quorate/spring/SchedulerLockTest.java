@@ -87,7 +87,7 @@ class SchedulerLockTest {
               assertThatThrownBy(new CountDownLatch(1)::await)
                   .isInstanceOf(InterruptedException.class);
               ensemble.advance(Duration.ofSeconds(1));
-              assertThat(lock.tryAcquireAsync().join()).isNull();
+              assertThat(lock.tryAcquireAsync().join()).isEmpty();
             });
 
     assertThat(closed).succeedsWithin(TIMEOUT);

@@ -35,11 +35,16 @@ public final class LockRaces {
 
   public void grantAgainstTimeout() throws Exception {
     Grant first = other.lock(PATH).acquire();
-    grantAgainstTimeout(first, lock.tryAcquireAsync(TIMEOUT));
+    grantAgainstTimeout(first, tryAcquire());
+  }
+
+  /** The result is null after a timeout. */
+  private CompletableFuture<Grant> tryAcquire() {
+    return lock.tryAcquireAsync(TIMEOUT).thenApply(grant -> grant.orElse(null));
   }
 
   public void handOverAgainstTimeout() throws Exception {
-    Turn turn = turnForTwo(() -> lock.tryAcquireAsync(TIMEOUT));
+    Turn turn = turnForTwo(this::tryAcquire);
     grantAgainstTimeout(turn.first, turn.second);
   }
 
@@ -145,7 +150,7 @@ public final class LockRaces {
       next.onLost(loss -> losses.incrementAndGet());
       assertThat(stage.await(other.lock(PATH).tryAcquireAsync(TIMEOUT.multipliedBy(2))))
           .as("another holder beside %s", next)
-          .isNull();
+          .isEmpty();
       assertThat(losses).as("losses of %s", next).hasValue(next.isHeld() ? 0 : 1);
     }
     stage.await(other.lock(PATH).acquireAsync()).close();

@@ -251,7 +251,7 @@ class OneLockTest {
   }
 
   private boolean gets(Acquirable<?> lock) throws Exception {
-    try (AutoCloseable grant = lock.tryAcquire()) {
+    try (AutoCloseable grant = lock.tryAcquire().orElse(null)) {
       caller.client().sync(); // a refused request has left by then
       return grant != null;
     }

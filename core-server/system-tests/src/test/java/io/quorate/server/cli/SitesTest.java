@@ -86,7 +86,7 @@ class SitesTest {
           assertThat(app.client().children("/").names()).contains("before-" + size);
           assertThat(app.client().sessionId()).isEqualTo(session);
           Await.until("the grant to be valid", grant::isHeld);
-          assertThat(rival.lock("/locks/a").tryAcquire()).isNull();
+          assertThat(rival.lock("/locks/a").tryAcquire()).isEmpty();
           for (int id : site) {
             servers.start(id);
           }
@@ -159,7 +159,7 @@ class SitesTest {
       assertThat(List.of(apply(eu, repository), apply(us, repository))).containsOnly(0);
       Grant grant = inEu.lock("/locks/a").acquire();
       try (Quorate inUs = Quorate.connect(us.connectString())) {
-        assertThat(inUs.lock("/locks/a").tryAcquire()).isNotNull();
+        assertThat(inUs.lock("/locks/a").tryAcquire()).isPresent();
       }
 
       us.kill(1);

@@ -46,7 +46,7 @@ class LocksTest extends HttpFixture {
       Reply grant =
           http.post("locks/acquire", "path", "/locks", "key", key, "lease", lease, "owner", "o");
 
-      assertThat(java.lock("/locks", key).tryAcquire()).as(key).isNull();
+      assertThat(java.lock("/locks", key).tryAcquire()).as(key).isEmpty();
       assertThat(http.about("locks/release", lease, grant).text("ended")).isEqualTo("true");
     }
   }
@@ -71,7 +71,7 @@ class LocksTest extends HttpFixture {
     Reply grant = waiting.join();
     long token = Long.parseLong(grant.text("fencingToken"));
     assertThat(token).isGreaterThan(first.fencingToken());
-    assertThat(lock.tryAcquire()).isNull();
+    assertThat(lock.tryAcquire()).isEmpty();
     assertThat(lock.holder().orElseThrow())
         .extracting(LockHolder::clientName, LockHolder::fencingToken)
         .containsExactly("script", token);

@@ -15,6 +15,7 @@ import io.quorate.recipes.internal.lock.LockObservation;
 import io.quorate.recipes.internal.work.RunningWork;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -199,30 +200,31 @@ public abstract class Acquirable<G extends AutoCloseable> {
    * Acquires this if it is free. If another client caches the lock, this gives that client up to
    * half a second to release it.
    *
-   * @return the grant; null if another owner has it
+   * @return the grant, which you must close; empty if another owner has it
    * @throws InterruptedException if the thread is interrupted while it waits
    */
-  public final @Nullable G tryAcquire() throws InterruptedException {
+  public final Optional<G> tryAcquire() throws InterruptedException {
     return tryAcquire(Duration.ZERO);
   }
 
   /**
-   * Waits like {@link #acquire(Duration)}, but does not treat a timeout as a failure.
+   * Waits like {@link #acquire(Duration)}, but does not treat a timeout as a failure. {@link
+   * #tryRun} also releases the grant for you.
    *
    * @param timeout the longest wait for the grant; with zero or less, the request does not queue
-   * @return the grant; null if another owner still has it after the timeout
+   * @return the grant, which you must close; empty if another owner still has it after the timeout
    * @throws InterruptedException if the thread is interrupted while it waits
    */
-  public final @Nullable G tryAcquire(Duration timeout) throws InterruptedException {
+  public final Optional<G> tryAcquire(Duration timeout) throws InterruptedException {
     try {
-      return acquire(timeout);
+      return Optional.of(acquire(timeout));
     } catch (WaitTimeoutException e) {
-      return null;
+      return Optional.empty();
     }
   }
 
   /** {@return the result of {@link #tryAcquire()} as a future} */
-  public final CompletableFuture<@Nullable G> tryAcquireAsync() {
+  public final CompletableFuture<Optional<G>> tryAcquireAsync() {
     return tryAcquireAsync(Duration.ZERO);
   }
 
@@ -231,17 +233,25 @@ public abstract class Acquirable<G extends AutoCloseable> {
    *
    * @param timeout the longest wait for the grant; with zero or less, the request does not queue
    */
-  public final CompletableFuture<@Nullable G> tryAcquireAsync(Duration timeout) {
-    return Waits.forCaller(
-        client,
-        beginObserved(timeout),
-        this::giveBack,
-        (result, failure) -> {
+  public final CompletableFuture<Optional<G>> tryAcquireAsync(Duration timeout) {
+    CompletableFuture<G> request = acquireAsync(timeout);
+    CompletableFuture<Optional<G>> result = new CompletableFuture<>();
+    Futures.then(
+        request,
+        Runnable::run,
+        acquired -> {
+          if (!result.complete(Optional.of(acquired))) {
+            giveBack(acquired);
+          }
+        },
+        failure -> {
           if (!(failure instanceof WaitTimeoutException)) {
             result.completeExceptionally(failure);
           }
-          result.complete(null);
+          result.complete(Optional.empty());
         });
+    var unused = result.whenComplete((value, failure) -> request.cancel(false));
+    return result;
   }
 
   /**
@@ -260,7 +270,11 @@ public abstract class Acquirable<G extends AutoCloseable> {
    */
   public final <T, E extends Exception> T call(
       Duration timeout, Call<? super G, ? extends T, E> work) throws E, InterruptedException {
-    G acquired = acquire(timeout);
+    return callAndRelease(acquire(timeout), work);
+  }
+
+  private <T, E extends Exception> T callAndRelease(
+      G acquired, Call<? super G, ? extends T, E> work) throws E, InterruptedException {
     try (Subscription scope = scope(acquired)) {
       T result = work.call(acquired);
       if (!grants(acquired).isHeld()) {
@@ -289,10 +303,35 @@ public abstract class Acquirable<G extends AutoCloseable> {
    */
   public final <E extends Exception> void run(Duration timeout, Task<? super G, E> work)
       throws E, InterruptedException {
-    call(
-        timeout,
-        acquired -> {
-          work.run(acquired);
+    runAndRelease(acquire(timeout), work);
+  }
+
+  /**
+   * Runs work like {@link #run}, but skips it if another owner has this for the whole timeout.
+   *
+   * @param <E> the checked exception of the work
+   * @param timeout the longest wait for the grant; with zero or less, the request does not queue
+   * @param work runs on the calling thread
+   * @return true if the work has run, false if it was skipped
+   * @throws E if the work throws it
+   * @throws GrantLostException if it was lost before the work returned
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public final <E extends Exception> boolean tryRun(Duration timeout, Task<? super G, E> work)
+      throws E, InterruptedException {
+    Optional<G> acquired = tryAcquire(timeout);
+    if (acquired.isPresent()) {
+      runAndRelease(acquired.get(), work);
+    }
+    return acquired.isPresent();
+  }
+
+  private <E extends Exception> void runAndRelease(G acquired, Task<? super G, E> work)
+      throws E, InterruptedException {
+    callAndRelease(
+        acquired,
+        it -> {
+          work.run(it);
           return true;
         });
   }

@@ -50,7 +50,7 @@ final class JdkLock implements Lock {
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
     throwIfInterrupted();
-    return lockAgain() || own(lock.tryAcquire(Duration.ofNanos(unit.toNanos(time))));
+    return lockAgain() || own(lock.tryAcquire(Duration.ofNanos(unit.toNanos(time))).orElse(null));
   }
 
   private static void throwIfInterrupted() throws InterruptedException {

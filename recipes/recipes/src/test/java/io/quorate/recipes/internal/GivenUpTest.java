@@ -110,11 +110,11 @@ class GivenUpTest extends EnsembleFixture {
 
     CompletableFuture<String> result = lock.callAsync(TIMEOUT, grant -> work);
     await("the lock to be held", () -> withoutAliases(client.ephemerals()).size() == 1);
-    assertThat(lock.tryAcquire()).isNull();
+    assertThat(lock.tryAcquire()).isEmpty();
     work.complete("done");
 
     assertThat(get(result)).isEqualTo("done");
-    assertThat(lock.tryAcquire()).isNotNull();
+    assertThat(lock.tryAcquire()).isPresent();
   }
 
   @Test
@@ -133,7 +133,7 @@ class GivenUpTest extends EnsembleFixture {
             });
     assertThatThrownBy(() -> get(thrown)).isInstanceOf(ArithmeticException.class);
 
-    assertThat(lock.tryAcquire()).isNotNull();
+    assertThat(lock.tryAcquire()).isPresent();
   }
 
   @Test
@@ -157,7 +157,7 @@ class GivenUpTest extends EnsembleFixture {
 
     await("nothing to be left of it", () -> caller.ephemerals().isEmpty());
     held.close();
-    assertThat(Quorate.on(holder).lock(path).tryAcquire()).isNotNull();
+    assertThat(Quorate.on(holder).lock(path).tryAcquire()).isPresent();
     assertThat(begun).isFalse();
   }
 

@@ -148,7 +148,7 @@ class CachedLockTest extends LockTestBase {
     CompletableFuture<Grant> cancelled = lock.acquireAsync();
     CompletableFuture<Grant> third = lock.acquireAsync();
     cancelled.cancel(false);
-    assertThat(lock.tryAcquire()).isNull();
+    assertThat(lock.tryAcquire()).isEmpty();
     assertThatThrownBy(() -> lock.acquire(Duration.ofMillis(20)))
         .isInstanceOf(WaitTimeoutException.class)
         .hasMessageContaining("this client itself");
@@ -200,13 +200,13 @@ class CachedLockTest extends LockTestBase {
         true,
         () -> {
           warm(lock);
-          try (Grant grant = other.tryAcquire()) {
+          try (Grant grant = other.tryAcquire().orElse(null)) {
             return grant != null;
           }
         });
 
     try (Grant inUse = lock.acquire(LONG)) {
-      assertThat(other.tryAcquire()).isNull();
+      assertThat(other.tryAcquire()).isEmpty();
       assertThat(inUse.isHeld()).isTrue();
     }
   }
@@ -441,9 +441,9 @@ class CachedLockTest extends LockTestBase {
     jdk.unlock();
 
     assertThat(Thread.interrupted()).isTrue();
-    assertThat(lock.tryAcquire()).isNull();
+    assertThat(lock.tryAcquire()).isEmpty();
     jdk.unlock();
-    assertThat(lock.tryAcquire()).isNotNull();
+    assertThat(lock.tryAcquire()).isPresent();
   }
 
   @Test

@@ -108,11 +108,11 @@ class DistributedLockTest extends LockTestBase {
     QuorateClient a = client("a");
     QuorateClient b = client("b");
 
-    try (Grant held = lock(a).tryAcquire()) {
+    try (Grant held = lock(a).tryAcquire().orElseThrow()) {
       assertThat(held.isHeld()).isTrue();
-      assertThat(lock(b).tryAcquire()).isNull();
+      assertThat(lock(b).tryAcquire()).isEmpty();
     }
-    assertThat(lock(b).tryAcquire()).isNotNull();
+    assertThat(lock(b).tryAcquire()).isPresent();
   }
 
   @Test
@@ -120,9 +120,9 @@ class DistributedLockTest extends LockTestBase {
     DistributedLock lock = lock(client("a"));
     Grant held = lock.acquire(LONG);
 
-    assertThat(lock.tryAcquire(SHORT)).isNull();
+    assertThat(lock.tryAcquire(SHORT)).isEmpty();
     held.close();
-    assertThat(lock.tryAcquire(LONG)).isNotNull();
+    assertThat(lock.tryAcquire(LONG)).isPresent();
   }
 
   @Test
@@ -220,7 +220,7 @@ class DistributedLockTest extends LockTestBase {
 
     ensemble.await("its znode to go", () -> names(holder).size() == 1);
     held.close();
-    assertThat(lock(holder).tryAcquire()).isNotNull();
+    assertThat(lock(holder).tryAcquire()).isPresent();
   }
 
   @Test
@@ -365,7 +365,7 @@ class DistributedLockTest extends LockTestBase {
 
     assertThat(take(losses).cause()).isEqualTo(GrantLoss.Cause.ZNODE_DELETED);
     assertThat(grant.isHeld()).isFalse();
-    assertThat(lock(holder).tryAcquire()).isNotNull();
+    assertThat(lock(holder).tryAcquire()).isPresent();
   }
 
   @Test
@@ -480,7 +480,7 @@ class DistributedLockTest extends LockTestBase {
     lock(client).acquire(LONG).close();
     client.create(path + "/README", "ask team x".getBytes(StandardCharsets.UTF_8));
 
-    assertThat(lock(client).tryAcquire()).isNotNull();
+    assertThat(lock(client).tryAcquire()).isPresent();
   }
 
   @Test
@@ -489,7 +489,7 @@ class DistributedLockTest extends LockTestBase {
     lock(client).acquire(LONG).close();
     client.delete(path);
 
-    assertThat(lock(client).tryAcquire()).isNotNull();
+    assertThat(lock(client).tryAcquire()).isPresent();
   }
 
   @Test

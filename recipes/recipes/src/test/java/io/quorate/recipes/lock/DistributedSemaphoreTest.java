@@ -36,10 +36,9 @@ class DistributedSemaphoreTest extends LockTestBase {
 
     Grant two = pool.withPermits(2).acquire(LONG);
     assertThat(pool.available()).isEqualTo(1);
-    assertThat(pool.withPermits(2).tryAcquire()).isNull();
-    Grant one = pool.tryAcquire();
-    assertThat(one).isNotNull();
-    assertThat(pool.tryAcquire()).isNull();
+    assertThat(pool.withPermits(2).tryAcquire()).isEmpty();
+    Grant one = pool.tryAcquire().orElseThrow();
+    assertThat(pool.tryAcquire()).isEmpty();
     CompletableFuture<Grant> waiting = pool.withPermits(2).acquireAsync(LONG);
     awaitQueued(client, 3);
     two.close();
@@ -104,7 +103,7 @@ class DistributedSemaphoreTest extends LockTestBase {
     get(second);
     lost.close();
 
-    assertThat(pool.tryAcquire()).isNull();
+    assertThat(pool.tryAcquire()).isEmpty();
     get(first).close();
     get(second).close();
   }
@@ -255,7 +254,7 @@ class DistributedSemaphoreTest extends LockTestBase {
     get(first.releaseAsync());
 
     assertThat(second.isHeld()).isTrue();
-    assertThat(pool.tryAcquire()).isNull();
+    assertThat(pool.tryAcquire()).isEmpty();
     second.close();
   }
 

@@ -276,7 +276,7 @@ class LockTrapsTest extends LockTestBase {
     assertThat(sameElsewhere.asLock().tryLock()).as("another object").isTrue();
 
     assertThat(names(client)).hasSize(1);
-    assertThat(lock.tryAcquire(SHORT)).as("as a grant, which has no thread").isNull();
+    assertThat(lock.tryAcquire(SHORT)).as("as a grant, which has no thread").isEmpty();
     CompletableFuture<Boolean> otherThread = CompletableFuture.supplyAsync(lock.asLock()::tryLock);
     assertThat(otherThread.get(LONG.toMillis(), TimeUnit.MILLISECONDS)).isFalse();
     lock.asLock().unlock();
@@ -491,7 +491,7 @@ class LockTrapsTest extends LockTestBase {
               "10.0.0.7".getBytes(StandardCharsets.UTF_8),
               CreateMode.EPHEMERAL_SEQUENTIAL);
 
-      assertThat(lock.tryAcquire()).isNull();
+      assertThat(lock.tryAcquire()).isEmpty();
       assertThat(lock.holder().orElseThrow().clientName()).isEqualTo("10.0.0.7");
       CompletableFuture<Grant> waiting = lock.acquireAsync(LONG);
       awaitQueued(client, 2);
@@ -541,7 +541,7 @@ class LockTrapsTest extends LockTestBase {
         .hasMessageContaining("has not locked it");
     lock.asLock().unlock();
 
-    assertThat(lock.tryAcquire()).isNotNull();
+    assertThat(lock.tryAcquire()).isPresent();
   }
 
   @Test
@@ -744,7 +744,7 @@ class LockTrapsTest extends LockTestBase {
     String name = "schl\u00fcssel %2F \u4e2d";
 
     try (Grant grant = Quorate.on(inside).lock("/" + name).acquire(LONG)) {
-      assertThat(Quorate.on(plain).lock("/locks/" + name).tryAcquire()).isNull();
+      assertThat(Quorate.on(plain).lock("/locks/" + name).tryAcquire()).isEmpty();
       assertThat(inside.multi(grant.guard(), Op.exists("/")).existence(1)).isPresent();
     }
     inside.close();

@@ -146,7 +146,7 @@ class ObservationTest extends LockTestBase {
         waitAndHold();
         get(each.acquireAsync()).close();
         waitAndHold();
-        requireNonNull(each.tryAcquireAsync(LONG).join()).close();
+        each.tryAcquireAsync(LONG).join().orElseThrow().close();
         waitAndHold();
         assertThat(each.call(LONG, it -> current()).getContext()).isSameAs(waitAndHold());
         assertThat(get(each.callAsync(LONG, it -> completedFuture(current()))).getContext())
@@ -170,9 +170,9 @@ class ObservationTest extends LockTestBase {
     DistributedLock lock = quorate.lock(path);
     Grant taken = recipes("other").lock(path).acquire(LONG);
 
-    assertThat(lock.tryAcquire()).isNull();
+    assertThat(lock.tryAcquire()).isEmpty();
     assertThat(next("wait", "timed_out").getError()).isNull();
-    assertThat(lock.tryAcquireAsync(Duration.ofMillis(1)).join()).isNull();
+    assertThat(lock.tryAcquireAsync(Duration.ofMillis(1)).join()).isEmpty();
     assertThat(next("wait", "timed_out").getError()).isInstanceOf(WaitTimeoutException.class);
     lock.acquireAsync().cancel(false);
     next("wait", "cancelled");
@@ -225,7 +225,7 @@ class ObservationTest extends LockTestBase {
     recorder.failing = step;
     DistributedLock lock = quorate.lock(path);
 
-    lock.run(LONG, it -> assertThat(lock.tryAcquire(Duration.ofMillis(1))).isNull());
+    lock.run(LONG, it -> assertThat(lock.tryAcquire(Duration.ofMillis(1))).isEmpty());
     assertThat(lock.callAsync(LONG, it -> completedFuture(true))).succeedsWithin(LONG);
 
     awaitQueued(quorate.client(), 0);

@@ -57,7 +57,7 @@ class OneQueueTest extends LockTestBase {
 
       grant.close();
       latch.await(LONG);
-      assertThat(script.lock(path).tryAcquire()).isNull();
+      assertThat(script.lock(path).tryAcquire()).isEmpty();
       assertThat(script.lock(path).holder().orElseThrow().clientName()).isEqualTo("node");
     }
   }
@@ -83,8 +83,8 @@ class OneQueueTest extends LockTestBase {
     log.start();
     logger.addAppender(log);
     try {
-      assertThat(quorate.lock(path).tryAcquire()).isNull();
-      assertThat(quorate.lock(path).tryAcquire()).isNull();
+      assertThat(quorate.lock(path).tryAcquire()).isEmpty();
+      assertThat(quorate.lock(path).tryAcquire()).isEmpty();
     } finally {
       logger.detachAppender(log);
     }
@@ -94,9 +94,9 @@ class OneQueueTest extends LockTestBase {
         .singleElement()
         .asString()
         .contains(path, "unknown library", "may not wait for Quorate's lock");
-    assertThat(quorate.lock(path).cached().tryAcquire()).isNull();
-    assertThat(quorate.readWriteLock(path).readLock().tryAcquire()).isNull();
-    assertThat(quorate.readWriteLock(path).writeLock().tryAcquire()).isNull();
+    assertThat(quorate.lock(path).cached().tryAcquire()).isEmpty();
+    assertThat(quorate.readWriteLock(path).readLock().tryAcquire()).isEmpty();
+    assertThat(quorate.readWriteLock(path).writeLock().tryAcquire()).isEmpty();
     assertThat(quorate.requests(path).get(0).library()).isEqualTo("unknown");
     client.delete(theirs.path());
     quorate.lock(path).acquire(LONG).close();

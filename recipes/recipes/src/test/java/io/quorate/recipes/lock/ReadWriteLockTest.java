@@ -38,7 +38,7 @@ class ReadWriteLockTest extends LockTestBase {
 
     Grant first = lock.readLock().acquire(LONG);
     Grant second = other.readLock().acquire(LONG);
-    other.readLock().tryAcquire().close();
+    other.readLock().tryAcquire().orElseThrow().close();
     CompletableFuture<Grant> writing = other.writeLock().acquireAsync(LONG);
     awaitQueued(client, 3);
     first.close();
@@ -46,8 +46,8 @@ class ReadWriteLockTest extends LockTestBase {
     second.close();
     Grant writer = get(writing);
 
-    assertThat(lock.readLock().tryAcquire()).isNull();
-    assertThat(lock.writeLock().tryAcquire()).isNull();
+    assertThat(lock.readLock().tryAcquire()).isEmpty();
+    assertThat(lock.writeLock().tryAcquire()).isEmpty();
     writer.close();
     assertThat(names(client)).isEmpty();
   }
@@ -95,7 +95,11 @@ class ReadWriteLockTest extends LockTestBase {
         QuorateClient behind = QuorateClient.builder(proxy.address()).build()) {
       FaultProxy.Fault firstPage = delayFirstPage(proxy);
       CompletableFuture<Grant> waiting =
-          Quorate.on(behind).readWriteLock(path).writeLock().tryAcquireAsync();
+          Quorate.on(behind)
+              .readWriteLock(path)
+              .writeLock()
+              .tryAcquireAsync()
+              .thenApply(grant -> grant.orElse(null));
       ensemble.await("the first page", firstPage::hasHappened);
       if (pass == 2) {
         FaultProxy.Fault next = delayFirstPage(proxy);
@@ -142,7 +146,7 @@ class ReadWriteLockTest extends LockTestBase {
       assertThatThrownBy(() -> lock.writeLock().acquire())
           .isInstanceOf(WaitTimeoutException.class)
           .hasMessageContaining("holds the read lock");
-      assertThat(lock.writeLock().tryAcquire()).as("the reader is in the way").isNull();
+      assertThat(lock.writeLock().tryAcquire()).as("the reader is in the way").isEmpty();
       assertThat(reader.isHeld()).isTrue();
     }
     lock.writeLock().acquire(LONG).close();

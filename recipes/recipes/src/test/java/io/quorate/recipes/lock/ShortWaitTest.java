@@ -10,7 +10,6 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.faults.FaultProxy;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -68,10 +67,10 @@ class ShortWaitTest extends LockTestBase {
   }
 
   private @Nullable Object tryBeforeTheEndOf(FaultProxy.Fault delay, Acquirable<?> lock) {
-    CompletableFuture<?> attempt = lock.tryAcquireAsync(BRIEF);
+    var attempt = lock.tryAcquireAsync(BRIEF);
     await("the delay", delay::hasHappened);
     var unused = slow.spi().schedule(SLOW_ANSWER, delay::release);
-    return get(attempt);
+    return get(attempt).orElse(null);
   }
 
   @ParameterizedTest
@@ -122,11 +121,11 @@ class ShortWaitTest extends LockTestBase {
         kind.apply(Quorate.on(slow.withRequestTimeout(Duration.ofHours(1))), at);
     Acquirable<?> hasty = kind.apply(Quorate.on(slow.withRequestTimeout(SLOW_ANSWER)), at);
     FaultProxy.Fault answer = delay(FaultProxy::isWrite);
-    CompletableFuture<?> first = patient.tryAcquireAsync();
+    var first = patient.tryAcquireAsync();
 
     assertThatThrownBy(() -> get(hasty.tryAcquireAsync())).isInstanceOf(UnavailableException.class);
     answer.release();
-    assertThat(get(first)).isNotNull();
+    assertThat(get(first).isPresent()).isTrue();
   }
 
   @Test

@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -252,7 +252,7 @@ class TurnTest extends LockTestBase {
             ann.readWriteLock(path).writeLock(),
             ann.semaphore(path + "-permits", 1))) {
       var calls = Stream.generate(lock::acquireAsync).limit(5_000).toList();
-      assertThat(lock.tryAcquire()).isNull();
+      assertThat(lock.tryAcquire()).isEmpty();
       assertThat(withoutAliases(ann.client().ephemerals())).hasSizeBetween(1, 8);
       long before = zxidNow(ann.client());
       // Each answer lets a further call send its request. On the I/O thread, none arrives between.
@@ -282,7 +282,7 @@ class TurnTest extends LockTestBase {
     expected.forEach(
         (lock, grants) ->
             assertThat(Stream.generate(lock::tryAcquireAsync).limit(30).toList())
-                .filteredOn(call -> get(call.thenApply(Objects::nonNull)))
+                .filteredOn(call -> get(call.thenApply(Optional::isPresent)))
                 .hasSize(grants));
   }
 
@@ -290,13 +290,13 @@ class TurnTest extends LockTestBase {
   void minHold_outlastsReleaseAndClient_forEveryCaller() throws InterruptedException {
     Quorate ann = recipes("ann");
     ann.lock(path).minHold(Duration.ofSeconds(30)).acquire(LONG).close();
-    assertThat(ann.lock(path).tryAcquire()).isNull();
+    assertThat(ann.lock(path).tryAcquire()).isEmpty();
     ann.close();
     Quorate bob = recipes("bob");
 
     assertThatThrownBy(() -> bob.lock(path).acquire(Duration.ZERO))
         .hasMessageContaining("minimum hold");
-    assertThat(bob.readWriteLock(path).readLock().tryAcquire()).isNull();
+    assertThat(bob.readWriteLock(path).readLock().tryAcquire()).isEmpty();
     ensemble.advance(Duration.ofSeconds(30));
     assertThat(bob.lock(path).acquire(LONG).isHeld()).isTrue();
   }
@@ -310,7 +310,7 @@ class TurnTest extends LockTestBase {
     }
 
     assertThat(ann.lock(path).holder()).isEmpty();
-    assertThat(ann.lock(path).tryAcquire()).isNotNull();
+    assertThat(ann.lock(path).tryAcquire()).isPresent();
     for (String key :
         List.of("lock-0000000009", "zk.__lock__0000000009", "~hold.lock-0000000001/a")) {
       assertThatThrownBy(() -> ann.lock(path + "/" + key)).hasMessageContaining("cannot contain");

@@ -40,7 +40,7 @@ class TwoObjectsTest extends LockTestBase {
           .hasMessageContaining("would wait for itself");
       assertThatThrownBy(() -> side.run(SHORT, grant -> {}))
           .hasMessageContaining("would wait for itself");
-      assertThat(side.tryAcquire(LONG)).isNull();
+      assertThat(side.tryAcquire(LONG)).isEmpty();
     }
   }
 
@@ -156,6 +156,6 @@ class TwoObjectsTest extends LockTestBase {
     inner.unlock();
     lock.asLock().unlock();
 
-    assertThat(Quorate.on(client("b")).lock(path).tryAcquire()).isNull();
+    assertThat(Quorate.on(client("b")).lock(path).tryAcquire()).isEmpty();
   }
 }

@@ -133,7 +133,7 @@ class LibrariesTest {
   private static void assertHeldFor(Drivers owners, int seconds) throws InterruptedException {
     Duration wait = Duration.ofSeconds(seconds);
     for (Driver driver : owners.each()) {
-      assertThat(java.lock(driver.folder()).tryAcquire(wait)).as(driver.name()).isNull();
+      assertThat(java.lock(driver.folder()).tryAcquire(wait)).as(driver.name()).isEmpty();
       wait = Duration.ZERO;
     }
   }
@@ -254,7 +254,7 @@ class LibrariesTest {
     drivers.run("connect 10 " + servers() + "@");
     drivers.send("a hold /locks none ../a%b").await("a granted /locks/%2E.%2Fa%25b");
     for (Driver driver : drivers.each()) {
-      assertThat(java.lock(driver.folder() + "/locks", "../a%b").tryAcquire()).isNull();
+      assertThat(java.lock(driver.folder() + "/locks", "../a%b").tryAcquire()).isEmpty();
     }
   }
 

@@ -202,7 +202,7 @@ class LockFaultsTest {
       tokens.add(java.requests(path).get(1).client().fencingToken());
     }
 
-    assertThat(java.lock(paths.get(0)).tryAcquire(Examples.TTL.plusMillis(500))).isNull();
+    assertThat(java.lock(paths.get(0)).tryAcquire(Examples.TTL.plusMillis(500))).isEmpty();
     earlier.forEach(Grant::close);
 
     for (int i = 0; i < waiters.size(); i++) {
