@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -81,19 +80,6 @@ public final class Waits {
    */
   public static <T> CompletableFuture<T> forCaller(
       QuorateClient client, CompletableFuture<? extends T> request, Consumer<? super T> release) {
-    return forCaller(client, request, release, CompletableFuture::completeExceptionally);
-  }
-
-  /**
-   * As above.
-   *
-   * @param fail completes the caller's future after a failure
-   */
-  public static <T> CompletableFuture<T> forCaller(
-      QuorateClient client,
-      CompletableFuture<? extends T> request,
-      Consumer<? super T> release,
-      BiConsumer<CompletableFuture<T>, Throwable> fail) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Futures.then(
         request,
@@ -103,7 +89,7 @@ public final class Waits {
             release.accept(value);
           }
         },
-        failure -> fail.accept(result, failure));
+        result::completeExceptionally);
     // Without effect on a request that is answered.
     var unused = result.whenComplete((value, failure) -> request.cancel(false));
     return result;

@@ -18,22 +18,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Something that a process acquires and later releases: a lock, permits, or several locks.
  *
  * <p>Each call of an acquire method is a new request. Two requests compete even if they come from
- * the same thread. If you interrupt the thread, or end the future in any way (cancel, orTimeout),
- * the request is withdrawn and nothing stays locked.
+ * the same thread. If you interrupt the thread, or end the future or one derived from it (cancel,
+ * orTimeout), the request is withdrawn and nothing stays locked.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  *
  * @param <G> what the owner gets, and closes to release it
  */
 public abstract class Acquirable<G extends AutoCloseable> {
+  /** How soon {@code anyOf} or {@code allOf} gets a grant that has arrived before their call. */
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
+
   final QuorateClient client;
   private final String type;
   private final List<String> paths;
@@ -97,7 +100,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
 
   /** As {@link #begin}, for a caller that does not wait on its thread. */
   private CompletableFuture<G> beginObserved(Duration timeout) {
-    CompletableFuture<G> request = usedUntilReleased(begin(timeout));
+    CompletableFuture<G> request = begin(timeout);
     LockObservation observation = observe(timeout);
     if (observation == null) {
       return request;
@@ -141,35 +144,56 @@ public abstract class Acquirable<G extends AutoCloseable> {
 
   /** Keeps the session open while the current thread has these grants. */
   private G usedByThisThread(G acquired) {
-    return admit(acquired, RunningWork.of(client)::addThread);
+    if (!kernelGrants(acquired).stream().allMatch(RunningWork.of(client)::addThread)) {
+      giveBack(acquired);
+      throw RunningWork.refusal(this);
+    }
+    return acquired;
   }
 
-  /** Keeps the session open until the grants of a request are released, on any thread. */
-  private CompletableFuture<G> usedUntilReleased(CompletableFuture<G> request) {
-    RunningWork work = RunningWork.of(client);
+  /** Sends a request whose result completes on a callback thread. */
+  private <T> CompletableFuture<T> request(
+      Duration timeout, Function<G, T> wrap, BiConsumer<CompletableFuture<T>, Throwable> fail) {
     Thread requester = Thread.currentThread();
-    CompletableFuture<G> result = new CompletableFuture<>();
+    CompletableFuture<G> request = beginObserved(timeout);
+    GrantFuture<T> result = GrantFuture.ofRequest(() -> request.cancel(false));
     Futures.then(
-        request.thenApply(it -> admit(it, grant -> work.addTask(grant, () -> {}, requester))),
-        Runnable::run,
-        acquired -> {
-          if (!result.complete(acquired)) {
-            giveBack(acquired);
-          }
-        },
-        result::completeExceptionally);
-    var unused = result.whenComplete((acquired, failure) -> request.cancel(false));
+        request,
+        client.spi().newSerialExecutor("a future of a recipe"),
+        acquired -> offer(acquired, wrap.apply(acquired), requester, result),
+        failure -> fail.accept(result, failure));
     return result;
   }
 
-  private G admit(G acquired, Predicate<AbstractGrant> add) {
+  private <T> void offer(G acquired, T value, Thread requester, GrantFuture<T> result) {
+    Offer offer =
+        new Offer(
+            value,
+            () -> useUntilReleased(acquired, requester),
+            () -> giveBack(acquired),
+            task -> client.spi().schedule(CHECK_INTERVAL, task));
+    result.grant(value, offer);
+    if (!offer.outcome.isDone()) {
+      // A lost grant needs no release, and a closed client runs no further checks.
+      List<AbstractGrant> grants = kernelGrants(acquired);
+      for (Grant grant : grants) {
+        grant.onLost(
+            loss -> {
+              if (grants.stream().noneMatch(Grant::isHeld)) {
+                result.tryToReceive();
+              }
+            });
+      }
+    }
+  }
+
+  /** Keeps the session open until these grants are released, on any thread. */
+  private void useUntilReleased(G acquired, Thread requester) {
     for (AbstractGrant grant : kernelGrants(acquired)) {
-      if (!add.test(grant)) {
-        giveBack(acquired);
+      if (!RunningWork.of(client).addTask(grant, () -> {}, requester)) {
         throw RunningWork.refusal(this);
       }
     }
-    return acquired;
   }
 
   /** {@return the result of {@link #acquire()} as a future} */
@@ -180,14 +204,21 @@ public abstract class Acquirable<G extends AutoCloseable> {
   /**
    * {@return the result of {@link #acquire(Duration)} as a future}
    *
-   * <p>Only the end of this future withdraws the request, not the end of a future that you derive
-   * from it. Use {@link #callAsync} for work that follows. {@code Quorate.close} waits until you
-   * release the grant.
+   * <p>You must release the grant once your code has received it, through {@code get}, {@code join}
+   * or a function of a derived future. {@code Quorate.close} waits for that release. {@link
+   * #callAsync} releases it for you.
+   *
+   * <p>Until then, ending this future or all futures derived from it withdraws the request, and
+   * releases a grant that has arrived. {@code Quorate.close} also releases such a grant.
+   *
+   * <p>A future from {@code allOf}, {@code anyOf} or a method of an unrelated future receives the
+   * grant even if you have ended it. On JDK 19 and later, use {@code isDone} instead of {@code
+   * state}, which reports success only after you have received the grant.
    *
    * @param timeout the longest time to wait; with zero or less, the request does not queue
    */
   public final CompletableFuture<G> acquireAsync(Duration timeout) {
-    return Waits.forCaller(client, beginObserved(timeout), this::giveBack);
+    return request(timeout, acquired -> acquired, CompletableFuture::completeExceptionally);
   }
 
   /**
@@ -229,29 +260,22 @@ public abstract class Acquirable<G extends AutoCloseable> {
   }
 
   /**
-   * {@return the result of {@link #tryAcquire(Duration)} as a future}
+   * {@return the result of {@link #tryAcquire(Duration)} as a future} It follows the rules of
+   * {@link #acquireAsync(Duration)}.
    *
    * @param timeout the longest wait for the grant; with zero or less, the request does not queue
    */
   public final CompletableFuture<Optional<G>> tryAcquireAsync(Duration timeout) {
-    CompletableFuture<G> request = acquireAsync(timeout);
-    CompletableFuture<Optional<G>> result = new CompletableFuture<>();
-    Futures.then(
-        request,
-        Runnable::run,
-        acquired -> {
-          if (!result.complete(Optional.of(acquired))) {
-            giveBack(acquired);
-          }
-        },
-        failure -> {
-          if (!(failure instanceof WaitTimeoutException)) {
+    return request(
+        timeout,
+        Optional::of,
+        (result, failure) -> {
+          if (failure instanceof WaitTimeoutException) {
+            result.complete(Optional.empty());
+          } else {
             result.completeExceptionally(failure);
           }
-          result.complete(Optional.empty());
         });
-    var unused = result.whenComplete((value, failure) -> request.cancel(false));
-    return result;
   }
 
   /**
