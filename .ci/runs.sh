@@ -40,7 +40,7 @@ run long 'the tests with the tag long' '
   debian etcd-server redis-server
   mvn -B -ntp -Plong verify -fae -Dquorate.tags=long -Dsurefire.excludes="**/RecipeMutantsTest.java"'
 run recipes '300 seeds' 'dev recipe-sim --from $seed --seeds 300 --keep-going'
-for job in partition cached-lock turns schedule rollout; do
+for job in partition cached-lock semaphore turns schedule rollout; do
   run "recipes-$job" '300 seeds' "dev recipe-sim --job $job --from \$seed --seeds 300 --keep-going"
 done
 run full-size 'the other tests, with more rounds' '

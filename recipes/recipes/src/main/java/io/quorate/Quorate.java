@@ -213,9 +213,9 @@ public final class Quorate implements AutoCloseable {
    * everything that was started ends.
    *
    * <p>The call waits for the locks and permits that other live threads have acquired, and for
-   * those from {@code acquireAsync} and {@code callAsync}. A leader steps down first. New work
-   * fails with {@code ClientClosedException}. After the request timeout the call returns, and the
-   * client stays open until the work or the process ends.
+   * those that your code has received from {@code acquireAsync} and {@code callAsync}. A leader
+   * steps down first. New work fails with {@code ClientClosedException}. After the request timeout
+   * the call returns, and the client stays open until the work or the process ends.
    *
    * <p>It does not wait for grants that the calling thread got from a blocking call. {@link
    * QuorateClient#close} waits for no work at all.
@@ -487,7 +487,8 @@ public final class Quorate implements AutoCloseable {
    * {@return a semaphore, whose permits all clients of the path share}
    *
    * @param path the path of the semaphore
-   * @param limit the number of permits, 1 to 1,000,000; must equal the stored limit, if any
+   * @param limit the number of permits, 1 to 1,000,000. It counts only if the path stores no limit
+   *     yet; {@link DistributedSemaphore#setLimit} changes a stored one
    * @throws IllegalArgumentException if {@code limit} is out of range
    */
   public DistributedSemaphore semaphore(String path, int limit) {

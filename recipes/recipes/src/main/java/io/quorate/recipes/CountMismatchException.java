@@ -3,8 +3,8 @@ package io.quorate.recipes;
 import io.quorate.client.QuorateException;
 
 /**
- * Thrown if the stored limit of a semaphore differs from the limit of the caller, or is below the
- * requested number of permits. Nothing was changed. All clients of a path must use the same limit.
+ * Thrown if a request asks for more permits than the stored limit of a semaphore, or if its znode
+ * stores no readable limit. Nothing was changed.
  */
 public final class CountMismatchException extends QuorateException {
   private final int expected;

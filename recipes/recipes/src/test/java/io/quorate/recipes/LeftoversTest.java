@@ -7,6 +7,7 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Watch;
 import io.quorate.client.ZnodeEvent;
+import io.quorate.data.CreateMode;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
 import io.quorate.recipes.discovery.Instance;
@@ -83,7 +84,6 @@ class LeftoversTest {
     quorate.lock("/all/delayed").lockDelay(Duration.ofSeconds(1)).acquire(LONG).close();
     quorate.readWriteLock("/all/read-write").writeLock().acquire(LONG).close();
     quorate.lockAll("/all/several/a", "/all/several/b").acquire(LONG).close();
-    quorate.semaphore("/all/semaphore", 2).acquire(LONG).close();
     try (LeaderLatch leader = quorate.leader("/all/leader", "me").start()) {
       leader.await(LONG);
     }
@@ -172,6 +172,18 @@ class LeftoversTest {
     awaitSweep();
 
     assertThat(semaphore.limit()).isEqualTo(7);
+  }
+
+  @Test
+  void firstLimitOfASemaphore_outlivesItsUsers() throws Exception {
+    client.create("/older", "2".getBytes(StandardCharsets.UTF_8), CreateMode.CONTAINER);
+    quorate.semaphore("/older", 4).acquire(LONG).close();
+    quorate.semaphore("/first", 2).acquire(LONG).close();
+
+    awaitSweep();
+
+    assertThat(quorate.semaphore("/older", 4).limit()).isEqualTo(2);
+    assertThat(quorate.semaphore("/first", 4).limit()).isEqualTo(2);
   }
 
   @Test

@@ -21,6 +21,7 @@ import io.quorate.recipes.config.Config;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.lock.Acquirable;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
@@ -160,7 +161,13 @@ class RequestCountsTest extends EnsembleFixture {
   /** The sync lets the server of the counted client see the lock, which another client created. */
   private void awaitQueued(int count) {
     get(client.syncAsync());
-    await(count + " requests", () -> withoutAliases(client.children(path).names()).size() == count);
+    await(
+        count + " requests",
+        () ->
+            withoutAliases(client.children(path).names()).stream()
+                    .filter(name -> !RecipePaths.isInternal(name))
+                    .count()
+                == count);
   }
 
   /** Asserts that a release is enough for a waiter, although its requests get no answers. */
@@ -233,9 +240,6 @@ class RequestCountsTest extends EnsembleFixture {
     try (FaultProxy slow = new FaultProxy(ensemble.connectString(ensemble.leader()));
         QuorateClient delayed = client(QuorateClient.builder(slow.address()))) {
       DistributedSemaphore middle = Quorate.on(delayed).semaphore(path, 1);
-      // After a grant, they accept another limit.
-      middle.acquire(LONG).close();
-      last.acquire(LONG).close();
       others.acquire(LONG);
       slow.on(
               message ->

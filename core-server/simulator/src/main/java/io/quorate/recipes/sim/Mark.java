@@ -26,6 +26,8 @@ enum Mark {
   CROWDED_READ_WRITE_LOCK,
   /** The same for a semaphore. */
   CROWDED_SEMAPHORE,
+  /** The limit of a semaphore fell below the held permits while a request waited. */
+  LIMIT_BELOW_THE_HELD_PERMITS,
 
   // ---- scheduled jobs
   COMMITTED_BY_AN_EARLIER_ATTEMPT,

@@ -28,6 +28,9 @@ final class RecipeWorkload implements Application {
   /** This job runs alone, because it kills its processes. */
   static final String SCHEDULE = "schedule";
 
+  /** This job runs alone, because it keeps a queue full while the limit changes. */
+  static final String SEMAPHORE = "semaphore";
+
   private static final int PROGRAMS_MIN = 2;
   private static final int PROGRAMS_MAX = 4;
 
@@ -109,6 +112,10 @@ final class RecipeWorkload implements Application {
       List<ClientContext> unserved = new ArrayList<>();
       return new RecipeWorkload(
           environment, List.of(one -> new TurnJob(one, unserved), ForeignLockJob::new));
+    }
+    if (job.equals(SEMAPHORE)) {
+      LimitChecker checker = new LimitChecker();
+      return new RecipeWorkload(environment, List.of(one -> new SemaphoreJob(one, checker)));
     }
     if (job.equals(ROLLOUT)) {
       RolloutChecker checker = new RolloutChecker(environment);

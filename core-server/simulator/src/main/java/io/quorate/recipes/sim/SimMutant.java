@@ -92,6 +92,15 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               RecipeWorkload.CACHED_LOCK,
               "calm",
               0),
+          new SimMutant(
+              new Mutant(
+                  "smaller-limit-is-ignored",
+                  KERNEL + "PermitPolicy.java",
+                  "onLimit.accept(stored.limit());",
+                  "stored = StoredLimit.of(stored.highest());"),
+              RecipeWorkload.SEMAPHORE,
+              "calm",
+              0),
           ofTurns("repeated-token", "Tokens.java", "return next++;", "return next;"),
           ofTurns(
               "endless-turn",

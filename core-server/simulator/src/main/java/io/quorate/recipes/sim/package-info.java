@@ -27,6 +27,11 @@
  *   <li>{@code CallEnds}: No call outlasts its timeout and the time for the servers to answer.
  * </ul>
  *
+ * <h2>Rule of the job {@code semaphore}</h2>
+ *
+ * <p>{@code PermitsFitTheLimit}: While processes change the limit, each grant fits into it at some
+ * instant of its wait, beside all held permits.
+ *
  * <h2>Rules of the job {@code rollout}</h2>
  *
  * <p>Four to six processes read two keys. Their writes are plain, forced, asked or staged. A value

@@ -127,6 +127,11 @@ class RecipeSimTest {
   }
 
   @Test
+  void permits_fitALimitThatChanges() {
+    reach(RecipeWorkload.SEMAPHORE, EnumSet.of(Mark.LIMIT_BELOW_THE_HELD_PERMITS));
+  }
+
+  @Test
   void scheduledJobs_loseNoPeriod_andRepeatNoEffect() {
     reach(
         RecipeWorkload.SCHEDULE,

@@ -13,18 +13,17 @@ import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Setup;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.AcquireRequest;
+import io.quorate.recipes.internal.lock.LimitNotices;
 import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.PermitPolicy;
 import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.lock.StoredLimit;
-import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Limits how many permits the processes that share a path can hold at once.
@@ -33,9 +32,9 @@ import java.util.function.Function;
  * in order: smaller ones do not overtake a large one. Several owners hold permits at the same time,
  * so a store must not record their tokens.
  *
- * <p>The znode stores the limit. The first use of a semaphore with another limit throws {@link
- * CountMismatchException}, and so does a request for more permits than the limit. Afterwards this
- * object follows each {@link #setLimit}.
+ * <p>The first request stores the limit, and afterwards only {@link #setLimit} changes it. All
+ * objects follow the stored limit, whichever limit they were created with. A request for more
+ * permits than that throws {@link CountMismatchException}. The znode stays until you delete it.
  *
  * <p>{@link Acquirable} has the rules for threads and failures.
  */
@@ -49,21 +48,21 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
   private volatile Duration maxHold = Duration.ZERO;
   private final RecipeMeters meters;
 
-  /** The limit that the znode should store; 0 after the first successful check. */
-  private final AtomicInteger expected;
+  /** The last change of the limit. The next one waits for it, so that the newest value wins. */
+  private final AtomicReference<CompletableFuture<?>> lastChange =
+      new AtomicReference<>(CompletableFuture.completedFuture(null));
 
   /**
    * Use {@code Quorate.semaphore}.
    *
    * @param client the client that sends the requests
    * @param path the path of the semaphore
-   * @param limit the number of permits
+   * @param limit the number of permits, if the path stores no limit yet
    */
   public DistributedSemaphore(QuorateClient client, String path, int limit) {
     super(client, "semaphore", List.of(RequestNames.validPath(path, "a semaphore")));
     this.path = path;
     this.limit = Numbers.inRange("the limit of a semaphore", limit, 1, LIMIT_MAX);
-    this.expected = new AtomicInteger(limit);
     this.meters = new RecipeMeters(client.spi().meters(), "semaphore");
   }
 
@@ -114,23 +113,21 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
 
   private CompletableFuture<Grant> request(int permits, Duration timeout) {
     setup.end();
-    PermitPolicy policy = new PermitPolicy(path, permits, expected.get());
+    LimitNotices notices = LimitNotices.of(client);
+    PermitPolicy policy =
+        new PermitPolicy(path, permits, stored -> notices.compare(path, limit, stored));
     AcquireRequest request =
         new AcquireRequest(
                 permits + " of " + this, path, RequestNames.permits(permits), policy, meters)
             .directoryData(StoredLimit.of(limit).bytes())
             .maxHold(maxHold);
-    Function<ZnodeGrant, Grant> view =
-        grant -> {
-          expected.set(0);
-          return grant;
-        };
-    return Waits.converted(LocalQueues.inWindow(client, request, timeout), view);
+    return Waits.converted(LocalQueues.inWindow(client, request, timeout), grant -> grant);
   }
 
   /**
-   * Changes the limit for all handles. After a smaller limit, holders keep their permits, and new
-   * requests wait until the held permits fit. A waiting request for more than the new limit fails.
+   * Changes the stored limit for all processes. A larger limit wakes the waiters. After a smaller
+   * limit, holders keep their permits, and new requests wait until the held permits fit. A waiting
+   * request for more than the new limit fails, and others may move behind newer requests once.
    *
    * @param another the new limit, 1 to {@link #LIMIT_MAX}
    * @throws IllegalArgumentException if the limit is out of range
@@ -141,38 +138,51 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
   }
 
   /**
-   * {@return a future that completes when {@link #setLimit} would return}
+   * {@return a future that completes when {@link #setLimit} would return} The calls of one object
+   * take effect in their order.
    *
    * @param another the new limit, 1 to {@link #LIMIT_MAX}
    */
   public CompletableFuture<Void> setLimitAsync(int another) {
     Numbers.inRange("the limit of a semaphore", another, 1, LIMIT_MAX);
-    return new Attempts(client, toString())
-        .repeat(
-            inTime ->
-                // Otherwise the ensemble could delete the znode with the new limit.
-                Parents.keepAsync(inTime, path)
-                    .thenCompose(kept -> inTime.getAsync(path))
-                    .thenCompose(
-                        znode -> {
-                          boolean unwritten = Parents.isUnwritten(znode.stat());
-                          StoredLimit before = unwritten ? StoredLimit.of(limit) : stored(znode);
-                          byte[] data = before.changedTo(another).bytes();
-                          return inTime.setAsync(path, data, znode.stat().version());
-                        }))
-        .thenAccept(done -> expected.set(0));
+    Attempts attempts = new Attempts(client, toString());
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    Futures.then(
+        lastChange
+            .getAndSet(changed)
+            .handle((done, failure) -> true)
+            .thenCompose(ready -> store(another, attempts)),
+        Runnable::run,
+        done -> changed.complete(null),
+        changed::completeExceptionally);
+    return changed.copy();
+  }
+
+  private CompletableFuture<?> store(int another, Attempts attempts) {
+    return attempts.repeat(
+        inTime ->
+            // Otherwise the ensemble could delete the znode with the new limit.
+            Parents.keepAsync(inTime, path)
+                .thenCompose(kept -> inTime.getAsync(path))
+                .thenCompose(
+                    znode -> {
+                      boolean unwritten = Parents.isUnwritten(znode.stat());
+                      StoredLimit before = unwritten ? StoredLimit.of(limit) : stored(znode);
+                      byte[] data = before.changedTo(another).bytes();
+                      return inTime.setAsync(path, data, znode.stat().version());
+                    }));
   }
 
   private StoredLimit stored(Znode znode) {
     StoredLimit stored = StoredLimit.parse(znode.data());
     if (stored == null) {
-      throw StoredLimit.mismatch("the limit of " + this, limit, znode.data());
+      throw StoredLimit.unreadable(path, limit, znode.data());
     }
     return stored;
   }
 
   /**
-   * {@return the stored limit, or the limit of this object if nobody uses the semaphore}
+   * {@return the stored limit, or the limit of this object if none is stored yet}
    *
    * @throws InterruptedException if the thread is interrupted while it waits
    */

@@ -10,12 +10,14 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.CountMismatchException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.lock.Decision;
 import io.quorate.recipes.internal.lock.Ephemeral;
 import io.quorate.recipes.internal.lock.PermitPolicy;
 import io.quorate.recipes.internal.lock.QueueListing;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.lock.StoredLimit;
+import io.quorate.server.faults.FaultProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Goal: the granted permits never exceed the limit. Method: as in {@link LockTrapsTest}. */
@@ -46,7 +49,7 @@ class DistributedSemaphoreTest extends LockTestBase {
     assertThat(get(waiting).isHeld()).isTrue();
     get(waiting).close();
     one.close();
-    assertThat(names(client)).isEmpty();
+    assertThat(names(client)).containsExactly(".kept");
   }
 
   @Test
@@ -135,18 +138,72 @@ class DistributedSemaphoreTest extends LockTestBase {
   }
 
   @Test
-  void s3_anotherLimit_isRefused() throws InterruptedException {
-    QuorateClient client = client("a");
-    Quorate.on(client).semaphore(path, 8).acquire(LONG).close();
+  void s3_anotherLimitInTheCode_followsTheStoredOne() throws InterruptedException {
+    Quorate older = recipes("older");
+    Quorate newer = recipes("newer");
+    older.semaphore(path, 2).acquire(LONG);
+    newer.semaphore(path, 4).acquire(LONG);
+    assertThat(newer.semaphore(path, 4).tryAcquire()).isEmpty();
+    assertThat(newer.semaphore(path, 4).limit()).isEqualTo(2);
 
-    assertThatThrownBy(() -> recipes("b").semaphore(path, 9).acquire(LONG))
-        .isInstanceOfSatisfying(
-            CountMismatchException.class,
-            e -> {
-              assertThat(e.expected()).isEqualTo(9);
-              assertThat(e.found()).isEqualTo(8);
-            });
-    awaitQueued(client, 0);
+    newer.semaphore(path, 4).setLimit(4);
+
+    older.semaphore(path, 2).withPermits(2).acquire(LONG);
+    assertThat(older.semaphore(path, 2).tryAcquire()).isEmpty();
+  }
+
+  @Test
+  void limitsOfOneObject_areStoredInTheOrderOfTheCalls() throws InterruptedException {
+    DistributedSemaphore pool = recipes("a").semaphore(path, 1);
+
+    get(Futures.all(IntStream.rangeClosed(1, 12).mapToObj(pool::setLimitAsync).toList()));
+
+    assertThat(pool.limit()).isEqualTo(12);
+  }
+
+  @Test
+  void waiterThatMissedItsTurn_getsNoPermitBesideALaterHolder() throws Exception {
+    QuorateClient client = client("a");
+    DistributedSemaphore pool = Quorate.on(client).semaphore(path, 2);
+    try (FaultProxy proxy = new FaultProxy(ensemble.connectString(ensemble.leader()));
+        QuorateClient slow = client(QuorateClient.builder(proxy.address()))) {
+      Grant both = pool.withPermits(2).acquire(LONG);
+      FaultProxy.Fault answer = proxy.on(FaultProxy::isWrite, 1, FaultProxy.Verb.DELAY_REPLY);
+      CompletableFuture<Grant> missed = Quorate.on(slow).semaphore(path, 2).acquireAsync();
+      awaitQueued(client, 2);
+      both.close();
+      Grant later = pool.acquire(LONG);
+      pool.setLimit(1);
+      List<String> before = names(client);
+
+      answer.release();
+
+      await("the decision", () -> missed.isDone() || !names(client).equals(before));
+      assertThat(missed).isNotDone();
+      later.close();
+      get(missed).close();
+    }
+  }
+
+  @Test
+  void waiters_keepTheirOrder_afterASmallerLimit() throws InterruptedException {
+    QuorateClient client = client("a");
+    DistributedSemaphore pool = Quorate.on(client).semaphore(path, 3);
+    Grant all = pool.withPermits(3).acquire(LONG);
+    List<CompletableFuture<Grant>> waiters = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      waiters.add(pool.acquireAsync());
+      awaitQueued(client, 2 + i);
+    }
+
+    pool.setLimit(1);
+    all.close();
+
+    while (!waiters.isEmpty()) {
+      try (Grant only = get(waiters.remove(0))) {
+        assertThat(waiters).noneMatch(CompletableFuture::isDone);
+      }
+    }
   }
 
   @Test
@@ -292,7 +349,7 @@ class DistributedSemaphoreTest extends LockTestBase {
               false);
       Decision decision =
           get(
-              new PermitPolicy("/x", 1, 8)
+              new PermitPolicy("/x", 1, limit -> {})
                   .decide(listing, new Ephemeral("/x/" + names.get(i), 1, 1)));
       assertThat(decision).isInstanceOf(Decision.Wait.class);
       String watched = ((Decision.Wait) decision).name();

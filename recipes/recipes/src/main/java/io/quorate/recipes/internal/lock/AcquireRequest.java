@@ -129,12 +129,13 @@ public final class AcquireRequest {
         .thenApply(done -> new Queued(done.created(0), done.children(ops.size() - 1), null));
   }
 
-  /** Creates the directory in the same transaction. */
+  /** Creates the directory in the same transaction, and keeps it for good. */
   private CompletableFuture<Queued> inNewDirectory(QuorateClient client, List<Op> ops) {
     List<Op> all = new ArrayList<>(ops);
     all.add(0, Parents.child(directory, directoryData, CreateMode.CONTAINER));
+    all.add(1, Parents.keep(directory));
     return Parents.write(client, directory, () -> client.multiAsync(all))
-        .thenApply(done -> Queued.at(1, done));
+        .thenApply(done -> Queued.at(2, done));
   }
 
   /**

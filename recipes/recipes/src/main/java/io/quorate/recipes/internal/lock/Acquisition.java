@@ -13,6 +13,7 @@ import io.quorate.client.ZnodeEvent;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
+import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.lock.AcquireRequest.Queued;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,6 +152,10 @@ final class Acquisition {
           request.fillDirectory(untimed), executor, done -> enqueue(), this::onNotEnqueued);
       return;
     }
+    if (directory != null && answer.names().names().stream().noneMatch(RecipePaths::isInternal)) {
+      // The ensemble must not delete the data with the last request. The next one retries this.
+      var unused = Parents.keepAsync(untimed, request.directory);
+    }
     Runnable whenGone = () -> executor.execute(() -> onGone(znode));
     Place mine = new Place(znode, new OwnZnode(untimed, znode, data, whenGone));
     // The answer can be old, but nobody has broken the request before it was sent.
@@ -204,6 +209,9 @@ final class Acquisition {
       fail(refused.reason());
     } else if (decision instanceof Decision.Wait wait) {
       waitFor(mine, wait);
+    } else if (decision instanceof Decision.Moved) {
+      enqueue();
+      leaveQueue();
     } else {
       requeue();
     }

@@ -37,6 +37,12 @@ public sealed interface Decision {
   /** The request lets the others go first, and queues again. So its token stays the highest. */
   record Passed() implements Decision {}
 
+  /**
+   * The request moves to the end of the queue. Its new znode exists before the old one is deleted,
+   * so waiters that move one after the other keep their order.
+   */
+  record Moved() implements Decision {}
+
   /** The request fails. */
   record Refused(RuntimeException reason) implements Decision {}
 }

@@ -32,20 +32,18 @@ public record StoredLimit(int limit, int highest) {
   }
 
   /**
-   * Returns the failure of a caller that expects another limit than the data has.
+   * Returns the failure for data that is not a limit.
    *
-   * @param what describes the limit, for example "the limit of semaphore /a"
+   * @param needed the number that the caller uses
    */
-  public static CountMismatchException mismatch(String what, int expected, byte @Nullable [] data) {
-    StoredLimit stored = parse(data);
-    if (stored != null || data == null || data.length == 0) {
-      return Numbers.mismatch(what, expected, stored == null ? List.of() : List.of(stored.limit));
-    }
-    String text = new String(data, 0, Math.min(data.length, QUOTED_BYTES_MAX), UTF_8);
+  public static CountMismatchException unreadable(String path, int needed, byte @Nullable [] data) {
+    String text =
+        data == null ? "" : new String(data, 0, Math.min(data.length, QUOTED_BYTES_MAX), UTF_8);
     return new CountMismatchException(
-        "%s: expected %d, found '%s'. If a newer build has written that, upgrade this process."
-            .formatted(what, expected, text.replaceAll("\\p{C}", "?")),
-        expected,
+        ("Semaphore %s stores '%s' instead of a limit. If a newer build has written that, upgrade"
+                + " this process.")
+            .formatted(path, text.replaceAll("\\p{C}", "?")),
+        needed,
         0);
   }
 

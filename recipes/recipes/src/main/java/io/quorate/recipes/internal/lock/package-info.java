@@ -26,7 +26,8 @@
  *       before it.
  *   <li>{@code permits-3-N} is granted when its three permits and all earlier ones fit into the
  *       limit. The data of the path is the limit, such as {@code 8}. After a reduction, it also has
- *       the largest limit so far, such as {@code 4 8}.
+ *       the largest limit so far, such as {@code 4 8}. The child {@code .kept} preserves the limit
+ *       while nobody holds a permit.
  *   <li>{@code participant-RANK-N} takes part in an election, and has the participant's id as data.
  *       At the head of the queue, it queues again if a higher rank waits. An unhealthy participant
  *       leaves the queue, and reads it once a second.
