@@ -4,7 +4,7 @@ import io.quorate.recipes.leader.Term;
 
 /**
  * The event that this process is no longer the leader. If the leadership was not lost, the next
- * leader waits for the listeners, at most the hand-over time.
+ * leader waits for the listeners, however long they take.
  *
  * @param term the term that ends
  */

@@ -12,16 +12,13 @@ import io.quorate.recipes.internal.work.GrantScope;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +36,8 @@ import org.springframework.context.event.ContextStartedEvent;
  * each further election. Thread-safe.
  *
  * <p>When a term ends, the running {@link LeaderOnly} methods are interrupted. If the leadership
- * was not lost, the next leader waits until they have returned.
+ * was not lost, the next leader waits until they and the listeners of {@link LeaderDeposed} have
+ * returned.
  */
 public final class Leadership
     implements SmartLifecycle,
@@ -50,9 +48,6 @@ public final class Leadership
 
   /** How long the first calls wait for the first result of the election. */
   private static final Duration FIRST_RESULT = Duration.ofSeconds(5);
-
-  /** The election must wait for {@link #deposed}, however long the running methods take. */
-  private static final Duration NO_LIMIT = ChronoUnit.FOREVER.getDuration();
 
   private final Quorate quorate;
   private final String path;
@@ -69,6 +64,7 @@ public final class Leadership
   private CompletableFuture<Boolean> decided = new CompletableFuture<>();
   private @Nullable Term present;
   private CompletableFuture<Boolean> steppedDown = CompletableFuture.completedFuture(true);
+  private CompletableFuture<Boolean> withoutCalls = CompletableFuture.completedFuture(true);
   private final Set<GrantScope> scopes = new HashSet<>();
 
   /**
@@ -164,7 +160,7 @@ public final class Leadership
           quorate
               .leader(path, client.clientName())
               .rank(surroundings().settings().rank())
-              .handOver(NO_LIMIT)
+              .handOver(handOver())
               .onElected(this::elected)
               .onDeposed(this::deposed)
               .start();
@@ -222,11 +218,13 @@ public final class Leadership
 
   private void deposed(Term term) {
     List<GrantScope> running;
+    CompletableFuture<Boolean> idle;
     CompletableFuture<Boolean> done;
     synchronized (this) {
       present = null;
       done = steppedDown;
       running = List.copyOf(scopes);
+      idle = withoutCalls;
     }
     LOG.info("This process was deposed as leader of {}.", path);
     running.forEach(GrantScope::revoke);
@@ -234,27 +232,12 @@ public final class Leadership
         surroundings().events().publish(new LeaderDeposed(term)).exceptionally(logged -> null);
     try {
       components.stop();
-      awaitCalls();
-      heard.get(handOver().toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("The listeners of LeaderDeposed have not finished after {}.", handOver());
+      // No interrupt ends these waits, because the next leader begins after them.
+      idle.join();
+      heard.join();
+      surroundings().events().afterLastListener().join();
     } finally {
       done.complete(true);
-    }
-  }
-
-  private synchronized void awaitCalls() throws InterruptedException {
-    awaitCallsForHandOver();
-    if (!scopes.isEmpty()) {
-      LOG.warn(
-          "A @LeaderOnly method still runs after {}. The next leader of {} waits until it ends.",
-          handOver(),
-          path);
-    }
-    while (!scopes.isEmpty()) {
-      wait();
     }
   }
 
@@ -288,6 +271,9 @@ public final class Leadership
   private synchronized @Nullable GrantScope admit() {
     GrantScope scope = term().map(term -> new GrantScope(term, this::ended)).orElse(null);
     if (scope != null) {
+      if (scopes.isEmpty()) {
+        withoutCalls = new CompletableFuture<>();
+      }
       scopes.add(scope);
     }
     return scope;
@@ -295,6 +281,9 @@ public final class Leadership
 
   private synchronized void ended(GrantScope scope) {
     scopes.remove(scope);
+    if (scopes.isEmpty()) {
+      withoutCalls.complete(true);
+    }
     notifyAll();
   }
 
@@ -311,10 +300,6 @@ public final class Leadership
 
   private synchronized void awaitLastCalls() throws InterruptedException {
     stopped = true;
-    awaitCallsForHandOver();
-  }
-
-  private synchronized void awaitCallsForHandOver() throws InterruptedException {
     ClientSpi clock = quorate.client().spi();
     long endNanos = clock.nanoTime() + handOver().toNanos();
     while (!scopes.isEmpty() && endNanos - clock.nanoTime() > 0) {

@@ -9,8 +9,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
@@ -30,13 +32,20 @@ public final class QuorateEvents implements SmartLifecycle, AutoCloseable {
   private final CompletableFuture<Boolean> started = new CompletableFuture<>();
   private final Set<CompletableFuture<Void>> pending = ConcurrentHashMap.newKeySet();
   private final List<Subscription> losses;
+  private final CompletableFuture<Boolean> threadEnded = new CompletableFuture<>();
   private volatile boolean running;
 
   QuorateEvents(Quorate quorate, ApplicationEventPublisher application) {
     this.application = application;
     CustomizableThreadFactory threads = new CustomizableThreadFactory("quorate-events-");
     threads.setDaemon(true);
-    this.thread = Executors.newSingleThreadExecutor(threads);
+    this.thread =
+        new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads) {
+          @Override
+          protected void terminated() {
+            threadEnded.complete(true);
+          }
+        };
     this.losses =
         List.of(quorate.onGrantLost(this::publishLoss), quorate.client().onSessionLost(this::lost));
   }
@@ -69,6 +78,11 @@ public final class QuorateEvents implements SmartLifecycle, AutoCloseable {
       heard.complete(null);
     }
     return heard.whenComplete((done, failure) -> pending.remove(heard));
+  }
+
+  /** The shutdown completes all events, although a listener may still run. This waits for it. */
+  CompletableFuture<Boolean> afterLastListener() {
+    return thread.isShutdown() ? threadEnded : CompletableFuture.completedFuture(true);
   }
 
   private void deliver(Object event, CompletableFuture<Void> heard) {

@@ -194,6 +194,39 @@ class LeaderOnlyTest {
     }
   }
 
+  static class SlowListener {
+    final CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    final CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+
+    @EventListener(LeaderDeposed.class)
+    void deposed() {
+      begun.complete(true);
+      mayReturn.join();
+    }
+  }
+
+  @Test
+  void nextLeader_waitsForASlowListener_evenAfterTheShutdown(
+      EmbeddedEnsemble ensemble, QuorateClient other) throws InterruptedException {
+    ConfigurableApplicationContext shop =
+        applications.start(ensemble, SlowListener.class, ELECTION, "quorate.leader.hand-over=1ms");
+    SlowListener listener = shop.getBean(SlowListener.class);
+    Leadership leadership = shop.getBean(Leadership.class);
+    ensemble.await("a term", () -> leadership.term().isPresent());
+    try (LeaderLatch next = Quorate.on(other).leader(PATH, "next").start()) {
+      leadership.stop();
+      assertThat(listener.begun).succeedsWithin(TIMEOUT);
+      shop.getBean(QuorateEvents.class).close();
+
+      assertThatThrownBy(() -> next.await(Duration.ofMillis(300)))
+          .isInstanceOf(WaitTimeoutException.class);
+      listener.mayReturn.complete(true);
+      next.await(TIMEOUT);
+    } finally {
+      listener.mayReturn.complete(true);
+    }
+  }
+
   static class Listener {
     @Autowired Quorate quorate;
     final CompletableFuture<List<String>> read = new CompletableFuture<>();

@@ -2,6 +2,7 @@ package io.quorate.recipes.group;
 
 import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.internal.work.Tenure;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * An item that only this member owns. After a release, {@code onGivenUp} runs, and then the item
@@ -25,6 +26,11 @@ public final class OwnedItem extends ForwardingGrant {
   /** Whether it is neither lost nor about to be given up. */
   boolean isKept() {
     return !tenure.isEnding() && isHeld();
+  }
+
+  /** Completes when {@code onGivenUp} has returned. */
+  CompletableFuture<Void> givenUp() {
+    return tenure.dealtWith();
   }
 
   @Override

@@ -135,6 +135,9 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
   /** The pause after a failure to take an item. */
   private @Nullable Subscription resting;
 
+  /** The lost items whose listener hangs. This member cannot take them again. */
+  private final Set<String> stuck = new HashSet<>();
+
   private boolean closing;
 
   /**
@@ -173,7 +176,7 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
 
   /**
    * Adds a listener for the end of an ownership. If the item was not lost, its next owner waits
-   * until the last listener has returned, at most the time of {@link #handOver}.
+   * until the last listener has returned, however long that takes.
    *
    * @param listener gets each item that this member no longer owns, after {@code onTaken} has
    *     returned
@@ -186,7 +189,9 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
   }
 
   /**
-   * Sets how long the next owner of an item waits for {@code onGivenUp}.
+   * Sets how long {@link #close} waits for {@code onGivenUp}, and after which time a warning
+   * reports it. The next owner waits until it has returned, or until an operator runs {@code
+   * quorate break}.
    *
    * @param atMost zero or more; 10 s by default
    * @return this
@@ -420,13 +425,17 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
 
   /**
    * Leaves: {@code onGivenUp} runs for each item, and then the other members get the items. Waits
-   * at most the hand-over time and the request timeout. Never throws.
+   * at most the hand-over time and the request timeout. This process keeps an item until its
+   * listener has returned. Never throws.
    */
   @Override
   public void close() {
     CompletableFuture<Void> end = closeAsync();
-    items.values().forEach(OwnedItem::close);
-    Waits.forEnsemble(client, end);
+    CompletableFuture<?> told =
+        Futures.all(items.values().stream().map(OwnedItem::givenUp).toList());
+    if (Waits.quietly(client, told, handOver)) {
+      Waits.forEnsemble(client, end);
+    }
   }
 
   @Override
@@ -481,9 +490,9 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
     }
   }
 
-  /** A member that cannot read the items looks sick, so that the others divide them. */
+  /** A member that cannot read or take the items looks sick, so that the others divide them. */
   private void showFitness() {
-    Fitness shown = list.isNewer() ? Fitness.SICK : fitness;
+    Fitness shown = list.isNewer() || !stuck.isEmpty() ? Fitness.SICK : fitness;
     if (!closing && shown != null && !shown.text().equals(membership.get())) {
       var unused = membership.setAsync(shown.text());
     }
@@ -610,12 +619,16 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
     OwnedItem item = new OwnedItem(tenure, name);
     items.put(name, item);
     tenure.begin(onTaken.tell(item, listeners), () -> onGivenUp.tell(item, listeners));
+    Futures.then(tenure.stuck(), executor, done -> onStuck(item), failure -> {});
     Futures.then(
         tenure.over(),
         executor,
         done -> {
           // Not before: the listener has to deal with its end before it is taken again.
           items.remove(name);
+          if (stuck.remove(name)) {
+            showFitness();
+          }
           if (tenure.hasFailed()) {
             rest();
           } else {
@@ -624,6 +637,13 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
           step();
         },
         failure -> {});
+  }
+
+  private void onStuck(OwnedItem item) {
+    if (!item.givenUp().isDone()) {
+      stuck.add(item.name());
+      showFitness();
+    }
   }
 
   private void onRefused(Throwable failure) {

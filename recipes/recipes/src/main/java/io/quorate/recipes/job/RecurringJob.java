@@ -12,6 +12,7 @@ import io.quorate.client.Subscription;
 import io.quorate.client.Znode;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.InvalidValueException;
@@ -527,8 +528,21 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
 
     void cutOffAfterHandOver() {
       if (deadline == null) {
-        deadline = client.spi().schedule(handOver, () -> execute(this::cutOff));
+        deadline = client.spi().schedule(handOver, () -> execute(this::onOverdue));
       }
+    }
+
+    private void onOverdue() {
+      if (!grant.isHeld()) {
+        return; // The run has ended, or its loss has cut it off.
+      }
+      LOG.warn(
+          "The {} is interrupted, and the next run waits until it returns. If it hangs, stop this"
+              + " process or run: quorate break {} --token {}",
+          run,
+          Attachments.absolute(client.namespace(), path()),
+          grant.fencingToken());
+      cutOff();
     }
 
     void cutOff() {

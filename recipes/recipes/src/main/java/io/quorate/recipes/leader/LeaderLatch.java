@@ -160,7 +160,7 @@ public final class LeaderLatch implements AutoCloseable {
 
   /**
    * Adds a listener for the end of a term. If the leadership was not lost, the next leader waits
-   * until the last listener has returned, at most the time of {@link #handOver}.
+   * until the last listener has returned, however long that takes.
    *
    * @param listener gets each term that has ended, after {@code onElected} has returned
    * @return this
@@ -172,8 +172,9 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   /**
-   * Sets how long the next leader waits for {@code onDeposed}. It does not wait if this process has
-   * lost its session, unless there is a {@link #lockDelay}.
+   * Sets how long {@link #close} waits for {@code onDeposed} and the task, and after which time a
+   * warning reports them. The next leader waits until they have returned, or until an operator runs
+   * {@code quorate break}.
    *
    * @param atMost zero or more; 10 s by default
    * @return this
@@ -240,7 +241,7 @@ public final class LeaderLatch implements AutoCloseable {
    *
    * @param executor runs the task
    * @param task interrupted when the term ends. Unless the leadership was lost, the next leader
-   *     waits until it has returned, even beyond the time of {@link #handOver}
+   *     waits until it has returned
    * @return this
    */
   public LeaderLatch whileLeading(Executor executor, LeaderTask task) {
@@ -449,8 +450,8 @@ public final class LeaderLatch implements AutoCloseable {
 
   /**
    * Leaves the election. If this process leads, {@code onDeposed} runs first. Waits at most the
-   * hand-over time and the request timeout. If a {@link #whileLeading} task still runs then, this
-   * process keeps its place until the task returns. Never throws.
+   * hand-over time and the request timeout. If a listener or the task still runs then, this process
+   * keeps its place until it returns. Never throws.
    */
   @Override
   public void close() {
@@ -459,7 +460,7 @@ public final class LeaderLatch implements AutoCloseable {
     if (present != null) {
       present.close();
     }
-    if (present == null || !present.isWorking()) {
+    if (present == null || present.dealtWith().isDone()) {
       Waits.forEnsemble(client, end);
     }
   }

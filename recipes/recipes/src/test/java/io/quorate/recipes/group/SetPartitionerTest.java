@@ -12,6 +12,7 @@ import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.GrantHistory;
 import java.time.Duration;
@@ -182,20 +183,25 @@ class SetPartitionerTest extends EnsembleFixture {
   }
 
   @Test
-  void listenerThatHangs_holdsItemsUpForTheHandOverTimeOnly() throws InterruptedException {
-    CountDownLatch never = new CountDownLatch(1);
+  void slowListener_keepsItsItemsBeyondTheHandOverTime_andBeyondClose()
+      throws InterruptedException {
+    CountDownLatch mayLeave = new CountDownLatch(1);
     SetPartitioner a =
         member(client("a"), "a", 2)
-            .handOver(Duration.ofMillis(50))
-            .onGivenUp(item -> waitFor(never))
+            .handOver(Duration.ZERO)
+            .onGivenUp(item -> waitFor(mayLeave))
             .start();
     a.await(LONG);
-
     SetPartitioner b = member(client("b"), "b", 2).start();
+    await("an item to move", () -> a.owned().size() == 1);
 
-    b.await(LONG);
-    assertThat(b.owned()).hasSize(1);
-    never.countDown();
+    a.close();
+
+    assertThatThrownBy(() -> b.await(Duration.ofMillis(200)))
+        .isInstanceOf(WaitTimeoutException.class);
+    assertThat(b.owned()).isEmpty();
+    mayLeave.countDown();
+    await("both items to move", () -> b.owned().size() == 2);
   }
 
   private static void waitFor(CountDownLatch latch) {

@@ -35,6 +35,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -313,30 +315,33 @@ class LeaderTrapsTest extends EnsembleFixture {
     next.await(LONG);
   }
 
-  @Test
-  void e8_listenerThatDoesNotReturn_keepsTheTitleForTheHandOverTimeOnly()
-      throws InterruptedException {
+  @ParameterizedTest
+  @ValueSource(strings = {"depose", "close", "closeClient"})
+  void e8_slowListener_keepsTheTitleBeyondTheHandOverTime(String how) throws InterruptedException {
     CountDownLatch mayLeave = new CountDownLatch(1);
+    QuorateClient client =
+        client(ensemble.clientBuilder("a").requestTimeout(Duration.ofMillis(300)));
     LeaderLatch leading =
-        latch(client("a"), "old")
-            .handOver(Duration.ofMillis(200))
-            .onElected(term -> told.add("+"))
+        latch(client, "old")
+            .handOver(Duration.ZERO)
             .onDeposed(term -> awaitQuietly(mayLeave))
             .start();
     Term term = leading.await(LONG);
     LeaderLatch next = latch(client("b"), "new").start();
     awaitParticipants(next, 2);
 
-    get(term.releaseAsync());
+    switch (how) {
+      case "depose" -> next.depose();
+      case "close" -> leading.close();
+      default -> Quorate.on(client).close();
+    }
+    ensemble.await("stepping down", () -> !leading.isLeader());
 
-    next.await(LONG);
-    assertThat(leading.isLeader()).isFalse();
-    assertThat(get(next.participantsAsync()))
-        .as("whoever has not dealt with its deposition is no candidate")
-        .extracting(Participant::id)
-        .containsExactly("new");
+    assertThatThrownBy(() -> next.await(Duration.ofMillis(200)))
+        .isInstanceOf(WaitTimeoutException.class);
+    assertThat(term.isHeld()).isTrue();
     mayLeave.countDown();
-    awaitParticipants(next, 2);
+    next.await(LONG);
   }
 
   private static void awaitQuietly(CountDownLatch latch) {

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
     })
 @Traits(group = Traits.Group.LOCKS, logs = true)
 public final class ElectCommand extends SupervisingCommand {
-  /** The next leader waits this much longer than the grace time, for SIGKILL to take effect. */
+  /** SIGKILL has this long to take effect, before a warning reports a slow hand-over. */
   private static final Duration HAND_OVER_MARGIN = Duration.ofSeconds(10);
 
   /** Held while the command runs. The next leader waits for it. */

@@ -138,7 +138,8 @@ public final class RunningWork {
     } else if (first) {
       LOG.warn(
           "Work still runs under {}, so client {} stays open until that work ends. If the process"
-              + " exits first, other clients wait until its session expires.",
+              + " exits first, other clients wait until its session expires. If the work hangs, use"
+              + " quorate break.",
           inUse,
           client.clientName());
     }

@@ -2,6 +2,7 @@ package io.quorate.recipes.internal.work;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.data.internal.Attachments;
 import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Waits;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * begins and when it ends.
  *
  * <p>A release first tells the application. The ensemble gets the grant back when the application
- * has reacted, at most after the hand-over time. A recall by another client does the same.
+ * has reacted, however long that takes. A recall by another client does the same.
  */
 public final class Tenure extends ForwardingGrant {
   private static final Logger LOG = LoggerFactory.getLogger(Tenure.class);
@@ -30,6 +31,7 @@ public final class Tenure extends ForwardingGrant {
   private final Executor executor;
   private final CompletableFuture<Void> released = new CompletableFuture<>();
   private final CompletableFuture<Void> dealtWith = new CompletableFuture<>();
+  private final CompletableFuture<Void> stuck = new CompletableFuture<>();
   private volatile boolean ending;
   private volatile boolean failed;
   private volatile CompletableFuture<?> work = CompletableFuture.completedFuture(true);
@@ -42,6 +44,7 @@ public final class Tenure extends ForwardingGrant {
   private @Nullable CompletableFuture<?> prepared;
 
   /**
+   * @param handOver how long the application can take before a warning, and how long a close waits
    * @param executor the serial executor of the recipe
    */
   public Tenure(QuorateClient client, ZnodeGrant grant, Duration handOver, Executor executor) {
@@ -73,7 +76,7 @@ public final class Tenure extends ForwardingGrant {
     grant.onRecall(() -> executor.execute(this::end));
   }
 
-  /** Delays a release until some work has ended, even beyond the hand-over time. */
+  /** Keeps a lost session until some work has ended, even if a listener has failed. */
   public void keepUntil(CompletableFuture<?> ended) {
     work = ended;
   }
@@ -88,9 +91,14 @@ public final class Tenure extends ForwardingGrant {
     return prepared != null;
   }
 
-  /** Whether the work of {@link #keepUntil} still runs. */
-  public boolean isWorking() {
-    return !work.isDone();
+  /** Completes when the application has dealt with the end. */
+  public CompletableFuture<Void> dealtWith() {
+    return dealtWith.copy();
+  }
+
+  /** Completes if the grant is lost, and the application has not reacted in the hand-over time. */
+  public CompletableFuture<Void> stuck() {
+    return stuck.copy();
   }
 
   /** Whether the application has been told of the end, or will be soon. */
@@ -117,9 +125,8 @@ public final class Tenure extends ForwardingGrant {
       return;
     }
     ending = true;
-    if (grant.isHeld()) {
-      overdue = client.spi().schedule(handOver, () -> executor.execute(this::onOverdue));
-    } else {
+    overdue = client.spi().schedule(handOver, () -> executor.execute(this::onOverdue));
+    if (!grant.isHeld()) {
       Subscription session = client.spi().keepSession(grant.node().sessionId());
       var unused =
           CompletableFuture.allOf(dealtWith, work).whenComplete((done, failure) -> session.close());
@@ -137,17 +144,19 @@ public final class Tenure extends ForwardingGrant {
   }
 
   private void onOverdue() {
-    if (isWorking()) {
-      LOG.warn(
-          "The task of {} ignores its interrupt. The next leader waits until it returns.", this);
-      Futures.then(work, executor, done -> giveBack(), failure -> giveBack());
-    } else if (!dealtWith.isDone()) {
-      LOG.warn(
-          "A listener has not returned within {} ms after {} ended. It is released now.",
-          handOver.toMillis(),
-          this);
-      giveBack();
+    if (dealtWith.isDone()) {
+      return;
     }
+    if (grant.isHeld()) {
+      LOG.warn(
+          "A listener or task of {} has not returned within {} ms. The next holder waits for it. If"
+              + " it hangs, stop this process or run: quorate break {} --token {}",
+          path(),
+          handOver.toMillis(),
+          Attachments.absolute(client.namespace(), path()),
+          fencingToken());
+    }
+    grant.onLost(loss -> stuck.complete(null));
   }
 
   private void onDealtWith() {
@@ -172,7 +181,7 @@ public final class Tenure extends ForwardingGrant {
   public void close() {
     CompletableFuture<Void> end = releaseAsync();
     Waits.quietly(client, CompletableFuture.anyOf(end, dealtWith), handOver);
-    if (!isWorking()) {
+    if (dealtWith.isDone()) {
       Waits.forEnsemble(client, end);
     }
   }
