@@ -1,12 +1,13 @@
 import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import { Latest, now } from './async.js';
+import { Latest } from './async.js';
 import type { Context } from './context.js';
 import { InvalidValueError, isError, UnavailableError, UnreadableError } from './errors.js';
 import type { Answer, Limits } from './http.js';
 import { type Job, type JobOptions, Repeating } from './job.js';
 import { type HealthCheck, healthOf } from './registration.js';
 import type { Secrets } from './secrets.js';
+import { SafeTime } from './safe-time.js';
 
 /** Keeps the last valid configuration, and takes part in rollouts. */
 export interface Config<T> extends Job {
@@ -37,7 +38,7 @@ type Parsed<T> = { source?: Values; value: T };
 
 /** Whether a candidate may be used now. The listener may still be busy with it after its rollback. */
 const allows = (reader: Reader, candidate?: Values) =>
-  now() < reader.safeUntil && isDeepStrictEqual(candidate, reader.newest);
+  reader.safeUntil.leftMs() > 0 && isDeepStrictEqual(candidate, reader.newest);
 
 /** Returns a reason for other clients. The message of a parser can quote a password. */
 const kindOf = (error: unknown) =>
@@ -139,7 +140,7 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
       if (!(error instanceof UnavailableError)) throw error;
       this.warn(error); // Only this server has failed, so even the start goes on.
     } finally {
-      reader.safeUntil = 0;
+      reader.safeUntil = new SafeTime(0, 0);
       const values = stored;
       if (values) void this.#updates.run(() => this.#apply(values));
       void this.context.track(this.#send(reader, 'close', {}, { timeoutMs: 1000 }));
@@ -156,11 +157,11 @@ export class ConfigReader<T> extends Repeating implements Config<T> {
   }
 
   async #poll(reader: Reader, afterTask: number): Promise<Task | undefined> {
-    const waitMs = Math.max(0, Math.floor((reader.safeUntil - now()) / 3));
+    const waitMs = Math.max(0, Math.floor(reader.safeUntil.leftMs() / 3));
     const limits = { waitMs, timeoutMs: 2 * waitMs, signal: this.signal };
     type Polled = { task?: Task; ready: boolean };
     const polled = await this.#send<Polled>(reader, 'poll', { afterTask, waitMillis: waitMs }, limits);
-    if (now() >= reader.safeUntil) throw new UnavailableError('The reader has lost contact with its server.');
+    if (reader.safeUntil.leftMs() <= 0) throw new UnavailableError('The reader has lost contact with its server.');
     reader.safeUntil = polled.safeUntil;
     if (reader.isStart) this.context.unready[polled.ready ? 'delete' : 'add'](this);
     return polled.task && this.#withKept(polled.task);

@@ -111,7 +111,7 @@ export class Candidate extends Repeating implements Election {
     this.works();
     let warning: NodeJS.Timeout | undefined;
     const onEnd = () => {
-      warning = this.warnLater('its leader to stop');
+      warning = this.warnLater("its leader to stop. If it hangs, use 'quorate break'");
     };
     term.signal.addEventListener('abort', onEnd);
     try {

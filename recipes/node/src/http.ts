@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { childOf, Gate, now } from './async.js';
 import { messageOf, RefusedError, UnavailableError } from './errors.js';
 import type { Credentials } from './settings.js';
+import { SafeTime } from './safe-time.js';
 
 const PATIENCE_MS = 2000;
 const FAILURES_AT_ONE_SERVER = 3;
@@ -14,7 +15,7 @@ const OPENING = 4;
 const COPY_INTERVAL_MS = 500;
 
 /** `safeUntil` counts from the request, because the answer may have been delayed. */
-export type Answer<T> = T & { server: number; safeUntil: number };
+export type Answer<T> = T & { server: number; safeUntil: SafeTime };
 
 export interface Limits {
   timeoutMs: number;
@@ -158,7 +159,7 @@ export class Http {
     const [method, endpoint] = route.split(' ');
     const query = method === 'GET' ? `?${new URLSearchParams(Object.entries(fields))}` : '';
     const url = `${tls ? 'https' : 'http'}://${this.servers[server]}/v1/${endpoint}${query}`;
-    const sent = now();
+    const sent = new SafeTime();
     const request = (tls ? https : http).request(url, { method, agent, headers });
     // The option "signal" would also close a connection that has returned to the pool.
     const abort = () => request.destroy();
@@ -177,7 +178,7 @@ export class Http {
       throw new Error(`expected an answer of Quorate, found the status ${status} with '${data.slice(0, 100)}'`);
     }
     if (status < 500) this.#lastAnswers[server] = now();
-    if (status === 200) return { ...body, server, safeUntil: sent + (body.safeForMillis ?? 0) };
+    if (status === 200) return { ...body, server, safeUntil: sent.plus(body.safeForMillis ?? 0) };
     if (status === 421) throw new Misdirected(body.detail);
     // The next request may have more luck at another server.
     if (status === 429 || status === 500) this.#current = (server + 1) % this.servers.length;

@@ -12,6 +12,7 @@ import {
   UnavailableError,
 } from './errors.js';
 import type { Answer, Limits } from './http.js';
+import { LOOK_INTERVAL_MS, SafeTime } from './safe-time.js';
 
 /** The time after a timeout in which the servers can still answer. */
 const GRACE_MS = 2000;
@@ -143,9 +144,9 @@ export class Request {
       const lease = await this.#context.createLease({ ...this.#limits(), deadline: this.#deadline });
       try {
         let granted = await this.#awaitGrant(lease);
-        if (granted.safeUntil - now() < lease.ttlMillis / 3)
+        if (granted.safeUntil.leftMs() < lease.ttlMillis / 3)
           granted = await this.#renew(lease, granted, this.#limits());
-        if (granted.safeUntil > now()) return [lease, granted];
+        if (granted.safeUntil.leftMs() > 0) return [lease, granted];
         throw new UnavailableError(`The grant of ${this.place} has arrived too late. The safe time is over.`);
       } catch (error) {
         void this.#context.revoke(lease); // Even a request without an answer may have got the lock.
@@ -178,6 +179,8 @@ export class Request {
     outcomes.set(grant, [this.#outcome, ...this.#outer]);
     this.#isWorking = true;
     void this.#keep(lease, granted, renewals.signal);
+    // This reports a loss even while a renewal hangs.
+    const watcher = setInterval(() => this.#left(granted), LOOK_INTERVAL_MS).unref();
     try {
       grant.signal.throwIfAborted();
       const result = await enclosing.run([...Request.enclosing(), this], work, grant);
@@ -198,6 +201,7 @@ export class Request {
       this.#loss ??= new GrantLostError(`${grant.path} (token ${grant.fencingToken}) was released.`);
       this.#stop.abort(this.#loss);
       renewals.abort();
+      clearInterval(watcher);
       const revoked = this.#context.revoke(lease);
       if (wasHeld) await revoked;
     }
@@ -226,7 +230,7 @@ export class Request {
   }
 
   #left(granted: Granted): number {
-    const ms = Math.floor(granted.safeUntil - now());
+    const ms = Math.floor(granted.safeUntil.leftMs());
     if (ms <= 0) this.#lose(granted, 'The safe time is over.');
     return this.#loss ? 0 : ms;
   }
@@ -239,14 +243,14 @@ export class Request {
   }
 
   async #keep(lease: Lease, granted: Granted, signal: AbortSignal): Promise<void> {
-    while ((await pause(this.#left(granted) / 5, signal)) && this.#left(granted)) {
+    while ((await new SafeTime().plus(this.#left(granted) / 5).passed(signal)) && this.#left(granted)) {
       try {
         Object.assign(granted, await this.#renew(lease, granted, { timeoutMs: this.#left(granted), signal }));
         if (granted.recalled && this.#kind === 'elections') {
           this.#stop.abort(new DOMException('The leader was deposed.', 'AbortError'));
         }
       } catch (error) {
-        const isFinal = hasCode(error, 'grant-lost', 'lease-ended') || granted.safeUntil - now() < 100;
+        const isFinal = hasCode(error, 'grant-lost', 'lease-ended') || granted.safeUntil.leftMs() < 100;
         if (isFinal) this.#lose(granted, messageOf(error));
       }
     }

@@ -199,7 +199,7 @@ class Quorate:
         return {"service": check.segment("service", name), "root": f"{self._runtime.namespace}/services"}
 
     def close(self) -> None:
-        """Stops all jobs. A lock whose block still runs is lost, and passes on after its safe time.
+        """Stops all jobs. A lock whose block still runs is lost, and passes on when that block has ended.
 
         This method waits without a limit for the calls of `Grant.to_thread`, unless one of them is the caller.
         """

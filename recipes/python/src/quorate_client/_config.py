@@ -4,10 +4,10 @@ import os
 import socket
 from collections.abc import Callable, Coroutine
 from dataclasses import dataclass
-from time import monotonic
 from typing import Any, Generic, TypeVar
 
 from . import _arguments as check
+from ._safe_time import SafeTime
 from ._errors import InvalidValueError, QuorateError, UnavailableError, UnreadableError, log
 from ._health import HealthCheck, health_of
 from ._http import Answer, Json
@@ -45,7 +45,7 @@ class _Reader:
 
     def allows(self, candidate: Json | None) -> bool:
         """Whether a candidate may be used now. The listener may still be busy with it after its rollback."""
-        return monotonic() < self.safe_until and candidate == self.newest and self._pid == os.getpid()
+        return self.safe_until.left() > 0 and candidate == self.newest and self._pid == os.getpid()
 
     def send(self, action: str, timeout: float, wait: float = 0, **fields: object) -> Coroutine[Any, Any, Answer]:
         fields["reader"] = self._opened.body["reader"]
@@ -54,9 +54,9 @@ class _Reader:
 
     async def next_task(self) -> Json:
         while True:
-            wait = (self.safe_until - monotonic()) / 3
+            wait = max(0, self.safe_until.left()) / 3
             polled = await self.send("poll", 2 * wait, wait, afterTask=self._last_task, waitMillis=int(1000 * wait))
-            if monotonic() >= self.safe_until:
+            if self.safe_until.left() <= 0:
                 raise UnavailableError("The reader has lost contact with its server.")
             self.safe_until = polled.safe_until
             self.on_poll(polled.body["ready"])
@@ -177,7 +177,7 @@ class Config(Job, Generic[T]):
         except UnavailableError as error:
             self._warn(str(error))  # Only this server has failed, so even the start goes on.
         finally:
-            reader.safe_until = 0
+            reader.safe_until = SafeTime(0, 0)
             if stored is not None:
                 replace(self._updates, ({"values": stored}, None))
             for each in self._answers:

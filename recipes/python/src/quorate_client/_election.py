@@ -11,7 +11,7 @@ from ._lock import Grant, Request
 from ._loop import Interrupted
 from ._runtime import Activity, Runtime
 
-_STOP = "its leader to stop. A plain function must ask term.wait()"
+_STOP = "its leader to stop. A plain function must ask term.wait(). If it hangs, use 'quorate break'"
 _HEALTH_TIMEOUT = 4
 
 # An unhealthy leader must see a waiter so many times in a row. If all processes fail, they leave the queue before that.

@@ -11,6 +11,7 @@ from typing import Any
 
 import aiohttp
 
+from ._safe_time import SafeTime
 from ._errors import RefusedError, UnavailableError, log
 from ._settings import Credentials
 
@@ -28,7 +29,7 @@ _COPY_INTERVAL = 0.5
 class Answer:
     body: Json
     server: int
-    safe_until: float
+    safe_until: SafeTime
     """Counts from the request, because the answer may have been delayed."""
 
 
@@ -168,7 +169,7 @@ class Http:
         async with contextlib.AsyncExitStack() as until_connected:
             await until_connected.enter_async_context(self._opening[server, _is_renewal(route)])
             options |= {"headers": self._credentials.headers, "trace_request_ctx": until_connected}
-            sent = monotonic()
+            sent = SafeTime.now()
             async with self._session.request(method, url, allow_redirects=False, **options) as response:
                 status, data = response.status, await response.read()
         try:
@@ -180,7 +181,7 @@ class Http:
         if status < 500:
             self._last_answers[server] = monotonic()
         if status == 200:
-            return Answer(body, server, sent + body.get("safeForMillis", 0) / 1000)
+            return Answer(body, server, sent.plus(body.get("safeForMillis", 0) / 1000))
         if status == 421:
             raise _Misdirected(body.get("detail"))
         if status in (408, 502, 503, 504):

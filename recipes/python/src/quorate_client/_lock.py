@@ -17,6 +17,7 @@ from ._http import Answer
 from ._lease import Lease
 from ._loop import Interrupted, promise, refuse_event_loop
 from ._runtime import Activity, Runtime
+from ._safe_time import LOOK_INTERVAL, SafeTime
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -59,6 +60,8 @@ class Grant:
         self._kept_until = 0.0
         self._outer: list[Grant] = []
         self._is_of_block = False
+        self._block_loop: asyncio.AbstractEventLoop | None = None
+        self._outlasts_client = False
         # The exception that the caller was already handling when it got the lock.
         self._earlier_error: BaseException | None = None
         # The unfinished calls of to_thread, with the ids of their threads.
@@ -69,7 +72,7 @@ class Grant:
 
     def remaining(self) -> float:
         """Returns the seconds in which nobody else can get the grant. Raises `GrantLostError` if there are none."""
-        seconds = self._safe_until - monotonic()
+        seconds = self._safe_until.left()
         if self._pid != os.getpid():
             raise GrantLostError(f"{self} belongs to the parent process.")
         if seconds <= 0:
@@ -117,6 +120,9 @@ class Grant:
     def _is_in_call(self) -> bool:
         return threading.get_ident() in self._calls.copy().values()
 
+    def _is_in_block(self) -> bool:
+        return self._is_of_block and not self._is_released and not (self._block_loop and self._block_loop.is_closed())
+
     def _enclose(self) -> None:
         _enclosing.set((*(each for each in enclosing() if each is not self), self))
 
@@ -130,7 +136,7 @@ class Grant:
     def _end(self, error: BaseException | None) -> None:
         """A cancellation or a timeout leaves threads running, so the grant then keeps its safe time."""
         if _is_cancellation(error, self._earlier_error):
-            self._kept_until = self._safe_until
+            self._kept_until = self._safe_until.monotonic
         self._is_released = True
 
     # A block that raises GrantLostError commits no fenced transaction, neither before nor later. The next two methods
@@ -154,7 +160,7 @@ class Grant:
             raise GrantLostError(f"{self} was used in a block that has lost its lock, or in a forked child.")
 
     def _extend(self, answer: Answer) -> None:
-        self._safe_until = answer.safe_until
+        self._safe_until: SafeTime = answer.safe_until
         self.recalled = answer.body["recalled"]
         if self.recalled:
             self._ask_to_stop()
@@ -223,8 +229,12 @@ class Request:
             try:
                 yield grant
             finally:
+                grant._outlasts_client = grant._is_in_block() and not grant._problem()
                 grant._lose("The client was closed.")
-                released = self.runtime.clean_up(self._release(lease, grant, renewals))
+                finish = self.runtime.outlast if grant._outlasts_client else self.runtime.clean_up
+                if grant._outlasts_client and (calls := list(grant._calls)):  # close waits for these
+                    self.runtime.clean_up(asyncio.wait([asyncio.wrap_future(each) for each in calls]))
+                released = finish(self._release(lease, grant, renewals))
                 if not grant._calls and not grant._loss.done():
                     await asyncio.wait([released])
         finally:
@@ -238,9 +248,9 @@ class Request:
             lease = await Lease.create(self.runtime, deadline)
             try:
                 answer = await self._await_grant(lease, end, deadline)
-                if answer.safe_until - monotonic() < lease.ttl / 3:
+                if answer.safe_until.left() < lease.ttl / 3:
                     answer = await self._renew(lease, answer, self._time_to_answer(deadline))
-                if answer.safe_until <= monotonic():
+                if answer.safe_until.left() <= 0:
                     raise UnavailableError(f"The grant of {self.place} has arrived too late. The safe time is over.")
                 return lease, answer
             except BaseException as error:
@@ -274,19 +284,35 @@ class Request:
     async def _keep(self, lease: Lease, granted: Answer, grant: Grant) -> None:
         def left() -> float:
             # Nothing can stop a call of to_thread, so its renewals go on after the safe time.
-            return lease.ttl if grant._problem() else grant._safe_until - monotonic()
+            return lease.ttl if grant._problem() else grant._safe_until.left()
 
-        while True:
-            await asyncio.sleep(max(0.01, left() / 5))
-            if grant._problem() and not grant._calls:
-                return
-            try:
-                grant._extend(await self._renew(lease, granted, left()))
-            except Exception as error:
-                if has_code(error, *_ENDED) or grant._safe_until - monotonic() < 0.1:
-                    grant._lose(describe(error))
+        async def watch() -> None:
+            while not grant._problem():
+                await asyncio.sleep(LOOK_INTERVAL)
+
+        watcher = asyncio.create_task(watch())  # It reports a loss even while a renewal hangs.
+        try:
+            while True:
+                due = SafeTime.now().plus(max(0.01, left() / 5))
+                while (pause := due.left()) > 0:
+                    await asyncio.sleep(min(pause, LOOK_INTERVAL))
+                if grant._problem() and not grant._calls and not grant._outlasts_client:
+                    return
+                try:
+                    grant._extend(await self._renew(lease, granted, left()))
+                except Exception as error:
+                    if has_code(error, *_ENDED) or grant._safe_until.left() < 0.1:
+                        grant._lose(describe(error))
+                    if has_code(error, *_ENDED):
+                        grant._outlasts_client = False
+        finally:
+            watcher.cancel()
 
     async def _release(self, lease: Lease, grant: Grant, renewals: asyncio.Task[None]) -> None:
+        if grant._outlasts_client:
+            log.warning("%s stays taken until its block has ended. If that hangs, use 'quorate break'.", grant)
+        while grant._outlasts_client and grant._is_in_block():
+            await asyncio.sleep(LOOK_INTERVAL)
         if calls := list(grant._calls):
             log.warning("%s stays taken until its calls of to_thread have returned.", grant)
             await asyncio.wait([asyncio.wrap_future(each) for each in calls])
@@ -358,7 +384,7 @@ class Lock:
 
     async def __aenter__(self) -> Grant:
         grant = await self.aacquire()
-        grant._is_of_block = True
+        grant._is_of_block, grant._block_loop = True, asyncio.get_running_loop()
         # A timeout tells its own cancellation from that of others.
         self._scope = scope = await asyncio.timeout(None).__aenter__()
         asyncio.wrap_future(grant._loss).add_done_callback(

@@ -93,6 +93,7 @@ class Runtime:
         self._loop: EventLoop | None = None
         self._activities: set[Activity[Any]] = set()
         self._cleanups: set[asyncio.Task[Any]] = set()
+        self._outlasting: set[asyncio.Task[Any]] = set()
         self._closing = asyncio.Event()
         self._closed: Future[None] = promise()
         self._pid = os.getpid()
@@ -135,18 +136,29 @@ class Runtime:
         task.add_done_callback(ignore_failure)
         return task
 
+    def outlast(self, work: Coroutine[Any, Any, T]) -> asyncio.Task[T]:
+        """Keeps the thread running after `close` has returned, for a block that may be the caller of `close`."""
+        task = asyncio.create_task(work)
+        self._outlasting.add(task)
+        task.add_done_callback(ignore_failure)
+        return task
+
     def _run(self, loop: EventLoop) -> None:
         async def serve() -> None:
             await self._closing.wait()
             await asyncio.gather(*(asyncio.wrap_future(each.cancel()) for each in self._activities))
             while self._cleanups:
                 await asyncio.wait(self._cleanups)
+            if self._outlasting:
+                self._closed.set_result(None)
+                await asyncio.wait(self._outlasting)
             await self.http.close()
 
         try:
             loop.run_and_close(serve())
         finally:
-            self._closed.set_result(None)
+            if not self._closed.done():
+                self._closed.set_result(None)
 
     def close(self) -> Future[None]:
         with self.mutex:

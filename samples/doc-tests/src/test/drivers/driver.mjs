@@ -51,6 +51,15 @@ class Command {
     return quorate.close();
   }
 
+  leap(seconds) {
+    const before = Date.now;
+    Date.now = () => before() + 1000 * seconds;
+  }
+
+  ask(name) {
+    commands[name].grant.remainingMs();
+  }
+
   stop(name) {
     commands[name].stopped = true;
   }

@@ -70,6 +70,14 @@ class Command:
     async def close(self):
         quorate.close() if THREADS else await quorate.aclose()
 
+    async def leap(self, seconds):
+        """Moves only the wall clock, as the sleep of a machine does."""
+        before = time.time
+        time.time = lambda: before() + int(seconds)
+
+    async def ask(self, name):
+        jobs[name].remaining()
+
     async def stop(self, name):
         stopped.add(name)
 

@@ -7,7 +7,9 @@ import java.util.function.LongSupplier;
 /**
  * A point in time on the monotonic clock of a client.
  *
- * <p>Changes of the system time do not affect it. It has no meaning in other processes. Immutable.
+ * <p>That clock also counts the time in which the machine sleeps. So setting the system time
+ * forward brings a deadline closer, and setting it back has no effect. A deadline has no meaning in
+ * other processes. Immutable.
  *
  * <p>To convert it to another clock, read that clock first and then add {@link #remaining}. The
  * result is never too late, unless the deadline has already passed.
@@ -53,8 +55,8 @@ public final class Deadline {
   }
 
   /**
-   * {@return whether this deadline passes before another one} Both must use the same clock. All
-   * clients use {@link System#nanoTime}, unless a test has replaced it.
+   * {@return whether this deadline passes before another one} Both must use the same clock. The
+   * clocks of two clients can differ, so compare their deadlines by {@link #remaining}.
    *
    * @param other the deadline to compare with
    */

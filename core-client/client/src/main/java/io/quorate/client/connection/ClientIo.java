@@ -85,6 +85,11 @@ public class ClientIo implements SessionIo {
   }
 
   @Override
+  public long tickIntervalMaxNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(250);
+  }
+
+  @Override
   public Runnable keepJvmAlive(String why) {
     CompletableFuture<Void> released = new CompletableFuture<>();
     Thread thread = new Thread(() -> CompletableFuture.anyOf(released, over).join(), why);

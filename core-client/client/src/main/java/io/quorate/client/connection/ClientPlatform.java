@@ -26,12 +26,16 @@ public record ClientPlatform(
     this(clock, random, () -> new SecureRandom().nextLong(), io, threads);
   }
 
-  /** Returns the clock and the random numbers of the JVM, and connections through sockets. */
+  /** Returns an {@link ElapsedClock}, the random numbers of the JVM, and sockets. */
   public static ClientPlatform ofJvm(ConnectionSecurity security) {
-    return ofJvm(new ClientIo("quorate-client", security));
+    return new ClientPlatform(
+        ElapsedClock.ofJvm(),
+        () -> ThreadLocalRandom.current().nextLong(),
+        new ClientIo("quorate-client", security),
+        null);
   }
 
-  /** Returns the clock and the random numbers of the JVM, and connections through {@code io}. */
+  /** Returns a platform for a client inside a server, whose clock must ignore the wall clock. */
   public static ClientPlatform ofJvm(SessionIo io) {
     return new ClientPlatform(
         System::nanoTime, () -> ThreadLocalRandom.current().nextLong(), io, null);

@@ -161,7 +161,7 @@ public final class SessionDriver implements SessionRunner {
     tickAtNanos = next;
     cancelTick =
         io.schedule(
-            Math.max(0, next - clock.getAsLong()),
+            Math.min(Math.max(0, next - clock.getAsLong()), io.tickIntervalMaxNanos()),
             () -> {
               tickAtNanos = Long.MAX_VALUE;
               step(sink.wantsMore() ? new SessionInput.Tick() : new SessionInput.Unread());

@@ -76,6 +76,14 @@ public interface SessionIo {
   Runnable schedule(long delayNanos, Runnable task);
 
   /**
+   * Returns how often a session must read its clock. Real timers stand still while the machine
+   * sleeps, so a long one would report a lost session late.
+   */
+  default long tickIntervalMaxNanos() {
+    return Long.MAX_VALUE;
+  }
+
+  /**
    * Keeps the JVM running after its main thread has ended.
    *
    * @param why the name of the thread that does this, as it appears in a thread dump

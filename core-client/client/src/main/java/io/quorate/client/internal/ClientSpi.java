@@ -87,7 +87,8 @@ public interface ClientSpi {
   QuorateClient withoutNamespace();
 
   /**
-   * {@return {@link System#nanoTime}, or the time of the clock that a test has put in its place}
+   * {@return {@link System#nanoTime} plus the time that the machine has slept, or the time of a
+   * test's clock}
    */
   long nanoTime();
 

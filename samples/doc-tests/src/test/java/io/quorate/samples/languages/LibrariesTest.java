@@ -377,10 +377,21 @@ class LibrariesTest {
   }
 
   @Test
+  void sleepOfTheMachine_endsTheSafeTime_andOtherLeapsDoNot() throws Exception {
+    drivers.send("a hold @").await("a granted").run("leap 3").run("ask a");
+    drivers.send("b hold @-b").await("b granted").run("leap 3600");
+
+    drivers.send("c ask a").await("c failed GrantLostError");
+    drivers.only("asyncio", "node").await("b failed GrantLostError");
+    drivers.send("d hold @-d").await("d granted").run("leap -86400").run("ask d");
+  }
+
+  @Test
   void closedClient_givesNoLockAwayUnderItsWork() throws Exception {
-    drivers.send("a hold @").await("a granted").run("close");
-    assertHeldFor(drivers.only("threads"), 0);
+    drivers.run("connect 2").send("a hold @").await("a granted").run("close");
+    assertHeldFor(drivers.only("threads"), 3);
     drivers.only("threads").run("stop a");
+    acquire(drivers.only("threads")).forEach(Grant::close);
     drivers.await("a failed (GrantLost|Abort)Error").send("b hold @").await("b failed .*closed");
   }
 
