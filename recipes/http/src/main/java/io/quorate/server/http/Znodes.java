@@ -13,8 +13,10 @@ import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.lock.DeletionGuard;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -127,27 +129,32 @@ final class Znodes {
   CompletableFuture<Write.Written> set(ApiRequest request, Parameters in) {
     String path = in.path("path");
     byte[] data = in.requiredData();
-    return replace(request, in, version -> Op.set(path, data, version));
+    return replace(request, in, List.of(), version -> Op.set(path, data, version));
   }
 
   CompletableFuture<Done> delete(ApiRequest request, Parameters in) {
     String path = in.path("path");
-    return replace(request, in, version -> Op.delete(path, version))
+    return DeletionGuard.conditions(clients.of(request.user()), path)
+        .thenCompose(
+            conditions -> replace(request, in, conditions, version -> Op.delete(path, version)))
         .thenApply(written -> new Done(path));
   }
 
   /**
+   * @param conditions precede the change in its transaction
    * @param change returns the operation for an expected version
    */
   private CompletableFuture<Write.Written> replace(
-      ApiRequest request, Parameters in, IntFunction<Op> change) {
+      ApiRequest request, Parameters in, List<Op> conditions, IntFunction<Op> change) {
     String path = in.path("path");
     List<Op> guard = Write.guardOf(in);
     QuorateClient client = clients.of(request.user());
     if (!in.has("ifRevision")) {
       // This needs no read, and so no permission to read.
-      return multi(request, client, List.of(change.apply(WriteOp.ANY_VERSION)), guard)
-          .thenApply(done -> written(path, client.spi().resultOf(done, 0).stat()));
+      List<Op> ops = new ArrayList<>(conditions);
+      ops.add(change.apply(WriteOp.ANY_VERSION));
+      return multi(request, client, ops, guard)
+          .thenApply(done -> written(path, client.spi().resultOf(done, conditions.size()).stat()));
     }
     return new Attempts(client, path)
         .repeat(
@@ -162,12 +169,15 @@ final class Znodes {
                             throw HttpProblem.Code.NOT_FOUND.because(
                                 "The znode %s does not exist.", path);
                           }
-                          List<Op> ops =
-                              List.of(
-                                  Op.checkCzxid(path, stat.czxid()), change.apply(stat.version()));
+                          List<Op> ops = new ArrayList<>(conditions);
+                          ops.add(Op.checkCzxid(path, stat.czxid()));
+                          ops.add(change.apply(stat.version()));
                           return multi(request, inTime, ops, guard)
                               .thenApply(
-                                  done -> written(path, client.spi().resultOf(done, 1).stat()));
+                                  done ->
+                                      written(
+                                          path,
+                                          client.spi().resultOf(done, ops.size() - 1).stat()));
                         }));
   }
 

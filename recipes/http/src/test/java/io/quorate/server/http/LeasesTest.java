@@ -78,7 +78,7 @@ class LeasesTest extends HttpFixture {
       String deleted = http.lease();
       assertThat(ask(1, call(id, deleted, id)).status()).isEqualTo(200);
       String znode = http.post("leases/renew", "lease", deleted).ok().at("/znodes/0").asText();
-      http.post("znodes/delete", "path", znode).ok();
+      java("operator").client().deleteAsync(znode).join();
 
       for (String lease : List.of(released, refused, deleted)) {
         for (String late : RENEWING) {

@@ -229,7 +229,10 @@ class LocksTest extends HttpFixture {
 
     String znode =
         http.post("leases/renew", "lease", lease).ok().path("znodes").path(index).asText();
-    http.post("znodes/delete", "path", znode).ok();
+    Reply refused = http.post("znodes/delete", "path", znode);
+    assertThat(refused.code()).isEqualTo("conflict");
+    assertThat(refused.detail()).contains("quorate break /a");
+    java("operator").client().delete(znode);
 
     assertThat(waiter.join().code()).isEqualTo("lease-ended");
     assertThat(http.acquire("/a", lease, "waiter", 0).code()).isEqualTo("lease-ended");

@@ -308,6 +308,7 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
       if (!recursive && !children(path).stream().allMatch(ZnodePath::isHidden)) {
         throw refused(path + " has data", "Use --recursive to delete it");
       }
+      new Subtree(client, path).requireNoHolder();
     }
     for (String path : subtrees) {
       delete(path, recursive);

@@ -1,5 +1,7 @@
 package io.quorate.server.cli.znode;
 
+import io.quorate.client.NoAuthException;
+import io.quorate.client.NotEmptyException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.internal.Attachments;
@@ -7,6 +9,7 @@ import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.lock.DeletionGuard;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Subcommand;
@@ -27,10 +30,13 @@ import picocli.CommandLine.Parameters;
     footer = {"quorate delete /greeting", "quorate delete -r /staging"},
     description = {
       "Deletes a znode without children, or a whole subtree with -r.",
-      "-r deletes the subtree in batches. After an error, repeat the command."
+      "-r deletes the subtree in batches. After an error, repeat the command.",
+      "It refuses a lock, semaphore, election, partitioner or job that has a holder. Use quorate"
+          + " break for those."
     })
 @Traits(group = Traits.Group.ZNODES)
 public final class DeleteCommand extends Subcommand {
+  private static final int CHILDREN_TO_CHECK = 100;
 
   @Parameters(paramLabel = "PATH")
   private String path = "";
@@ -49,7 +55,7 @@ public final class DeleteCommand extends Subcommand {
   @Override
   public Integer call() throws InterruptedException {
     if (!recursive) {
-      quorate.client.connect().delete(path, QuorateCommand.version(expected));
+      deleteOne(quorate.client.connect());
       return ExitCodes.OK;
     }
     if (expected != null) {
@@ -61,8 +67,29 @@ public final class DeleteCommand extends Subcommand {
     }
     Subtree subtree = new Subtree(quorate.client.connect(), path);
     requireNoPolicy(subtree);
+    subtree.requireNoHolder();
     quorate.remark("deleted " + subtree.delete());
     return ExitCodes.OK;
+  }
+
+  private void deleteOne(QuorateClient client) throws InterruptedException {
+    try {
+      client.join(Subtree.deleteUnlessHeld(client, path, QuorateCommand.version(expected)));
+    } catch (NotEmptyException e) {
+      // The usual advice, -r, would not help with a held lock.
+      for (String name : firstChildren(client)) {
+        client.join(DeletionGuard.conditions(client, ZnodePath.child(path, name)));
+      }
+      throw e;
+    }
+  }
+
+  private List<String> firstChildren(QuorateClient client) throws InterruptedException {
+    try {
+      return client.childrenPage(path, "", CHILDREN_TO_CHECK).names();
+    } catch (NoAuthException e) {
+      return List.of();
+    }
   }
 
   /** The servers would refuse only the values, after other znodes are gone. */

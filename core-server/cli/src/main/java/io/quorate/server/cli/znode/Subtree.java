@@ -1,13 +1,17 @@
 package io.quorate.server.cli.znode;
 
 import io.quorate.client.ChildrenPage;
+import io.quorate.client.CzxidMismatchException;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
+import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.Attachments;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.lock.DeletionGuard;
 import io.quorate.recipes.internal.report.Topics;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -107,7 +111,48 @@ public record Subtree(QuorateClient client, String root) {
     return found;
   }
 
-  /** Deletes the subtree, leaves first, and returns the number of znodes that this has deleted. */
+  /** Fails if {@link #delete} would stop at a holder that this client can see now. */
+  public void requireNoHolder() throws InterruptedException {
+    Deque<CompletableFuture<?>> checks = new ArrayDeque<>();
+    Walk walk = walk(unreadable -> {});
+    try {
+      for (String path = walk.next(); path != null; path = walk.next()) {
+        if (DeletionGuard.applies(path)) {
+          checks.add(DeletionGuard.conditions(client, path));
+        }
+        if (checks.size() > BATCH) {
+          client.join(checks.remove());
+        }
+      }
+      for (CompletableFuture<?> check : checks) {
+        client.join(check);
+      }
+    } catch (NoNodeException | NoAuthException e) {
+      // The deletion reports that, and checks each znode again.
+    }
+  }
+
+  /** Deletes one znode, unless the next holder of a lock or a similar recipe waits for it. */
+  static CompletableFuture<?> deleteUnlessHeld(QuorateClient client, String path, int version) {
+    if (!DeletionGuard.applies(path)) {
+      return client.deleteAsync(path, version);
+    }
+    return DeletionGuard.conditions(client, path)
+        .thenCompose(
+            conditions -> {
+              List<Op> ops = new ArrayList<>(conditions);
+              ops.add(Op.delete(path, version));
+              return Futures.recover(
+                  CzxidMismatchException.class,
+                  client.multiAsync(ops).thenApply(done -> true),
+                  () -> deleteUnlessHeld(client, path, version).thenApply(done -> true));
+            });
+  }
+
+  /**
+   * Deletes the subtree, leaves first, and returns the number of znodes that this has deleted. It
+   * fails at the znode of a holder.
+   */
   public long delete() throws InterruptedException {
     for (String list : attachments(Topics.APPLIED)) {
       client.join(Futures.orIfGone(client.deleteAsync(list), null));
@@ -116,7 +161,11 @@ public record Subtree(QuorateClient client, String root) {
     Deque<String> parents = new ArrayDeque<>();
     List<String> batch = List.of(root);
     while (!batch.isEmpty()) {
-      List<CompletableFuture<Void>> deletions = batch.stream().map(client::deleteAsync).toList();
+      // A holder that has come meanwhile keeps its siblings, such as the state of its job.
+      client.join(
+          Futures.all(batch.stream().map(it -> DeletionGuard.conditions(client, it)).toList()));
+      List<CompletableFuture<?>> deletions = new ArrayList<>();
+      batch.forEach(path -> deletions.add(deleteUnlessHeld(client, path, WriteOp.ANY_VERSION)));
       for (int i = 0; i < batch.size(); i++) {
         try {
           client.join(deletions.get(i));

@@ -11,6 +11,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.ZnodeAcl;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
+import io.quorate.recipes.Grant;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.server.access.Access;
@@ -241,6 +242,19 @@ class TenantChangesTest {
     ensemble.await("a missing instance", () -> shop.instances().missing().size() == 1);
     assertThatThrownBy(() -> bob.delete("/services/shop/.quorate-missing/a"))
         .isInstanceOf(NoAuthException.class);
+  }
+
+  @Test
+  void tenantWithAHeldLock_isNotRemoved() throws InterruptedException {
+    succeed(ADD);
+    store("/services/shop/a");
+    try (Grant grant = Quorate.on(admin).lock("/shop/locks/a").acquire()) {
+      assertThat(run("tenant remove -r shop").err()).contains("quorate break /shop/locks/a");
+
+      assertThat(admin.exists("/services/shop/a")).isPresent();
+      assertThat(grant.isHeld()).isTrue();
+    }
+    succeed("tenant remove -r shop");
   }
 
   @Test

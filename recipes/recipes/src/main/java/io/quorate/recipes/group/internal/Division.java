@@ -7,6 +7,7 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Fitness;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.internal.lock.Claim;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,13 +31,13 @@ import org.jspecify.annotations.Nullable;
 public record Division(SortedSet<String> items, List<String> members, Map<String, String> owners) {
 
   /** The znode with the {@link ItemList}. */
-  public static final String ITEMS = "partition-items";
+  public static final String ITEMS = Claim.ITEMS;
 
   /** Begins the name of each member's ephemeral znode, which has its {@link Fitness}. */
-  public static final String MEMBER = "member-";
+  public static final String MEMBER = Claim.MEMBER;
 
   /** Begins the name of each owned item's ephemeral znode, which has the id of the owner. */
-  public static final String ITEM = "item-";
+  public static final String ITEM = Claim.ITEM;
 
   /** Each member reads all of them after an interruption. */
   public static final int ITEMS_MAX = 10_000;

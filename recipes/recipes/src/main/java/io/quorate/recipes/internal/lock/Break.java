@@ -1,5 +1,6 @@
 package io.quorate.recipes.internal.lock;
 
+import io.quorate.client.CreateOptions;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodeStat;
@@ -7,6 +8,7 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.ZnodeReader;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a lock, permits or a leadership away from one holder. The futures fail with a {@link
- * GrantedRequest.RefusedException} if that holder has left.
+ * Takes a lock, permits, a leadership or a {@link Claim} away from one holder. The futures fail
+ * with a {@link GrantedRequest.RefusedException} if that holder has left.
  */
 public record Break(QuorateClient client, String path) {
   /**
@@ -45,17 +47,43 @@ public record Break(QuorateClient client, String path) {
             .thenCompose(lifetime -> replace(holding, lifetime.sessionTimeout())));
   }
 
+  /**
+   * Replaces a claim by a znode that outlasts the safe time of its holder.
+   *
+   * @return how long the next holder waits
+   */
+  public CompletableFuture<Duration> safely(Claim claim) {
+    return unlessChanged(
+        client
+            .getLifetimeAsync(claim.path())
+            .thenCompose(lifetime -> replace(claim, lifetime.sessionTimeout())));
+  }
+
+  private CompletableFuture<Duration> replace(Claim claim, Duration timeout) {
+    List<Op> ops = claim.ephemeral().deletion(List.of());
+    ops.add(0, Op.label(path, "break", describe(claim.ephemeral())));
+    CreateOptions expiring = CreateOptions.DEFAULT.withExpiry(timeout.plus(TIME_TO_COMMIT));
+    ops.add(Op.create(claim.path(), "(broken)".getBytes(StandardCharsets.UTF_8), expiring));
+    return client
+        .multiAsync(ops)
+        .thenCompose(done -> startPause(List.of(claim.path()), done.zxid(), timeout));
+  }
+
   private CompletableFuture<Duration> replace(GrantedRequest holding, Duration timeout) {
     Ephemeral request = holding.request();
     List<Op> ops = request.deletion();
     ops.add(0, Op.label(path, "break", describe(request)));
     ops.addAll(Placeholder.BROKEN.create(request, null, timeout.plus(TIME_TO_COMMIT)));
-    return client.multiAsync(ops).thenCompose(done -> startPause(request, done.zxid(), timeout));
+    return client
+        .multiAsync(ops)
+        .thenCompose(
+            done -> startPause(Placeholder.BROKEN.pathsFor(request), done.zxid(), timeout));
   }
 
-  private CompletableFuture<Duration> startPause(Ephemeral request, long czxid, Duration timeout) {
+  private CompletableFuture<Duration> startPause(
+      List<String> placeholders, long czxid, Duration timeout) {
     List<Op> ops = new ArrayList<>();
-    for (String placeholder : Placeholder.BROKEN.pathsFor(request)) {
+    for (String placeholder : placeholders) {
       ops.add(Op.checkCzxid(placeholder, czxid));
       // An expiry of zero would mean "never".
       ops.add(Op.setExpiry(placeholder, timeout.plusMillis(1)));
@@ -95,6 +123,13 @@ public record Break(QuorateClient client, String path) {
                           holding == null ? "" : describe(holding.request())));
                   return client.multiAsync(ops);
                 }));
+  }
+
+  /** Deletes a claim, or the placeholder of a broken one. The next holder begins at once. */
+  public CompletableFuture<?> remove(Claim claim) {
+    List<Op> ops = claim.ephemeral().deletion(List.of());
+    ops.add(0, Op.label(path, "unsafe-break", describe(claim.ephemeral())));
+    return unlessChanged(client.multiAsync(ops));
   }
 
   private List<Op> deletions(ZnodeReader tree, @Nullable GrantedRequest holding) {

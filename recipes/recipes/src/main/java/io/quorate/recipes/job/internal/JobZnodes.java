@@ -7,6 +7,7 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.internal.Fitness;
 import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.internal.lock.Claim;
 import io.quorate.recipes.internal.stored.StoredFormat;
 import io.quorate.recipes.internal.stored.StoredJson;
 import java.util.Arrays;
@@ -32,7 +33,7 @@ public record JobZnodes(String path, Map<String, Znode> children) {
   public static final String REQUEST = "job-request";
 
   /** The ephemeral znode of a running attempt. Its czxid is the fencing token. */
-  public static final String RUN = "job-run";
+  public static final String RUN = Claim.RUN;
 
   /** Begins the name of each process's ephemeral znode, which has its {@link Fitness}. */
   public static final String RUNNER = "runner-";
