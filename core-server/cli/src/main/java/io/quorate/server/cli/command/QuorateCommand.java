@@ -40,6 +40,7 @@ import picocli.CommandLine.ScopeType;
       "69:no server answered in time, or a server cannot use its port or data directory",
       "70:internal error",
       "74:standard output cannot be written",
+      "75:the lock is busy",
       "78:invalid configuration"
     })
 public final class QuorateCommand {

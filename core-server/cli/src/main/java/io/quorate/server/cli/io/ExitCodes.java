@@ -31,6 +31,9 @@ public final class ExitCodes {
   /** Standard output cannot be written. */
   public static final int OUTPUT = 74;
 
+  /** Another client held the lock of {@code quorate lock} for the whole timeout. */
+  public static final int BUSY = 75;
+
   /** Invalid configuration. */
   public static final int CONFIG = 78;
 

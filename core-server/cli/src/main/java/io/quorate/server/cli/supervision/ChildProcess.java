@@ -1,22 +1,16 @@
 package io.quorate.server.cli.supervision;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.quorate.client.Deadline;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.StopSignal;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.Stack;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterPreprocessor;
@@ -39,6 +33,9 @@ public final class ChildProcess implements AutoCloseable {
 
   /** What happens to processes that the command leaves behind. */
   public enum Daemons {
+    /** They count as the command, which runs until the last of them has exited. */
+    AWAIT,
+
     /** They end with the command. */
     END,
     /** They survive if the command exits by itself. */
@@ -51,12 +48,9 @@ public final class ChildProcess implements AutoCloseable {
   private final Daemons daemons;
   private final @Nullable Supplier<Deadline> safeUntil;
 
-  /** An inherited environment variable, which identifies a process after its parent has exited. */
-  private final String mark;
-
   private final Watchdog watchdog;
   private final Process process;
-  private final Set<ProcessHandle> known = new LinkedHashSet<>();
+  private final ProcessFamily family;
 
   /** The safe time that the watchdog knows. */
   private @Nullable Deadline watchdogDeadline;
@@ -98,12 +92,10 @@ public final class ChildProcess implements AutoCloseable {
     if (locale != null) {
       environment.put("LC_ALL", locale); // bin/quorate changed it for this JVM only
     }
-    if (daemons == Daemons.SURVIVE) {
-      mark = "";
-    } else {
+    String mark = daemons == Daemons.SURVIVE ? "" : ProcessFamily.newMark();
+    if (!mark.isEmpty()) {
       // The name is unique, so that a nested command keeps the mark of the outer one.
-      mark = "_QUORATE_" + UUID.randomUUID().toString().replace("-", "");
-      environment.put(mark, "1");
+      environment.put("_QUORATE_" + mark, "1");
     }
     watchdog = Watchdog.start(mark);
     try {
@@ -118,7 +110,7 @@ public final class ChildProcess implements AutoCloseable {
       watchdog.close();
       throw e;
     }
-    known.add(process.toHandle());
+    family = new ProcessFamily(mark, process.toHandle());
   }
 
   public boolean isAlive() {
@@ -137,6 +129,9 @@ public final class ChildProcess implements AutoCloseable {
 
   /** Waits for a moment. Call it in a loop, because it passes the safe time to the watchdog. */
   public void pause() throws IOException, InterruptedException {
+    if (!process.isAlive()) {
+      watchdog.forgetCommand();
+    }
     if (safeUntil != null && watchdogDeadline != null) {
       Deadline deadline = safeUntil.get();
       if (watchdogDeadline.isBefore(deadline) && !isOutOfTime()) {
@@ -147,7 +142,7 @@ public final class ChildProcess implements AutoCloseable {
     awaitExit();
   }
 
-  /** Waits for the command, or else for a process that it has left, for one check interval. */
+  /** Waits for one check interval, or until the command exits. */
   private void awaitExit() throws InterruptedException {
     if (stop.isRequested()) {
       stop.extend(Duration.ZERO); // the command has time limits of its own
@@ -155,13 +150,12 @@ public final class ChildProcess implements AutoCloseable {
     long nanos = StopSignal.CHECK_INTERVAL.toNanos();
     if (process.isAlive()) {
       process.waitFor(nanos, TimeUnit.NANOSECONDS);
-      return;
+    } else {
+      LockSupport.parkNanos(nanos); // no event reports the exit of other processes
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
     }
-    known.stream()
-        .filter(ChildProcess::isRunning)
-        .findFirst()
-        .ifPresent(
-            other -> other.onExit().completeOnTimeout(other, nanos, TimeUnit.NANOSECONDS).join());
   }
 
   /** Whether the safe time is over, or the watchdog has reached its deadline. */
@@ -174,9 +168,16 @@ public final class ChildProcess implements AutoCloseable {
     return deadline.remaining().compareTo(KILL_MARGIN) <= 0;
   }
 
-  /** Whether the command has exited and left processes behind that must end with it. */
+  /** Whether the command has exited and left processes behind that must not survive it. */
   boolean hasLeftovers() {
-    return daemons == Daemons.END && !process.isAlive() && !findRunning().isEmpty();
+    return (daemons == Daemons.AWAIT || daemons == Daemons.END)
+        && !process.isAlive()
+        && family.isRunning();
+  }
+
+  /** Returns the command and its descendants, as far as they run. */
+  List<ProcessHandle> findRunning() {
+    return family.findRunning();
   }
 
   /**
@@ -188,9 +189,7 @@ public final class ChildProcess implements AutoCloseable {
     Deadline graceEnd = Deadline.after(grace, System::nanoTime);
     findRunning().forEach(ProcessHandle::destroy);
     // A shell may end before the programs that it has started.
-    while (!graceEnd.hasPassed()
-        && !isOutOfTime()
-        && (known.stream().anyMatch(ChildProcess::isRunning) || !findRunning().isEmpty())) {
+    while (!graceEnd.hasPassed() && !isOutOfTime() && family.isRunning()) {
       pause();
     }
     Deadline givingUp = Deadline.after(KILL_WAIT, System::nanoTime);
@@ -212,41 +211,10 @@ public final class ChildProcess implements AutoCloseable {
     return !running.isEmpty();
   }
 
-  private List<ProcessHandle> findRunning() {
-    List<ProcessHandle> all = ProcessHandle.allProcesses().toList();
-    for (int before = -1; before != known.size(); ) {
-      before = known.size();
-      all.stream()
-          .filter(each -> !known.contains(each))
-          .filter(each -> each.parent().filter(known::contains).isPresent() || isMarked(each))
-          .forEachOrdered(known::add);
-    }
-    return known.stream().filter(ChildProcess::isRunning).toList();
-  }
-
-  private boolean isMarked(ProcessHandle other) {
-    return !mark.isEmpty() && read(other, "environ").contains(mark);
-  }
-
-  /** Java counts a zombie as alive, and nobody may ever reap it in a container. */
-  private static boolean isRunning(ProcessHandle other) {
-    String status = read(other, "status");
-    return other.isAlive() && !(status.contains("State:\tZ") && status.contains("Threads:\t1\n"));
-  }
-
-  /** Returns an empty text for a foreign or ended process. */
-  private static String read(ProcessHandle other, String file) {
-    try {
-      return Files.readString(Path.of("/proc", Long.toString(other.pid()), file), ISO_8859_1);
-    } catch (IOException e) {
-      return "";
-    }
-  }
-
   /** Kills the command if it still runs, for example after an exception. */
   @Override
   public void close() {
-    if (process.isAlive()) {
+    if (process.isAlive() || hasLeftovers()) {
       kill();
     }
     watchdog.close();

@@ -1,9 +1,11 @@
 package io.quorate.server.cli.supervision;
 
+import io.quorate.client.Deadline;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.recipes.Grant;
 import io.quorate.server.cli.command.Subcommand;
+import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.StopSignal;
 import io.quorate.server.cli.io.TextTable;
@@ -36,6 +38,9 @@ public abstract class SupervisingCommand extends Subcommand {
 
   /** The longest wait for a write on the way out. The end of the session cleans up anyway. */
   private static final Duration LAST_WRITE = Duration.ofSeconds(2);
+
+  /** Processes that outlive their command only for this moment need no remark. */
+  private static final Duration QUIET_WAIT = Duration.ofSeconds(1);
 
   private static final int ENDED_BY_SIGTERM = 128 + 15;
 
@@ -125,25 +130,53 @@ public abstract class SupervisingCommand extends Subcommand {
             variable, grant.path(), "QUORATE_FENCING_TOKEN", String.valueOf(grant.fencingToken()));
     try (ChildProcess child =
         new ChildProcess(command, variables, daemons, grant::safeUntil, stop())) {
-      while (true) {
-        boolean exited = !child.isAlive();
-        String reason;
-        if (!grant.isHeld() || child.isOutOfTime()) {
-          reason = "is lost";
-        } else if (exited || stop().isRequested()) {
-          return OptionalInt.of(finish(child));
-        } else if (isAtRisk(grant)) {
-          reason = "is about to be lost, because the servers do not answer";
-        } else if (recalled.getAsBoolean()) {
-          reason = "was asked for";
-        } else {
+      try {
+        return watch(child, grant, what, recalled, daemons == Daemons.AWAIT);
+      } catch (CommandFailure survivors) {
+        report(survivors.getMessage() + ". Until then, " + what + " stays taken.");
+        while (grant.isHeld() && (child.isAlive() || child.hasLeftovers())) {
           child.pause();
-          continue;
         }
-        report(what + " " + reason + "; ending the command");
-        child.end(grace);
-        return OptionalInt.empty();
+        throw survivors;
       }
+    }
+  }
+
+  private OptionalInt watch(
+      ChildProcess child, Grant grant, String what, BooleanSupplier recalled, boolean awaitsAll)
+      throws IOException, InterruptedException {
+    Deadline remark = null;
+    boolean hasRemarked = false;
+    while (true) {
+      boolean exited = !child.isAlive();
+      boolean lingers = exited && awaitsAll && child.hasLeftovers();
+      String reason;
+      if (!grant.isHeld() || child.isOutOfTime()) {
+        reason = "is lost";
+      } else if (lingers && stop().isRequested()) {
+        child.end(grace);
+        return OptionalInt.of(child.exitCode() == 0 ? ENDED_BY_SIGTERM : child.exitCode());
+      } else if ((exited && !lingers) || stop().isRequested()) {
+        return OptionalInt.of(finish(child));
+      } else if (isAtRisk(grant)) {
+        reason = "is about to be lost, because the servers do not answer";
+      } else if (recalled.getAsBoolean()) {
+        reason = "was asked for";
+      } else {
+        if (lingers && remark == null) {
+          remark = Deadline.after(QUIET_WAIT, System::nanoTime);
+        } else if (remark != null && remark.hasPassed() && !hasRemarked) {
+          hasRemarked = true;
+          report(
+              "the command has exited; keeping %s until its background processes %s have ended"
+                  .formatted(what, child.findRunning()));
+        }
+        child.pause();
+        continue;
+      }
+      report(what + " " + reason + "; ending the command");
+      child.end(grace);
+      return OptionalInt.empty();
     }
   }
 

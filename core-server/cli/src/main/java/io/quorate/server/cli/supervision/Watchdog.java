@@ -11,10 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Kills a command and its child processes if this process is killed, or is frozen beyond a
@@ -22,8 +24,11 @@ import java.util.stream.Collectors;
  */
 public final class Watchdog implements AutoCloseable {
   private final Process shell;
+  private final String mark;
+  private boolean knowsCommand = true;
 
-  private Watchdog(Process shell) {
+  private Watchdog(Process shell, String mark) {
+    this.mark = mark;
     this.shell = shell;
   }
 
@@ -56,13 +61,17 @@ public final class Watchdog implements AutoCloseable {
   /**
    * Starts a watchdog.
    *
-   * @param mark processes with this text in their environment belong to the command; can be empty
+   * @param mark see {@link ProcessFamily}; can be empty
    */
   public static Watchdog start(String mark) throws IOException {
-    return new Watchdog(
-        new ProcessBuilder("sh", "-c", script("watchdog.sh"), "quorate-watchdog", mark)
-            .redirectError(Redirect.DISCARD)
-            .start());
+    List<String> words = new ArrayList<>();
+    // In a session of its own, the shell survives a signal to the whole process group.
+    Stream.of("/usr/bin/setsid", "/bin/setsid")
+        .filter(program -> Files.isExecutable(Path.of(program)))
+        .limit(1)
+        .forEach(words::add);
+    words.addAll(List.of("sh", "-c", script("watchdog.sh"), "quorate-watchdog", mark));
+    return new Watchdog(new ProcessBuilder(words).redirectError(Redirect.DISCARD).start(), mark);
   }
 
   /** Starts the process of a command, which begins with {@link #begin}. */
@@ -76,7 +85,8 @@ public final class Watchdog implements AutoCloseable {
                 "-c",
                 script("start-command.sh"),
                 "quorate",
-                "/proc/" + shell.pid() + "/fd/1"));
+                "/proc/" + shell.pid() + "/fd/1",
+                mark));
     return command.start();
   }
 
@@ -93,6 +103,14 @@ public final class Watchdog implements AutoCloseable {
   /** Replaces the deadline at which the command is killed. */
   void killAfter(Duration timeLeft) throws IOException {
     send(line(timeLeft));
+  }
+
+  /** The command has exited, so another process can get its id. Its descendants stay watched. */
+  void forgetCommand() throws IOException {
+    if (knowsCommand) {
+      knowsCommand = false;
+      send("exited\n");
+    }
   }
 
   private static String line(Duration time) {

@@ -135,7 +135,7 @@ class LockCommandTest {
     CommandRun late =
         CommandRun.of(
             ensemble.connectString(), "lock", "--wait", "300ms", path, "--", "no-such-program");
-    assertThat(late.exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(late.exitCode()).isEqualTo(75);
     assertThat(late.err()).contains("within 300 ms", "held by client '?', session 0x");
     ensemble.await("only the holder", () -> names().size() == 1);
     client.delete(held.path());

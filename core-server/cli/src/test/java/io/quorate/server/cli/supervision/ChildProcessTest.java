@@ -25,6 +25,10 @@ class ChildProcessTest extends ProgramFixture {
   private static final String FAMILY =
       "(sleep 600 & echo $! >daemon); sh -c 'echo $$ >grandchild; exec sleep 600'; true";
 
+  /** Starts a daemon without a parent, an environment or the session of the command. */
+  private static final String HIDDEN_DAEMON =
+      "(env -i setsid sh -c 'echo $$ >daemon; exec sleep 600' >/dev/null &); ";
+
   private String line(String command) {
     return command.equals("register") ? "register " + name + " --port 1" : command + " " + path;
   }
@@ -50,15 +54,47 @@ class ChildProcessTest extends ProgramFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"lock", "elect", "register"})
-  void daemonOfACommandThatExits_survivesOnlyALock(String command) throws IOException {
-    CommandRun run = begin(line(command), "sleep 600 & echo $! >daemon; " + until("go"));
+  @ValueSource(strings = {"lock --leave-daemons", "elect", "register"})
+  void daemonOfACommandThatExits_survivesOnlyOnRequest(String command) throws IOException {
+    CommandRun run = begin(line(command), HIDDEN_DAEMON + until("go"));
     ProcessHandle daemon = processIn("daemon");
     touch("go");
 
     assertThat(exitCode(run)).isZero();
-    assertThat(runs(daemon)).isEqualTo(command.equals("lock"));
+    assertThat(runs(daemon)).isEqualTo(command.startsWith("lock"));
     assertThat(run.err().contains("must stay in the foreground")).isNotEqualTo(runs(daemon));
+  }
+
+  @Test
+  void lock_isKeptUntilTheLastDescendantHasEnded() throws InterruptedException {
+    CommandRun run = begin(line("lock"), HIDDEN_DAEMON + "exit 7");
+    ProcessHandle daemon = processIn("daemon");
+
+    awaitMessage(run, "background processes [" + daemon.pid() + "]");
+    assertThat(quorate.requests(path)).hasSize(1);
+    daemon.destroy();
+
+    assertThat(exitCode(run)).isEqualTo(7);
+    assertThat(quorate.requests(path)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"loss", "TERM", "KILL"})
+  void descendantOfACommandThatHasExited_endsWithTheLock(String end) throws Exception {
+    Process process = spawn(line("lock"), "echo $$ >command; " + HIDDEN_DAEMON + until("go"));
+    ProcessHandle command = processIn("command");
+    ProcessHandle daemon = processIn("daemon");
+    touch("go");
+    awaitEnd(command);
+
+    if (end.equals("loss")) {
+      ensemble.expireSession(quorate.requests(path).get(0).client().sessionId());
+    } else {
+      signal(end, process);
+    }
+
+    assertThat(exitCode(process)).isNotZero();
+    awaitEnd(daemon);
   }
 
   /** hashicorp/consul#1924: the child cannot read standard input. #2489: SIGHUP leaves orphans. */
