@@ -29,6 +29,8 @@ class ChildProcessTest extends ProgramFixture {
   private static final String HIDDEN_DAEMON =
       "(env -i setsid sh -c 'echo $$ >daemon; exec sleep 600' >/dev/null &); ";
 
+  private static final String LEAVES_A_DAEMON = "echo $$ >command; " + HIDDEN_DAEMON + until("go");
+
   private String line(String command) {
     return command.equals("register") ? "register " + name + " --port 1" : command + " " + path;
   }
@@ -79,22 +81,38 @@ class ChildProcessTest extends ProgramFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"loss", "TERM", "KILL"})
-  void descendantOfACommandThatHasExited_endsWithTheLock(String end) throws Exception {
-    Process process = spawn(line("lock"), "echo $$ >command; " + HIDDEN_DAEMON + until("go"));
+  @ValueSource(booleans = {true, false})
+  void descendantOfACommandThatHasExited_endsWithALossOrAStop(boolean isLost) throws Exception {
+    CommandRun run = begin(line("lock"), LEAVES_A_DAEMON);
+    ProcessHandle daemon = orphan();
+
+    if (isLost) {
+      ensemble.expireSession(quorate.requests(path).get(0).client().sessionId());
+    } else {
+      run.stop();
+    }
+
+    assertThat(exitCode(run)).isEqualTo(isLost ? ExitCodes.FAILED : 143);
+    assertThat(runs(daemon)).isFalse();
+  }
+
+  @Test
+  void descendantOfACommandThatHasExited_endsAfterSigkill() throws IOException {
+    Process process = spawn(line("lock"), LEAVES_A_DAEMON);
+    ProcessHandle daemon = orphan();
+
+    process.destroyForcibly();
+
+    awaitEnd(daemon);
+  }
+
+  /** Returns the daemon of {@link #LEAVES_A_DAEMON} when its command has exited. */
+  private ProcessHandle orphan() throws IOException {
     ProcessHandle command = processIn("command");
     ProcessHandle daemon = processIn("daemon");
     touch("go");
     awaitEnd(command);
-
-    if (end.equals("loss")) {
-      ensemble.expireSession(quorate.requests(path).get(0).client().sessionId());
-    } else {
-      signal(end, process);
-    }
-
-    assertThat(exitCode(process)).isNotZero();
-    awaitEnd(daemon);
+    return daemon;
   }
 
   /** hashicorp/consul#1924: the child cannot read standard input. #2489: SIGHUP leaves orphans. */
