@@ -395,7 +395,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
 
   @Override
   public <U> CompletableFuture<U> thenApplyAsync(Function<? super T, ? extends U> fn) {
-    return derive(stage.thenApplyAsync(applying(fn)));
+    return thenApplyAsync(fn, defaultExecutor());
   }
 
   @Override
@@ -411,7 +411,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
 
   @Override
   public CompletableFuture<Void> thenAcceptAsync(Consumer<? super T> fn) {
-    return derive(stage.thenAcceptAsync(accepting(fn)));
+    return thenAcceptAsync(fn, defaultExecutor());
   }
 
   @Override
@@ -426,7 +426,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
 
   @Override
   public CompletableFuture<Void> thenRunAsync(Runnable fn) {
-    return derive(stage.thenRunAsync(running(null, fn)));
+    return thenRunAsync(fn, defaultExecutor());
   }
 
   @Override
@@ -441,7 +441,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
 
   @Override
   public <U> CompletableFuture<U> handleAsync(BiFunction<? super T, Throwable, ? extends U> fn) {
-    return derive(stage.handleAsync(handling(fn)));
+    return handleAsync(fn, defaultExecutor());
   }
 
   @Override
@@ -457,7 +457,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
 
   @Override
   public CompletableFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> fn) {
-    return derive(stage.whenCompleteAsync(observing(fn)));
+    return whenCompleteAsync(fn, defaultExecutor());
   }
 
   @Override
@@ -473,7 +473,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
 
   @Override
   public CompletableFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> fn) {
-    return derive(stage.exceptionallyAsync(fn));
+    return exceptionallyAsync(fn, defaultExecutor());
   }
 
   @Override
@@ -491,7 +491,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
   @Override
   public <U> CompletableFuture<U> thenComposeAsync(
       Function<? super T, ? extends CompletionStage<U>> fn) {
-    return this.<T, U>compose(applying(fn), step -> stage.thenComposeAsync(step));
+    return thenComposeAsync(fn, defaultExecutor());
   }
 
   @Override
@@ -509,7 +509,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
   @Override
   public CompletableFuture<T> exceptionallyComposeAsync(
       Function<Throwable, ? extends CompletionStage<T>> fn) {
-    return this.<Throwable, T>compose(fn, step -> stage.exceptionallyComposeAsync(step));
+    return exceptionallyComposeAsync(fn, defaultExecutor());
   }
 
   @Override
@@ -527,7 +527,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
   @Override
   public <U, V> CompletableFuture<V> thenCombineAsync(
       CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> fn) {
-    return derive(other, stage.thenCombineAsync(stageOf(other), combining(other, fn)));
+    return thenCombineAsync(other, fn, defaultExecutor());
   }
 
   @Override
@@ -547,7 +547,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
   @Override
   public <U> CompletableFuture<Void> thenAcceptBothAsync(
       CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> fn) {
-    return derive(other, stage.thenAcceptBothAsync(stageOf(other), acceptingBoth(other, fn)));
+    return thenAcceptBothAsync(other, fn, defaultExecutor());
   }
 
   @Override
@@ -564,7 +564,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
 
   @Override
   public CompletableFuture<Void> runAfterBothAsync(CompletionStage<?> other, Runnable fn) {
-    return derive(other, stage.runAfterBothAsync(stageOf(other), running(other, fn)));
+    return runAfterBothAsync(other, fn, defaultExecutor());
   }
 
   @Override
@@ -582,7 +582,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
   @Override
   public <U> CompletableFuture<U> applyToEitherAsync(
       CompletionStage<? extends T> other, Function<? super T, U> fn) {
-    return derive(other, stage.applyToEitherAsync(stageOf(other), applyingEither(other, fn)));
+    return applyToEitherAsync(other, fn, defaultExecutor());
   }
 
   @Override
@@ -601,7 +601,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
   @Override
   public CompletableFuture<Void> acceptEitherAsync(
       CompletionStage<? extends T> other, Consumer<? super T> fn) {
-    return derive(other, stage.acceptEitherAsync(stageOf(other), acceptingEither(other, fn)));
+    return acceptEitherAsync(other, fn, defaultExecutor());
   }
 
   @Override
@@ -618,7 +618,7 @@ final class GrantFuture<T> extends CompletableFuture<T> {
 
   @Override
   public CompletableFuture<Void> runAfterEitherAsync(CompletionStage<?> other, Runnable fn) {
-    return derive(other, stage.runAfterEitherAsync(stageOf(other), running(other, fn)));
+    return runAfterEitherAsync(other, fn, defaultExecutor());
   }
 
   @Override
