@@ -24,6 +24,11 @@ public abstract class ForwardingGrant implements Grant {
   }
 
   @Override
+  public String namespace() {
+    return grant.namespace();
+  }
+
+  @Override
   public long fencingToken() {
     return grant.fencingToken();
   }
@@ -36,6 +41,11 @@ public abstract class ForwardingGrant implements Grant {
   @Override
   public boolean isHeld() {
     return grant.isHeld();
+  }
+
+  @Override
+  public boolean confirmHeld() {
+    return grant.confirmHeld();
   }
 
   @Override

@@ -18,6 +18,11 @@ public interface Grant extends AutoCloseable {
   /** {@return the path of what is held, for example of the lock} */
   String path();
 
+  /** {@return the namespace of the client, to which {@link #path()} is relative} */
+  default String namespace() {
+    return "/";
+  }
+
   /**
    * {@return a number greater than the token of every earlier grant of the same lock, leadership,
    * permit or item} A store that refuses lower tokens is safe.
@@ -39,6 +44,18 @@ public interface Grant extends AutoCloseable {
    * has not passed}
    */
   boolean isHeld();
+
+  /**
+   * Asks the servers whether the grant is still held. Unlike {@link #isHeld()}, the answer relies
+   * on no clock. The call waits at most the client's request timeout, and ignores interrupts.
+   *
+   * @return true if no later grant had begun when this call began; false if the grant is over, or
+   *     no server answers
+   * @throws IllegalStateException on a callback thread of the client
+   */
+  default boolean confirmHeld() {
+    return false;
+  }
 
   /**
    * Adds a listener for the loss of this grant. A release is not a loss. After a lost session, the

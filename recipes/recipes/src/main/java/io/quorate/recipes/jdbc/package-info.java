@@ -12,14 +12,13 @@
  * <p>On first use, two trial rows are written and rolled back. A table is refused if it lacks the
  * primary key, ignores case, truncates values or has no transactions.
  *
- * <p>The method {@code check} never creates the table, because MySQL, MariaDB and H2 would commit
- * the caller's transaction. It sets the idle limit only on PostgreSQL. SQLite and H2 have no idle
- * limit.
+ * <p>The methods {@code open} and {@code check} never create the table, because MySQL, MariaDB and
+ * H2 would commit the caller's transaction.
  *
  * <h2>Tested databases</h2>
  *
- * <p>The tests use PostgreSQL 15, MariaDB 10.11, MySQL 9.6, SQLite 3.49 and H2 2.3. The regular
- * build does not run them with MySQL.
+ * <p>The tests use PostgreSQL 15, MariaDB 10.11, MySQL 9.6, SQLite 3.49 and H2 2.3. The statements
+ * need {@code SKIP LOCKED}, which came with MariaDB 10.6, MySQL 8.0 and H2 2.2.
  */
 @NullMarked
 package io.quorate.recipes.jdbc;

@@ -11,8 +11,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.client.GrantLostException;
+import io.quorate.client.LogLines;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.PausedCalls;
+import io.quorate.recipes.jdbc.internal.CleanUp;
+import io.quorate.recipes.jdbc.internal.Dialect;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -129,7 +132,7 @@ abstract class FencingContract {
         Connection second = connect()) {
       FencedTransactions unpaused = prepared(only(second));
       for (int call = 0; ; call++) {
-        execute("DELETE FROM quorate_fence");
+        execute("DELETE FROM quorate_fence WHERE path LIKE '/%'");
         write(admin, "open");
         if (rowExists) {
           unpaused.run(OLD, connection -> {});
@@ -213,7 +216,7 @@ abstract class FencingContract {
       assertThat(get(next)).isEqualTo("old");
       connection.commit();
     }
-    assertThat(column("SELECT path FROM quorate_fence")).containsExactly(LOCK);
+    assertThat(lockRows()).containsExactly(LOCK);
   }
 
   List<Integer> isolationLevels() {
@@ -287,7 +290,7 @@ abstract class FencingContract {
             .isInstanceOf(GrantLostException.class);
       }
     }
-    assertThat(column("SELECT path FROM quorate_fence"))
+    assertThat(lockRows())
         .hasSameSizeAs(paths)
         .contains("/locks/aB", "/locks/Ab")
         .allMatch(key -> key.startsWith("/locks/"));
@@ -397,7 +400,7 @@ abstract class FencingContract {
 
       assertThat(failure).isInstanceOf(SQLTransientException.class).hasMessageContaining(LOCK);
       if (kind == TestDatabase.POSTGRESQL) {
-        long pid = FenceTable.on(old).query("SELECT pg_backend_pid()");
+        String pid = column(old, "SELECT pg_backend_pid()").get(0);
         assertThat(failure).hasMessageContaining("pg_terminate_backend(" + pid + ")");
       }
       old.rollback();
@@ -440,7 +443,7 @@ abstract class FencingContract {
       connection.setAutoCommit(autoCommit);
       FencedTransactions transactions = prepared(only(connection));
       assertThat(connection.getAutoCommit()).isEqualTo(autoCommit);
-      assertThat(column("SELECT path FROM quorate_fence")).isEmpty();
+      assertThat(lockRows()).isEmpty();
       bill(transactions, NEW, "new");
       assertThat(connection.getAutoCommit()).isEqualTo(autoCommit);
       assertThatThrownBy(() -> bill(transactions, OLD, "")).isInstanceOf(GrantLostException.class);
@@ -467,7 +470,7 @@ abstract class FencingContract {
           i ->
               () -> FencedTransactions.on(together).call(new TestGrant("/l/" + i % 5, 7), c -> ""));
     }
-    assertThat(column("SELECT path FROM quorate_fence")).hasSize(5);
+    assertThat(lockRows()).hasSize(5);
   }
 
   /** InnoDB finds a deadlock between the two waiters, because both hold a lock on the gap. */
@@ -521,7 +524,7 @@ abstract class FencingContract {
     }
 
     assertThat(taken).hasValue(1);
-    assertThat(column("SELECT path FROM quorate_fence")).isEmpty();
+    assertThat(lockRows()).isEmpty();
   }
 
   /** ShedLock 3683: the library committed the open transaction of its caller. */
@@ -556,7 +559,8 @@ abstract class FencingContract {
 
     bill(transactions, NEW, "second");
 
-    assertThat(column("SELECT token FROM quorate_fence")).containsExactly("200");
+    assertThat(column("SELECT token FROM quorate_fence WHERE path LIKE '/%'"))
+        .containsExactly("200");
   }
 
   List<String> unsafeTables() {
@@ -604,7 +608,8 @@ abstract class FencingContract {
 
   @Test
   void userWhoMayNotCreateTables_getsTheStatementOfTheDocumentation() throws Exception {
-    FencedTransactions transactions = FencedTransactions.on(clerk());
+    DataSource clerk = clerk();
+    FencedTransactions transactions = FencedTransactions.on(clerk);
     List<String> statement = new ArrayList<>();
 
     assertThatThrownBy(transactions::prepare)
@@ -617,6 +622,218 @@ abstract class FencingContract {
     execute(statement.get(0));
     admitClerk();
     transactions.run(OLD, connection -> {});
+
+    try (LogLines warnings = new LogLines(CleanUp.class)) {
+      useNewLocks(clerk, 1000, false);
+      useNewLocks(clerk, 2000, true);
+      if (kind != TestDatabase.SQLITE) { // which has no permissions
+        assertThat(lockRows()).hasSize(61);
+        assertThat(warnings.lines())
+            .hasSize(2)
+            .allMatch(it -> it.contains("GRANT DELETE ON quorate_fence"));
+      }
+    }
+  }
+
+  /** The databases that only roll back the statement commit the rest. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void workThatIgnoresAFailedStatement_commitsOrThrows(boolean ownTransaction) throws SQLException {
+    FencedTransactions.Task work =
+        connection -> {
+          write(connection, "paid");
+          assertThatThrownBy(() -> execute(connection, "INSERT INTO invoice VALUES (7, 'again')"))
+              .isInstanceOf(SQLException.class);
+        };
+
+    Throwable failure = catchThrowable(() -> transact(ownTransaction, OLD, work));
+
+    if (kind == TestDatabase.POSTGRESQL) {
+      assertThat(failure).hasMessageContainingAll(LOCK, "ignored a failed statement");
+    }
+    assertThat(state()).isEqualTo(failure == null ? "paid" : "open");
+  }
+
+  /** As after a deadlock that the work ignores. The row has the holder's token from before. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void workThatOutlivesItsTransaction_commitsNothing(boolean ownTransaction) throws SQLException {
+    bill(source, OLD, "open");
+    FencedTransactions.Task work =
+        connection -> {
+          connection.rollback();
+          write(connection, "unfenced");
+        };
+
+    assertThatThrownBy(() -> transact(ownTransaction, OLD, work))
+        .isInstanceOf(SQLException.class)
+        .hasMessageContainingAll(LOCK, "has ended before its work");
+    assertThat(state()).isEqualTo("open");
+  }
+
+  private void transact(boolean ownTransaction, Grant grant, FencedTransactions.Task work)
+      throws SQLException {
+    FencedTransactions transactions = prepared(source);
+    if (!ownTransaction) {
+      transactions.run(grant, work);
+      return;
+    }
+    try (Connection connection = begin(source);
+        OpenFence fence = transactions.open(connection, grant)) {
+      try {
+        work.run(connection);
+        fence.commit(connection::commit);
+      } finally {
+        connection.rollback();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void secondEnvironment_isRefused_untilTheFirstOneHasLeft(boolean ownTransaction)
+      throws SQLException {
+    Grant staging = new TestGrant("/staging", LOCK, 300);
+    transact(ownTransaction, new TestGrant("/prod", LOCK, 100), c -> write(c, "prod"));
+
+    assertThatThrownBy(() -> transact(ownTransaction, staging, c -> write(c, "staging")))
+        .hasMessageContainingAll("another environment than /staging", "its own schema");
+
+    assertThat(bill(source, new TestGrant("/prod", LOCK, 200), "open")).isEqualTo("prod");
+    execute("DELETE FROM quorate_fence WHERE path = '#namespace'");
+    bill(source, staging, "staging");
+  }
+
+  private static final int KEPT = 5;
+
+  /** Has a round of the clean-up after each new row. */
+  private static FencedTransactions eager(DataSource source) {
+    return new FencedTransactions(source, new CleanUp(KEPT, 1));
+  }
+
+  /** Uses thirty locks with new names, and with tokens above this one. */
+  private void useNewLocks(DataSource source, long above, boolean withCheck) throws SQLException {
+    try (Connection connection = source.getConnection()) {
+      FencedTransactions transactions = eager(only(connection));
+      transactions.prepare();
+      for (long token = above + 1; token <= above + 30; token++) {
+        Grant grant = new TestGrant("/orders/" + token, token);
+        if (withCheck) {
+          connection.setAutoCommit(false);
+          transactions.check(connection, grant);
+          connection.commit();
+        } else {
+          transactions.run(grant, c -> {});
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void locksWithNewNames_leaveFewRows_andAFormerHolderStaysRefused(boolean withCheck)
+      throws SQLException {
+    bill(source, NEW, "new");
+
+    useNewLocks(source, 1000, withCheck);
+
+    assertThat(lockRows()).hasSizeBetween(KEPT, KEPT + 2).doesNotContain(LOCK);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      try (Connection careless = begin(source)) {
+        assertThatThrownBy(() -> prepared(source).check(careless, OLD))
+            .isInstanceOf(GrantLostException.class);
+        careless.commit();
+      }
+    }
+    assertThatThrownBy(() -> bill(source, OLD, "old")).isInstanceOf(GrantLostException.class);
+    assertThat(bill(source, new TestGrant(LOCK, 2000), "next")).isEqualTo("new");
+  }
+
+  @ParameterizedTest
+  @MethodSource("isolationLevels")
+  void holderWithASnapshotFromBeforeTheCleanUp_isRefused(int isolation) throws SQLException {
+    // There, a reader blocks all writers.
+    boolean locks =
+        kind == TestDatabase.SQLITE
+            || (isolation == TRANSACTION_SERIALIZABLE && this instanceof InnoDbFencingContract);
+    bill(source, OTHER, "open");
+    FencedTransactions transactions = prepared(source);
+    try (Connection paused = begin(with(isolation))) {
+      if (!locks) {
+        column(paused, "SELECT path FROM quorate_fence");
+      }
+      bill(source, NEW, "new");
+      useNewLocks(source, 1000, false);
+      assertThat(lockRows()).doesNotContain(LOCK);
+
+      assertThatThrownBy(() -> transactions.check(paused, OLD))
+          .isInstanceOfAny(GrantLostException.class, SQLTransactionRollbackException.class);
+    }
+  }
+
+  @Test
+  void openTransactions_neitherStopTheCleanUp_norLoseTheirRows() throws SQLException {
+    bill(source, OLD, "open");
+    FencedTransactions transactions = prepared(source);
+    for (long above = 1000; above < 3000; above += 1000) {
+      try (Connection slow = begin(source);
+          Connection fresh = begin(source)) {
+        if (kind != TestDatabase.SQLITE) { // which has one writer
+          transactions.check(slow, OLD);
+          transactions.check(fresh, new TestGrant("/fresh/" + above, above));
+        }
+        useNewLocks(source, above, false);
+      }
+    }
+    useNewLocks(source, 5000, false);
+
+    assertThat(lockRows()).hasSizeBetween(KEPT, KEPT + 2);
+  }
+
+  /** The statements of a library of format 1, which takes a missing row for a new lock. */
+  private void writeAsFormat1(String path, long token) throws SQLException {
+    execute("INSERT INTO quorate_fence (path, token) VALUES ('%s', %d)".formatted(path, token));
+  }
+
+  @Test
+  void tableOfFormat1_keepsAllRows_untilItRefusesItsLibraries() throws Exception {
+    long real = 1L << 58;
+    execute(
+        "CREATE TABLE quorate_fence (%s NOT NULL PRIMARY KEY, token BIGINT NOT NULL)"
+            .formatted(safePath()));
+    writeAsFormat1(LOCK, real);
+    writeAsFormat1("/jobs/a/job-state", 1_800_000_000_000L);
+    FencedTransactions running = prepared(source);
+
+    useNewLocks(source, real, false);
+    useNewLocks(source, real + 100, true);
+
+    assertThat(lockRows()).hasSize(62);
+    assertThatThrownBy(() -> bill(running, OLD, "old")).isInstanceOf(GrantLostException.class);
+    writeAsFormat1("/locks/still-works", real);
+
+    String page = Files.readString(Path.of("..", "..", "docs", "recipes", "fencing.md"));
+    for (String statement : Dialect.of(admin).upgradeTable()) {
+      useNewLocks(source, real + 200, false);
+      assertThat(lockRows()).hasSize(93);
+      assertThat(page).containsIgnoringWhitespaces(statement);
+      execute(statement);
+    }
+    for (long above = real + 300; above < real + 600; above += 100) {
+      useNewLocks(source, above, false);
+    }
+
+    assertThat(lockRows()).hasSizeLessThan(KEPT + 4).contains("/jobs/a/job-state");
+    assertThatThrownBy(() -> writeAsFormat1(LOCK, 100)).isInstanceOf(SQLException.class);
+    assertThatThrownBy(() -> bill(running, OLD, "old")).isInstanceOf(GrantLostException.class);
+    bill(running, new TestGrant(LOCK, real + 1000), "new");
+  }
+
+  @Test
+  void newTable_refusesLibrariesOfFormat1() throws SQLException {
+    prepared(source);
+
+    assertThatThrownBy(() -> writeAsFormat1(LOCK, 100)).isInstanceOf(SQLException.class);
   }
 
   /** The JPA entity for the table of these tests. */
@@ -644,13 +861,16 @@ abstract class FencingContract {
   }
 
   private static void billWithJpa(
-      EntityManagerFactory factory, FencedTransactions transactions, Grant grant, String state) {
+      EntityManagerFactory factory, FencedTransactions transactions, Grant grant, String state)
+      throws SQLException {
     try (EntityManager entities = factory.createEntityManager()) {
       entities.getTransaction().begin();
       try {
-        entities.unwrap(Session.class).doWork(connection -> transactions.check(connection, grant));
-        entities.find(Invoice.class, 7).state = state;
-        entities.getTransaction().commit();
+        try (OpenFence fence =
+            entities.unwrap(Session.class).doReturningWork(it -> transactions.open(it, grant))) {
+          entities.find(Invoice.class, 7).state = state;
+          fence.commit(entities.getTransaction()::commit);
+        }
       } catch (RuntimeException e) {
         entities.getTransaction().rollback();
         throw e;
@@ -667,6 +887,11 @@ abstract class FencingContract {
       assertThatThrownBy(() -> transactions.run(OLD, FencingContract::failHalfway))
           .hasMessage("no");
       prepared(only(connection)).idleTimeout(Duration.ofDays(1000)).run(OLD, c -> {});
+      connection.setAutoCommit(false);
+      try (OpenFence fence = transactions.open(connection, OLD)) {
+        assertThat(column(connection, showLimit)).isNotEqualTo(before);
+        fence.commit(connection::commit);
+      }
       assertThat(column(connection, showLimit)).isEqualTo(before);
     }
     CompletableFuture<String> readByNext = new CompletableFuture<>();
@@ -838,6 +1063,11 @@ abstract class FencingContract {
 
   private static void write(Connection connection, String state) throws SQLException {
     execute(connection, "UPDATE invoice SET state = '" + state + "'");
+  }
+
+  final List<String> lockRows() throws SQLException {
+    return column(
+        "SELECT path FROM quorate_fence WHERE path NOT IN ('#namespace', '#floor-a', '#floor-b')");
   }
 
   final List<String> column(String query) throws SQLException {

@@ -8,14 +8,19 @@ import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.jdbc.internal.CleanUp;
+import io.quorate.recipes.jdbc.internal.FenceTable;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import javax.sql.DataSource;
@@ -105,6 +110,24 @@ class H2FencingTest extends FencingContract {
   }
 
   @Test
+  void statementForOtherDatabases_admitsTheFirstHolder_andRefusesAFormerOne() throws Exception {
+    String statement =
+        Files.readAllLines(Path.of("..", "..", "docs", "recipes", "fencing.md")).stream()
+            .filter(line -> line.startsWith("UPDATE invoice"))
+            .findFirst()
+            .orElseThrow();
+    try (Connection connection = DriverManager.getConnection("jdbc:h2:mem:;MODE=Oracle")) {
+      execute(
+          connection, "CREATE TABLE invoice AS SELECT 7 id; ALTER TABLE invoice ADD token BIGINT");
+      List<Integer> matches = new ArrayList<>();
+      for (String token : List.of("200", "200", "100", "300")) {
+        matches.add(connection.createStatement().executeUpdate(statement.replace("?", token)));
+      }
+      assertThat(matches).containsExactly(1, 1, 0, 1);
+    }
+  }
+
+  @Test
   void readUncommitted_isRefused() {
     assertThatThrownBy(() -> prepared(with(Connection.TRANSACTION_READ_UNCOMMITTED)))
         .isInstanceOf(SQLFeatureNotSupportedException.class)
@@ -128,6 +151,30 @@ class H2FencingTest extends FencingContract {
     assertThatThrownBy(() -> prepared(source(() -> (Connection) oracle)))
         .isInstanceOf(SQLFeatureNotSupportedException.class)
         .hasMessageContainingAll("Oracle", "PostgreSQL");
+  }
+
+  /** Their tokens are below the floors, so the servers must tell them apart. */
+  @Test
+  void afterACleanUp_aLongHolderWrites_andAPausedOneIsRefused() throws Exception {
+    Duration timeout = Duration.ofSeconds(20);
+    FencedTransactions transactions = new FencedTransactions(source, new CleanUp(2, 1));
+    try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1)) {
+      QuorateClient other = ensemble.client("other");
+      Quorate quorate = Quorate.on(ensemble.client("shop"));
+      try (Grant lost = quorate.lock("/locks/a").acquire(timeout);
+          Grant lasting = quorate.lock("/locks/b").acquire(timeout)) {
+        transactions.run(lasting, connection -> {});
+        other.delete("/locks/a/" + other.children("/locks/a").names().get(0));
+        for (String name : "a c d e f g h i".split(" ", -1)) {
+          Quorate.on(other).lock("/locks", name).run(timeout, it -> transactions.run(it, c -> {}));
+        }
+        assertThat(lockRows()).doesNotContain("/locks/a", "/locks/b");
+
+        transactions.run(lasting, connection -> {});
+        assertThatThrownBy(() -> transactions.run(lost, connection -> {}))
+            .isInstanceOf(GrantLostException.class);
+      }
+    }
   }
 
   @Test

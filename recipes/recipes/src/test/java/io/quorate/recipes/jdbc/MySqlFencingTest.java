@@ -1,118 +1,13 @@
 package io.quorate.recipes.jdbc;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.quorate.client.GrantLostException;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.util.List;
-import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@link FencingContract} with MariaDB, or with MySQL if {@code quorate.mysqld} is set. */
+/**
+ * {@link InnoDbFencingContract} with the MySQL that {@code quorate.mysqld} names, and its driver.
+ */
 @Tag("programs")
-class MySqlFencingTest extends FencingContract {
-  private static final TestDatabase SERVER = TestDatabase.mySqlOrMariaDb();
-  private static final boolean MARIADB = SERVER == TestDatabase.MARIADB;
-
+class MySqlFencingTest extends InnoDbFencingContract {
   MySqlFencingTest() {
-    super(SERVER);
-  }
-
-  @Override
-  int waiters() throws SQLException {
-    return Integer.parseInt(
-        column("SHOW GLOBAL STATUS LIKE 'Innodb_row_lock_current_waits'").get(0));
-  }
-
-  @Override
-  String shortLockTimeout() {
-    return "SET innodb_lock_wait_timeout = 1";
-  }
-
-  @Override
-  String safePath() {
-    return "path VARCHAR(255) COLLATE utf8mb4_bin";
-  }
-
-  @Override
-  List<String> ownUnsafeTables() {
-    return List.of(
-        "(path VARCHAR(255) PRIMARY KEY, token BIGINT)",
-        "(path VARBINARY(255) PRIMARY KEY, token BIGINT) ENGINE=MyISAM",
-        "(path VARBINARY(255) PRIMARY KEY, token BIGINT) ENGINE=MEMORY",
-        "(path VARCHAR(200) PRIMARY KEY, token BIGINT) ENGINE=MyISAM",
-        "(path VARBINARY(255), token BIGINT, PRIMARY KEY (path(100)))",
-        "(path VARBINARY(255) PRIMARY KEY, token VARCHAR(20))",
-        "(path VARBINARY(255) PRIMARY KEY, token INT)");
-  }
-
-  @Override
-  DataSource clerk() throws SQLException {
-    execute("CREATE USER clerk@localhost");
-    execute("GRANT SELECT ON invoice TO clerk@localhost");
-    return source(() -> DriverManager.getConnection(database.url(), "clerk", ""));
-  }
-
-  @Override
-  void admitClerk() throws SQLException {
-    execute("GRANT SELECT, INSERT, UPDATE ON quorate_fence TO clerk@localhost");
-  }
-
-  @Test
-  void pausedTransaction_isEndedByTheServer_andThePoolKeepsItsSettings() throws Exception {
-    idleLimitEndsAPausedTransaction("SHOW SESSION VARIABLES LIKE '%timeout'");
-  }
-
-  @Test
-  void useAffectedRows_allowsASecondTransactionOfOneGrant() throws SQLException {
-    String url = database.url() + "&useAffectedRows=true";
-    DataSource affected = source(() -> DriverManager.getConnection(url, database.user(), ""));
-
-    bill(affected, NEW, "first");
-    bill(affected, NEW, "second");
-
-    assertThatThrownBy(() -> bill(affected, OLD, "old")).isInstanceOf(GrantLostException.class);
-    assertThat(state()).isEqualTo("second");
-  }
-
-  /** MariaDB 11.6 and later turn this on by default. MySQL does not have the variable. */
-  @Test
-  void snapshotIsolation_showsTheNextHolderThePreviousCommit() throws Exception {
-    commitWhileTheNextHolderWaits(after(MARIADB ? "SET innodb_snapshot_isolation = ON" : "DO 0"));
-  }
-
-  @Test
-  void defaultEngineMyIsam_isNotUsed() throws SQLException {
-    bill(after("SET default_storage_engine = MyISAM"), OLD, "old");
-
-    assertThat(column("SHOW CREATE TABLE quorate_fence").get(0)).contains("InnoDB");
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "(path VARBINARY(64) PRIMARY KEY, token BIGINT)",
-        "(path VARBINARY(255) PRIMARY KEY, token INT)"
-      })
-  void tableThatTruncatesWithoutAnError_isRefused(String definition) throws SQLException {
-    execute("CREATE TABLE quorate_fence " + definition);
-
-    assertThatThrownBy(() -> bill(after("SET sql_mode = ''"), OLD, "old"))
-        .hasMessageContaining("CREATE TABLE");
-  }
-
-  private DataSource after(String setting) {
-    return source(
-        () -> {
-          Connection connection = connect();
-          execute(connection, setting);
-          return connection;
-        });
+    super(TestDatabase.MYSQL);
   }
 }

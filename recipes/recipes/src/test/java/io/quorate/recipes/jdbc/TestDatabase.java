@@ -30,9 +30,9 @@ public enum TestDatabase {
 
   private static final AtomicInteger H2_COUNT = new AtomicInteger();
 
-  /** Returns MySQL if {@code quorate.mysqld} is set, and otherwise MariaDB. Debian has no MySQL. */
+  /** Returns MariaDB, or MySQL with {@code -Dquorate.preferMySql}. */
   public static TestDatabase mySqlOrMariaDb() {
-    return System.getProperty("quorate.mysqld") == null ? MARIADB : MYSQL;
+    return Boolean.getBoolean("quorate.preferMySql") ? MYSQL : MARIADB;
   }
 
   /** Returns when the database accepts connections. */

@@ -8,7 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** A grant for which only the path and the token matter. */
-record TestGrant(String path, long fencingToken) implements Grant {
+record TestGrant(String namespace, String path, long fencingToken) implements Grant {
+  TestGrant(String path, long fencingToken) {
+    this("/", path, fencingToken);
+  }
+
   @Override
   public Deadline safeUntil() {
     throw new UnsupportedOperationException();

@@ -3,12 +3,14 @@ package io.quorate.recipes.internal.lock;
 import io.quorate.client.Deadline;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -177,6 +179,11 @@ public abstract class AbstractGrant implements Grant {
   }
 
   @Override
+  public final String namespace() {
+    return client.namespace();
+  }
+
+  @Override
   public final long fencingToken() {
     return token;
   }
@@ -193,6 +200,20 @@ public abstract class AbstractGrant implements Grant {
   @Override
   public final boolean isHeld() {
     return !safeUntil().hasPassed();
+  }
+
+  @Override
+  public final boolean confirmHeld() {
+    if (isOver()) {
+      return false;
+    }
+    try {
+      Waits.uninterrupted(client, toString(), () -> client.multiAsync(List.of(node.guard())));
+    } catch (QuorateException e) {
+      return false;
+    }
+    // The grants of one turn share their znode, and the next one begins when this one is over.
+    return !isOver();
   }
 
   @Override

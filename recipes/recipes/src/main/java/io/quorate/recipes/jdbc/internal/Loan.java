@@ -1,44 +1,58 @@
-package io.quorate.recipes.jdbc;
+package io.quorate.recipes.jdbc.internal;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A borrowed connection, which returns to its pool with its settings and without a transaction. */
-final class Loan implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(FencedTransactions.class);
+public final class Loan implements Transactions, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Loan.class);
 
   private final Connection connection;
   private boolean restoreAutoCommit;
-  private @Nullable String restoreSetting;
+  private boolean hasBegun;
   private boolean succeeded;
 
-  Loan(DataSource dataSource) throws SQLException {
+  public Loan(DataSource dataSource) throws SQLException {
     connection = dataSource.getConnection();
   }
 
-  /** Turns auto-commit off. */
-  FenceTable begin() throws SQLException {
-    restoreAutoCommit = connection.getAutoCommit();
-    connection.setAutoCommit(false);
-    return FenceTable.on(connection);
+  @Override
+  public Connection begin() throws SQLException {
+    if (!hasBegun) {
+      hasBegun = true;
+      restoreAutoCommit = connection.getAutoCommit();
+      if (restoreAutoCommit) {
+        connection.setAutoCommit(false);
+      } else {
+        // The data source may have chosen a schema, which PostgreSQL would undo at a rollback.
+        connection.commit();
+      }
+    }
+    return connection;
   }
 
-  /** Changes a session variable of MySQL or MariaDB until the end of the loan. */
-  void set(FenceTable table, String variable, long value) throws SQLException {
-    String assignment = "SET SESSION " + variable + " = ";
-    restoreSetting = assignment + table.query("SELECT @@SESSION." + variable);
-    table.execute(assignment + value);
+  @Override
+  public void commit() throws SQLException {
+    connection.commit();
+  }
+
+  @Override
+  public void rollBack() throws SQLException {
+    connection.rollback();
+  }
+
+  public Connection connection() {
+    return connection;
   }
 
   /**
    * Notes that the last transaction has ended well. From now on {@link #close} only logs failures,
    * because an exception would make the caller repeat committed work.
    */
-  void succeeded() {
+  public void succeeded() {
     succeeded = true;
   }
 
@@ -66,8 +80,8 @@ final class Loan implements AutoCloseable {
       if (restoreAutoCommit) {
         connection.setAutoCommit(true);
       }
-      if (restoreSetting != null) {
-        FenceTable.on(connection).execute(restoreSetting);
+      if (Dialect.of(connection).isMySql()) {
+        IdleLimit.remove(Sql.on(connection));
       }
     } catch (SQLException | RuntimeException e) {
       // The next user of the pool must not inherit the transaction or the settings.

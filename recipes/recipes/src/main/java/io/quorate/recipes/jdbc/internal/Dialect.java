@@ -1,14 +1,15 @@
-package io.quorate.recipes.jdbc;
+package io.quorate.recipes.jdbc.internal;
 
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTimeoutException;
+import java.util.List;
 import java.util.Set;
 
 /** The supported databases, with their table definitions and error codes. */
-enum Dialect {
+public enum Dialect {
   POSTGRESQL,
   MYSQL,
   MARIADB,
@@ -17,6 +18,16 @@ enum Dialect {
 
   static final String SERIALIZATION_FAILURE = "40001";
 
+  /**
+   * A failed insert would abort the transaction. So the same insert must work with and without the
+   * column, which takes its value from a setting.
+   */
+  private static final String POSTGRESQL_KIND = "current_setting('quorate.kind')";
+
+  private static final String NO_COLUMN = "42S22";
+  private static final Set<String> NULL_OR_CHECK_VIOLATED = Set.of("23502", "23513", "23514");
+  private static final Set<Integer> MYSQL_NO_VALID_DEFAULT = Set.of(1364, 3819, 4025);
+  private static final int SQLITE_CONSTRAINT = 19;
   private static final String POSTGRESQL_DEADLOCK = "40P01";
   private static final String POSTGRESQL_LOCK_TIMEOUT = "55P03";
   private static final String POSTGRESQL_CANCELLED = "57014";
@@ -24,13 +35,14 @@ enum Dialect {
   private static final int MYSQL_RECORD_CHANGED = 1020;
   private static final int MYSQL_NO_TABLE = 1146;
   private static final int MYSQL_LOCK_TIMEOUT = 1205;
+  private static final int MYSQL_NO_SAVEPOINT = 1305;
   private static final int SQLITE_BUSY = 5;
   private static final int SQLITE_LOCKED = 6;
   private static final int H2_LOCK_TIMEOUT = 50200;
   private static final int H2_CONCURRENT_UPDATE = 90131;
   private static final Set<String> H2_NO_TABLE = Set.of("42S02", "42S03", "42S04");
 
-  static Dialect of(Connection connection) throws SQLException {
+  public static Dialect of(Connection connection) throws SQLException {
     DatabaseMetaData database = connection.getMetaData();
     String name = database.getDatabaseProductName();
     return switch (name) {
@@ -48,18 +60,63 @@ enum Dialect {
     };
   }
 
+  boolean isMySql() {
+    return this == MYSQL || this == MARIADB;
+  }
+
+  boolean hasIdleLimit() {
+    return this == POSTGRESQL || isMySql();
+  }
+
+  /**
+   * The column {@code kind} has no valid default, so the table refuses libraries without floors.
+   */
   String createTable() {
+    String kind = "kind VARCHAR(4) NOT NULL%s CHECK (kind <> '')";
     return "CREATE TABLE IF NOT EXISTS quorate_fence "
         + switch (this) {
-          case POSTGRESQL, SQLITE ->
-              "(path VARCHAR(255) NOT NULL PRIMARY KEY, token BIGINT NOT NULL)";
+          case POSTGRESQL ->
+              "(path VARCHAR(255) NOT NULL PRIMARY KEY, token BIGINT NOT NULL, %s)"
+                  .formatted(kind.formatted(" DEFAULT " + POSTGRESQL_KIND));
+          case SQLITE ->
+              "(path VARCHAR(255) NOT NULL PRIMARY KEY, token BIGINT NOT NULL, %s)"
+                  .formatted(kind.formatted(""));
           case MYSQL, MARIADB ->
-              "(path VARCHAR(255) CHARACTER SET ascii COLLATE ascii_bin NOT NULL PRIMARY KEY, token"
-                  + " BIGINT NOT NULL) ENGINE=InnoDB";
+              "(path VARCHAR(255) CHARACTER SET ascii COLLATE ascii_bin NOT NULL PRIMARY KEY, token BIGINT NOT NULL, %s) ENGINE=InnoDB"
+                  .formatted(kind.formatted(""));
           case H2 ->
-              "(path VARCHAR_CASESENSITIVE(255) NOT NULL PRIMARY KEY, token BIGINT NOT NULL, nonce"
-                  + " UUID)";
+              "(path VARCHAR_CASESENSITIVE(255) NOT NULL PRIMARY KEY, token BIGINT NOT NULL, nonce UUID, %s)"
+                  .formatted(kind.formatted(""));
         };
+  }
+
+  /** Returns the statements that add the column {@code kind} to a table of format 1. */
+  public List<String> upgradeTable() {
+    return List.of(
+        "ALTER TABLE quorate_fence ADD kind VARCHAR(4) DEFAULT 'old' NOT NULL CHECK (kind <> '')",
+        switch (this) {
+          case POSTGRESQL -> "ALTER TABLE quorate_fence ALTER kind SET DEFAULT " + POSTGRESQL_KIND;
+          case MYSQL, MARIADB, H2 -> "ALTER TABLE quorate_fence ALTER kind SET DEFAULT ''";
+          case SQLITE ->
+              "CREATE TRIGGER quorate_fence_kind BEFORE INSERT ON quorate_fence WHEN NEW.kind ="
+                  + " 'old' BEGIN SELECT RAISE(ABORT, 'Upgrade the library of Quorate.'); END";
+        });
+  }
+
+  /** Returns true if an insert has named the column {@code kind}, and the table lacks it. */
+  boolean isMissingColumn(SQLException e) {
+    return this == SQLITE
+        ? String.valueOf(e.getMessage()).contains("has no column named")
+        : NO_COLUMN.equals(e.getSQLState());
+  }
+
+  /** Returns true if an insert has left out the column {@code kind}, and the table needs it. */
+  boolean isMissingKind(SQLException e) {
+    return switch (this) {
+      case POSTGRESQL, H2 -> NULL_OR_CHECK_VIOLATED.contains(String.valueOf(e.getSQLState()));
+      case MYSQL, MARIADB -> MYSQL_NO_VALID_DEFAULT.contains(e.getErrorCode());
+      case SQLITE -> e.getErrorCode() == SQLITE_CONSTRAINT;
+    };
   }
 
   boolean isMissingTable(SQLException e) {
@@ -70,6 +127,12 @@ enum Dialect {
       case SQLITE -> String.valueOf(e.getMessage()).contains("no such table");
       case H2 -> H2_NO_TABLE.contains(String.valueOf(e.getSQLState()));
     };
+  }
+
+  boolean isMissingSavepoint(SQLException e) {
+    return this == SQLITE
+        ? String.valueOf(e.getMessage()).contains("no such savepoint")
+        : isMySql() && e.getErrorCode() == MYSQL_NO_SAVEPOINT;
   }
 
   boolean isLockTimeout(SQLException e) {

@@ -1,0 +1,85 @@
+package io.quorate.recipes.jdbc.internal;
+
+import io.quorate.client.GrantLostException;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.jdbc.internal.FenceTable.Header;
+import io.quorate.recipes.jdbc.internal.FenceTable.Kind;
+import io.quorate.recipes.jdbc.internal.FenceTable.Row;
+import io.quorate.recipes.job.JobRun;
+import io.quorate.recipes.job.internal.JobZnodes;
+import java.sql.SQLException;
+import java.time.Instant;
+
+/** Decides whether a grant may write, in a transaction that then holds the grant's row. */
+record Check(FenceTable table, Grant grant, String key, Row row) {
+  /** Waits for the transaction of an earlier holder. */
+  static Check lock(FenceTable table, Grant grant, IdleLimit idle) throws SQLException {
+    String key = FenceTable.key(grant.path());
+    Row row =
+        grant instanceof JobRun
+            ? table.lock(key, 0, Kind.KEPT, idle)
+            : table.lock(key, grant.fencingToken(), Kind.LOCK, idle);
+    return new Check(table, grant, key, row);
+  }
+
+  /**
+   * Records the token, or throws if a later holder may have committed.
+   *
+   * @return false for a run of a job whose transaction an earlier attempt has committed
+   */
+  boolean pass(Header header) throws SQLException {
+    long token = grant.fencingToken();
+    if (header.namespace() != TableSetup.numberOf(grant.namespace())) {
+      throw new SQLException(
+          "The table quorate_fence belongs to another environment than %s. Their jobs would skip each other's periods, so give each environment its own schema. If the other one no longer uses this schema, run: DELETE FROM quorate_fence WHERE path = '%s'"
+              .formatted(grant.namespace(), FenceTable.NAMESPACE),
+          "42000");
+    }
+    if (row.token() > token) {
+      throw lost(
+          "an owner with token %d has written since. If this happens to every owner, see \"Tokens went back\" in docs/operations/runbook.md"
+              .formatted(row.token()),
+          row.token());
+    }
+    if (row.isNew() && mayHaveBeenDeleted(header.floors()) && !grant.confirmHeld()) {
+      table.reset(key); // in case the caller commits anyway
+      throw lost("the servers did not confirm that it is still held.", 0);
+    }
+    if (grant instanceof JobRun && row.token() == token) {
+      throw new IllegalStateException(
+          "The %s has committed a transaction already. A run can have only one.".formatted(grant));
+    }
+    table.record(key, row, token);
+    return !(grant instanceof JobRun run) || recordPeriod(run);
+  }
+
+  /** Returns whether the clean-up may have deleted the row of a later holder. */
+  private boolean mayHaveBeenDeleted(Floors floors) throws SQLException {
+    long token = grant.fencingToken();
+    return token < floors.higher() || (!row.seesLatest() && token < floors.latest(table.sql));
+  }
+
+  /** Stores the planned time in a further row. Returns false if the row has it already. */
+  private boolean recordPeriod(JobRun run) throws SQLException {
+    String period =
+        FenceTable.key(run.path() + "/" + (run.isManual() ? JobZnodes.REQUEST : JobZnodes.STATE));
+    long planned = run.plannedTime().toEpochMilli();
+    long last = table.raise(period, planned - 1, Kind.KEPT);
+    if (last > planned) {
+      throw new IllegalStateException(
+          "The %s cannot commit, because the row %s of quorate_fence has the later time %s. If a clock was wrong, delete that row."
+              .formatted(run, period, Instant.ofEpochMilli(last)));
+    }
+    table.raise(period, planned, Kind.KEPT);
+    return last < planned;
+  }
+
+  private GrantLostException lost(String reason, long newest) {
+    return new GrantLostException(
+        grant.path() + " was lost: its token is " + grant.fencingToken() + ", and " + reason,
+        grant.path(),
+        0,
+        grant.fencingToken(),
+        newest);
+  }
+}

@@ -1,0 +1,347 @@
+package io.quorate.recipes.jdbc.internal;
+
+import io.quorate.recipes.internal.RecipePaths;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.Savepoint;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+
+/**
+ * The rows of the table {@code quorate_fence}, on one connection. The statements for MySQL do not
+ * use update counts, whose meaning depends on the driver's options.
+ */
+public final class FenceTable {
+  static final int KEY_LENGTH = 255;
+  static final String NAMESPACE = "#namespace";
+  static final String INSERT = "INSERT INTO quorate_fence (path, token) VALUES (?, ?)";
+  static final String SELECT = "SELECT token FROM quorate_fence WHERE path = ?";
+  static final String NO_PRIMARY_KEY = "The column path is not the primary key.";
+
+  /** The first half of the key of our advisory locks on PostgreSQL. It is "quor" in ASCII. */
+  private static final int MARK = 0x71756f72;
+
+  /** Matches all but printable ASCII. Databases pad spaces, and '#' marks a hash. */
+  private static final Pattern UNSAFE = Pattern.compile("[^!-~]|#");
+
+  private static final String DUPLICATE_KEY = "23505";
+
+  /** The columns that {@link Header} reads. */
+  private static final String HEADER =
+      "(%1$s '%2$s'), (%1$s '%3$s'), (%1$s '%4$s')"
+          .formatted("SELECT token FROM quorate_fence WHERE path =", NAMESPACE, Floors.A, Floors.B);
+
+  /** Whether the clean-up may delete a row. */
+  enum Kind {
+    LOCK("lock"),
+    KEPT("kept");
+
+    final String text;
+
+    Kind(String text) {
+      this.text = text;
+    }
+  }
+
+  /**
+   * The rows about the table itself, as the snapshot of the transaction shows them.
+   *
+   * @param namespace the number of the namespace that uses the table
+   */
+  record Header(long namespace, Floors floors) {
+    static final long MISSING = 0;
+    static final long UNCLAIMED = 1;
+
+    static Header read(ResultSet row, int column) throws SQLException {
+      return new Header(
+          row.getLong(column), new Floors(row.getLong(column + 1), row.getLong(column + 2)));
+    }
+  }
+
+  /**
+   * The row of a lock, which this transaction has locked.
+   *
+   * @param isNew whether no holder has recorded a token in it
+   * @param transaction tells this transaction from others on the connection. On MySQL and MariaDB,
+   *     it only tells it from a replay
+   * @param seesLatest whether each statement sees all commits before it
+   */
+  record Row(long token, boolean isNew, long transaction, boolean seesLatest, Header header) {}
+
+  final Sql sql;
+
+  /** Whether the table had the column {@code kind} last time. A wrong value costs a statement. */
+  private final AtomicBoolean hasKind;
+
+  FenceTable(Sql sql, AtomicBoolean hasKind) {
+    this.sql = sql;
+    this.hasKind = hasKind;
+  }
+
+  /**
+   * Returns the value of the column {@code path} for a lock. All processes must compute the same
+   * key, so this function must never change.
+   */
+  public static String key(String path) {
+    String readable = UNSAFE.matcher(path).replaceAll("_");
+    if (readable.equals(path) && path.length() <= KEY_LENGTH) {
+      return path;
+    }
+    String hash = "#" + RecipePaths.sha256(path);
+    return readable.substring(0, Math.min(readable.length(), KEY_LENGTH - hash.length())) + hash;
+  }
+
+  /**
+   * Limits the idle time, and then locks the row of a key. A missing row is inserted.
+   *
+   * @param token PostgreSQL raises the row to this token at once, which saves a round trip
+   */
+  Row lock(String key, long token, Kind kind, IdleLimit idle) throws SQLException {
+    if (sql.dialect() == Dialect.POSTGRESQL) {
+      return lockOnPostgres(key, token, kind, idle);
+    }
+    if (sql.dialect().isMySql()) {
+      return lockOnMySql(key, kind, idle);
+    }
+    upsert(key, 0, kind);
+    boolean isH2 = sql.dialect() == Dialect.H2;
+    return only(
+        sql.rows(
+            "SELECT token, "
+                + (isH2 ? "TRANSACTION_ID(), " : "0, ")
+                + HEADER
+                + " FROM quorate_fence WHERE path = ?",
+            row ->
+                new Row(
+                    row.getLong(1),
+                    row.getLong(1) == 0,
+                    row.getLong(2),
+                    !isH2,
+                    Header.read(row, 3)),
+            key));
+  }
+
+  /** The header needs its own statement, whose snapshot is younger than the lock on the row. */
+  private Row lockOnPostgres(String key, long token, Kind kind, IdleLimit idle)
+      throws SQLException {
+    List<Object> results =
+        sql.rows(
+            idle.statement(Dialect.POSTGRESQL)
+                + "; "
+                + setKind(kind)
+                + INSERT
+                + " ON CONFLICT (path) DO UPDATE SET token = CASE quorate_fence.token WHEN 0 THEN 0"
+                + " ELSE GREATEST(quorate_fence.token, EXCLUDED.token) END"
+                + " RETURNING true, token, xmax = 0, txid_current(),"
+                + " current_setting('transaction_isolation') LIKE 'read%',"
+                // A shared lock blocks nobody. It only marks the holder, for blockerOf.
+                + " pg_advisory_xact_lock_shared(?, ?); SELECT false, "
+                + HEADER
+                + " WHERE current_setting('transaction_isolation') <> 'serializable'",
+            row ->
+                row.getBoolean(1)
+                    ? new Locked(
+                        row.getLong(2), row.getBoolean(3), row.getLong(4), row.getBoolean(5))
+                    : Header.read(row, 2),
+            key,
+            token,
+            MARK,
+            markOf(key));
+    Locked row = (Locked) results.get(0);
+    boolean isSerializable = results.size() == 1;
+    return new Row(
+        row.token,
+        row.isInserted || row.token == 0,
+        row.transaction,
+        row.seesLatest || isSerializable,
+        isSerializable ? headerWithoutRead() : (Header) results.get(1));
+  }
+
+  /**
+   * At the level SERIALIZABLE, a read would conflict with each insert into the same page of the
+   * index. A write does not, and it fails if the snapshot is older than the row.
+   */
+  private Header headerWithoutRead() throws SQLException {
+    Savepoint before = sql.connection().setSavepoint();
+    Header header =
+        new Header(
+            raise(NAMESPACE, Header.MISSING, Kind.KEPT),
+            new Floors(raise(Floors.A, 0, Kind.KEPT), raise(Floors.B, 0, Kind.KEPT)));
+    sql.connection().rollback(before);
+    sql.connection().releaseSavepoint(before);
+    return header;
+  }
+
+  private record Locked(long token, boolean isInserted, long transaction, boolean seesLatest) {}
+
+  /** The insert changes no existing row, so a plain read shows the row as the snapshot has it. */
+  private Row lockOnMySql(String key, Kind kind, IdleLimit idle) throws SQLException {
+    sql.execute(
+        idle.statement(sql.dialect()) + ", @quorate_fence = UUID_SHORT() MOD 1000000000000000000");
+    upsert(key, 0, kind);
+    return only(
+        sql.rows(
+            "SELECT token, @quorate_fence, ("
+                + SELECT
+                + "), "
+                + HEADER
+                + " FROM quorate_fence WHERE path = ? FOR UPDATE",
+            row -> {
+              long token = row.getLong(1);
+              if (row.getLong(2) == 0) {
+                throw conflict("The driver has moved the transaction to another connection.");
+              }
+              if (row.getLong(3) != token) {
+                throw conflict("The transaction has read data before the last holder committed.");
+              }
+              return new Row(token, token == 0, row.getLong(2), false, Header.read(row, 4));
+            },
+            key,
+            key));
+  }
+
+  /**
+   * Records a token in a row that {@link #lock} has returned. On MySQL and MariaDB, the statement
+   * fails with an overflow if a driver repeats the transaction on another connection.
+   */
+  void record(String key, Row row, long token) throws SQLException {
+    if (sql.dialect().isMySql()) {
+      sql.update(
+          "UPDATE quorate_fence SET token = ? WHERE path = ? AND ~0 + (NOT @quorate_fence <=> ?)"
+              + " * LENGTH('A fenced transaction cannot be replayed.') > 0",
+          token,
+          key,
+          row.transaction());
+    } else if (row.token() != token) {
+      raise(key, token, Kind.LOCK);
+    }
+  }
+
+  /** Marks a new row, which this transaction has locked, as one without a token. */
+  void reset(String key) throws SQLException {
+    sql.update("UPDATE quorate_fence SET token = 0 WHERE path = ?", key);
+  }
+
+  /** Locks the row of a key, raises its token to at least {@code token}, and returns its token. */
+  long raise(String key, long token, Kind kind) throws SQLException {
+    if (sql.dialect() == Dialect.POSTGRESQL) {
+      return only(
+          sql.numbers(
+              setKind(kind)
+                  + INSERT
+                  + " ON CONFLICT (path) DO UPDATE"
+                  + " SET token = GREATEST(quorate_fence.token, EXCLUDED.token) RETURNING token",
+              key,
+              token));
+    }
+    upsert(key, token, kind);
+    return only(latest(key));
+  }
+
+  /** Reads a row that this transaction has locked. */
+  List<Long> latest(String key) throws SQLException {
+    // A plain SELECT could read an older snapshot.
+    return sql.numbers(sql.dialect().isMySql() ? SELECT + " FOR UPDATE" : SELECT, key);
+  }
+
+  Header header() throws SQLException {
+    return only(sql.rows("SELECT " + HEADER, row -> Header.read(row, 1)));
+  }
+
+  private static String setKind(Kind kind) {
+    return "SET LOCAL quorate.kind = '" + kind.text + "'; ";
+  }
+
+  private void upsert(String key, long token, Kind kind) throws SQLException {
+    if (sql.dialect().isMySql()) {
+      insert(kind, " ON DUPLICATE KEY UPDATE token = GREATEST(token, ?)", key, token, token);
+    } else if (sql.dialect() == Dialect.SQLITE) {
+      insert(
+          kind, " ON CONFLICT (path) DO UPDATE SET token = MAX(token, EXCLUDED.token)", key, token);
+    } else {
+      // H2's waiters spin if their blocker has had a failed statement, so the update comes first.
+      // H2 reports a conflict only if a value has changed. Without the nonce, a serializable waiter
+      // would keep its snapshot from before the commit that it waited for.
+      String update =
+          "UPDATE quorate_fence SET token = GREATEST(token, ?), nonce = RANDOM_UUID() WHERE path ="
+              + " ?";
+      if (sql.update(update, token, key) == 0 && !insertIfMissing(key, token, kind)) {
+        throw conflict("Another transaction has just inserted the row.");
+      }
+    }
+  }
+
+  /** Returns false if the key exists. Only for H2. */
+  boolean insertIfMissing(String key, long token, Kind kind) throws SQLException {
+    try {
+      insert(kind, "", key, token);
+      return true;
+    } catch (SQLException e) {
+      if (DUPLICATE_KEY.equals(e.getSQLState())) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /** Inserts into a table with or without the column {@code kind}. Not for PostgreSQL. */
+  private void insert(Kind kind, String ifPresent, Object... parameters) throws SQLException {
+    String with =
+        "INSERT INTO quorate_fence (path, token, kind) VALUES (?, ?, '" + kind.text + "')";
+    boolean expected = hasKind.get();
+    try {
+      sql.update((expected ? with : INSERT) + ifPresent, parameters);
+    } catch (SQLException e) {
+      if (!(expected ? sql.dialect().isMissingColumn(e) : sql.dialect().isMissingKind(e))) {
+        throw e;
+      }
+      hasKind.set(!expected);
+      sql.update((expected ? INSERT : with) + ifPresent, parameters);
+    }
+  }
+
+  private static int markOf(String key) {
+    return key.hashCode() & Integer.MAX_VALUE;
+  }
+
+  /**
+   * Returns the process id of the PostgreSQL session that holds the row of a key, or 0. The row
+   * names its holder, unless that has not committed the row yet.
+   */
+  long blockerOf(String key) throws SQLException {
+    return only(
+        sql.numbers(
+            "SELECT COALESCE(MIN(pid), 0) FROM pg_locks WHERE granted AND (transactionid = (SELECT"
+                + " xmax FROM quorate_fence WHERE path = ?) OR (locktype = 'advisory' AND classid ="
+                + " ?::oid AND objid = ?::oid AND database = (SELECT oid FROM pg_database WHERE"
+                + " datname = current_database())))",
+            key,
+            MARK,
+            markOf(key)));
+  }
+
+  private static SQLException conflict(String reason) {
+    return new SQLTransactionRollbackException(reason, Dialect.SERIALIZATION_FAILURE);
+  }
+
+  private static <T> T only(List<T> rows) throws UnsafeTableException {
+    expect(!rows.isEmpty(), "The column path does not keep 255 characters.");
+    expect(rows.size() == 1, NO_PRIMARY_KEY);
+    return rows.get(0);
+  }
+
+  static void expect(boolean condition, String otherwise) throws UnsafeTableException {
+    if (!condition) {
+      throw new UnsafeTableException(otherwise);
+    }
+  }
+
+  /** The table accepted a statement, but the result is wrong. */
+  static final class UnsafeTableException extends SQLException {
+    UnsafeTableException(String reason) {
+      super(reason, "42000");
+    }
+  }
+}
