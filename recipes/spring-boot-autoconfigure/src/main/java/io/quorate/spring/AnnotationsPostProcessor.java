@@ -111,10 +111,15 @@ final class AnnotationsPostProcessor
     closeClientAfter(name);
     List<Advisor> added = check(advised, name);
     AdvisedMethod first = advised.get(0);
-    if (bean instanceof Advised proxy) {
-      if (proxy.isFrozen()) {
-        throw first.refusal("The bean already has a frozen proxy. Do not freeze it.", null);
+    if (bean instanceof Advised proxy && proxy.isFrozen()) {
+      throw first.refusal("The bean already has a frozen proxy. Do not freeze it.", null);
+    }
+    for (AdvisedMethod method : advised) {
+      if (method.has(Fenced.class)) {
+        OneNewTransaction.arrange(bean, method, beans);
       }
+    }
+    if (bean instanceof Advised proxy) {
       requireReachable(bean, advised);
       int position = position(proxy, advised);
       for (Advisor advisor : added) {

@@ -20,7 +20,7 @@ import org.springframework.util.ReflectionUtils;
 
 /** Runs a method that returns a value or a future, and holds its grant until the work ends. */
 final class CallInterceptor implements MethodInterceptor {
-  private static final boolean HAS_TRANSACTIONS =
+  static final boolean HAS_TRANSACTIONS =
       ClassUtils.isPresent(
           "org.springframework.transaction.support.TransactionSynchronizationManager",
           CallInterceptor.class.getClassLoader());
@@ -31,7 +31,12 @@ final class CallInterceptor implements MethodInterceptor {
   private final boolean returnsFuture;
   private final boolean fenced;
 
-  CallInterceptor(AdvisedMethod advised, GrantSource source, CurrentGrant current) {
+  /** Null if the grant is no lock, or the application has no transactions. */
+  private final @Nullable FreshReads reads;
+
+  CallInterceptor(
+      AdvisedMethod advised, GrantSource source, CurrentGrant current, @Nullable FreshReads reads) {
+    this.reads = reads;
     this.method = advised.method();
     this.source = source;
     this.current = current;
@@ -48,8 +53,14 @@ final class CallInterceptor implements MethodInterceptor {
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
     GrantScope scope;
+    Isolation isolation;
     try {
-      scope = acquire(call);
+      GrantSource.Request request = source.request(call);
+      isolation =
+          reads == null || request.isNestedIn(current.scopes())
+              ? Isolation.NONE
+              : reads.before(call, request.path());
+      scope = acquire(request);
     } catch (QuorateException e) {
       if (returnsFuture) {
         return CompletableFuture.failedFuture(e);
@@ -61,10 +72,10 @@ final class CallInterceptor implements MethodInterceptor {
     }
     try {
       scope.requireHeld();
-      if (HAS_TRANSACTIONS) {
+      if (HAS_TRANSACTIONS && (reads == null || reads.canWriteForCaller())) {
         CallersTransaction.keep(scope, current.table());
       }
-      Object result = proceed(call, scope);
+      Object result = isolation.run(() -> proceed(call, scope));
       if (result instanceof CompletionStage<?> work
           && call.getMethod().getReturnType().isAssignableFrom(CompletableFuture.class)) {
         return holdUntil(work, scope);
@@ -84,9 +95,9 @@ final class CallInterceptor implements MethodInterceptor {
     }
   }
 
-  private @Nullable GrantScope acquire(MethodInvocation call) throws InterruptedException {
+  private @Nullable GrantScope acquire(GrantSource.Request request) throws InterruptedException {
     try {
-      return source.request(call).acquire(current.shareable());
+      return request.acquire(current.shareable());
     } catch (InterruptedException e) {
       throwUndeclared(e);
       throw e;

@@ -27,8 +27,11 @@ import java.lang.annotation.Target;
  * Then it throws {@code WaitTimeoutException}.
  *
  * <p>If the method also has {@code @Transactional}, its transaction manager, isolation level,
- * timeout and rollback rules apply. Otherwise every exception rolls the transaction back. If the
- * caller has a transaction, the method joins it. SQL errors arrive as {@code DataAccessException}.
+ * timeout and rollback rules apply. Otherwise every exception rolls the transaction back. The
+ * propagation is {@code REQUIRED} or {@code REQUIRES_NEW}. A call that returns has committed,
+ * unless it has {@linkplain Locked#joinTransaction joined} its caller's transaction. If the method
+ * ignores an error that has ended the transaction, the call throws. SQL errors arrive as {@code
+ * DataAccessException}.
  *
  * @see io.quorate.recipes.jdbc.FencedTransactions
  */
@@ -38,8 +41,8 @@ import java.lang.annotation.Target;
 public @interface Fenced {
   /**
    * {@return how long the transaction may be idle between two statements, for example {@code 5m}}
-   * PostgreSQL then rolls it back, so that a paused process cannot block the next lock holder.
-   * Other databases ignore this attribute.
+   * The database then rolls it back, so that a paused process cannot block the next lock holder.
+   * SQLite and H2 have no such limit.
    */
   String idleTimeout() default "30s";
 }

@@ -1,26 +1,21 @@
 package io.quorate.spring;
 
-import io.github.resilience4j.retry.Retry;
-import io.quorate.client.GrantLostException;
-import io.quorate.recipes.Grant;
-import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.Retries;
 import io.quorate.recipes.internal.work.GrantScope;
-import io.quorate.recipes.jdbc.FencedTransactions;
+import io.quorate.recipes.jdbc.internal.CleanUp;
+import io.quorate.recipes.jdbc.internal.Fence;
+import io.quorate.recipes.jdbc.internal.IdleLimit;
+import io.quorate.recipes.jdbc.internal.UnusableTableException;
 import io.quorate.recipes.job.JobRun;
-import io.quorate.spring.internal.OptionalBeans;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLTimeoutException;
-import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
@@ -28,43 +23,27 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.core.env.Environment;
-import org.springframework.dao.DataAccessException;
-import org.springframework.jdbc.UncategorizedSQLException;
-import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
-import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.annotation.TransactionManagementConfigurer;
 import org.springframework.transaction.interceptor.RollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
-import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Runs a {@link Fenced} method in a transaction that begins with the fence. Needs JDBC. */
 final class FencedCall implements MethodInterceptor {
-  /** Transactions can conflict at the fence, for example if both insert its row. */
-  private static final int ATTEMPTS = 3;
-
-  /** A call without a lock has no timeout. It outlasts an idle transaction by this time. */
-  private static final Duration LEADER_MARGIN = Duration.ofSeconds(5);
-
-  /** The class of the bean that keeps JPA's entities for a whole web request. */
-  static final String OPEN_IN_VIEW =
-      "org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor";
+  private static final Logger LOG = LoggerFactory.getLogger(FencedCall.class);
 
   private final ListableBeanFactory beans;
   private final Class<?> beanType;
-  private final Duration idleTimeout;
+  private final IdleLimit idle;
   private final CurrentGrant current;
   private final TransactionAttribute attribute;
   private final Supplier<Database> database = SingletonSupplier.of(this::database);
 
-  private record Database(
-      PlatformTransactionManager manager, DataSource source, FencedTransactions fence) {}
+  private record Database(PlatformTransactionManager manager, DataSource source, Fence fence) {}
 
   /**
    * @throws IllegalArgumentException if the work of the method could escape the transaction
@@ -76,18 +55,17 @@ final class FencedCall implements MethodInterceptor {
       CurrentGrant current) {
     this.beans = beans;
     this.beanType = advised.beanType();
-    String idle = advised.annotation(Fenced.class).synthesize().idleTimeout();
-    this.idleTimeout =
-        LockSource.duration("idleTimeout", environment.resolveRequiredPlaceholders(idle));
+    String limit = advised.annotation(Fenced.class).synthesize().idleTimeout();
+    this.idle =
+        new IdleLimit(
+            LockSource.duration("idleTimeout", environment.resolveRequiredPlaceholders(limit)));
     this.current = current;
     if (ResultShape.of(advised) != ResultShape.VALUE) {
       throw new IllegalArgumentException(
           "A JDBC transaction belongs to one thread, but the result is asynchronous. Return void"
               + " or the finished result.");
     }
-    TransactionAttribute declared =
-        new AnnotationTransactionAttributeSource(false)
-            .getTransactionAttribute(advised.method(), advised.beanType());
+    TransactionAttribute declared = FreshReads.declaredBy(advised);
     if (declared == null) {
       declared =
           new RuleBasedTransactionAttribute(
@@ -95,16 +73,20 @@ final class FencedCall implements MethodInterceptor {
               List.of(new RollbackRuleAttribute(Throwable.class)));
     }
     if (declared.isReadOnly()
-        || declared.getPropagationBehavior() != TransactionDefinition.PROPAGATION_REQUIRED) {
+        || (declared.getPropagationBehavior() != TransactionDefinition.PROPAGATION_REQUIRED
+            && !isNew(declared))) {
       throw new IllegalArgumentException(
-          "Expected a read-write transaction with the default propagation, found %s."
+          "Expected a read-write transaction with the propagation REQUIRED or REQUIRES_NEW, found %s."
               .formatted(declared));
     }
     this.attribute = declared;
   }
 
-  private Database database() {
+  static boolean isNew(TransactionAttribute attribute) {
+    return attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+  }
 
+  private Database database() {
     TransactionManager manager;
     try {
       manager = manager();
@@ -114,18 +96,12 @@ final class FencedCall implements MethodInterceptor {
               + " managers with @Transactional(\"name\").",
           e);
     }
-    if (OptionalBeans.exists(beans, OPEN_IN_VIEW)
-        && manager.getClass().getSimpleName().contains("Jpa")) {
-      throw new IllegalArgumentException(
-          "It could overwrite rows with entities that its web request has loaded before it got the"
-              + " lock. Set spring.jpa.open-in-view=false.");
-    }
     // The managers for JDBC and JPA have this property, but no common interface for it.
     BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(manager);
     if (manager instanceof PlatformTransactionManager blocking
         && properties.isReadableProperty("dataSource")
         && properties.getPropertyValue("dataSource") instanceof DataSource source) {
-      return new Database(blocking, source, FencedTransactions.on(source).idleTimeout(idleTimeout));
+      return new Database(blocking, source, new Fence(source, idle, new CleanUp()));
     }
     throw new IllegalArgumentException(
         "Expected a transaction manager for JDBC or JPA, found %s."
@@ -159,21 +135,36 @@ final class FencedCall implements MethodInterceptor {
         : own.annotationDrivenTransactionManager();
   }
 
-  /** Finds the database, and creates the table of the fence if it is missing. */
+  /**
+   * Finds the database, and creates the table of the fence if it is missing. Only a table that
+   * cannot be used is a failure, because the database may be down, or depend on a call's tenant.
+   */
   void prepare() {
+    Fence fence = database.get().fence();
     try {
-      database.get().fence().prepare();
-    } catch (SQLException e) {
-      throw translate(e);
+      fence.prepare();
+    } catch (UnusableTableException e) {
+      throw FencedTransaction.translate(e);
+    } catch (SQLException | RuntimeException e) {
+      LOG.warn(
+          "The table quorate_fence is not ready for {}, so its first call prepares it. {}",
+          beanType.getSimpleName(),
+          e.toString());
     }
   }
 
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-    prepare();
-    PlatformTransactionManager manager = database.get().manager();
     GrantScope scope = current.scopes().get(current.scopes().size() - 1);
-    TransactionStatus transaction = begin(manager, scope.grant(), call);
+    Database db = database.get();
+    FencedTransaction transaction =
+        new FencedTransaction(db.manager(), db.source(), db.fence(), attribute);
+    // A listener after a commit must not join the transaction that has just ended.
+    if (CallersTransaction.isActive() && !isNew(attribute)) {
+      transaction.join(scope.grant(), timeLeft(call));
+    } else {
+      transaction.start(scope.grant(), timeLeft(call));
+    }
     Object result;
     try {
       result = call.proceed();
@@ -184,58 +175,34 @@ final class FencedCall implements MethodInterceptor {
           || attribute.rollbackOn(e)
           || transaction.isRollbackOnly()
           || !scope.grant().isHeld()) {
-        rollBack(manager, transaction, e);
-      } else {
-        manager.commit(transaction);
+        transaction.abort(e);
+        throw e;
+      }
+      try {
+        finish(transaction, scope, call);
+      } catch (RuntimeException failure) {
+        failure.addSuppressed(e);
+        throw failure;
       }
       throw e;
     }
-    if (!scope.grant().isHeld()) {
-      GrantLostException lost = scope.lost();
-      rollBack(manager, transaction, lost);
-      throw lost;
-    }
-    manager.commit(transaction);
+    finish(transaction, scope, call);
     return result;
   }
 
-  private TransactionStatus begin(
-      PlatformTransactionManager manager, Grant grant, MethodInvocation call) {
-    DefaultTransactionDefinition definition = new DefaultTransactionDefinition(attribute);
-    if (!CallersTransaction.isActive()) {
-      // A listener after a commit must not join the transaction that has just ended.
-      definition.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+  private static void finish(
+      FencedTransaction transaction, GrantScope scope, MethodInvocation call) {
+    try {
+      scope.requireHeld();
+      if (((ProxyMethodInvocation) call).getUserAttribute(Isolation.CHECK)
+          instanceof Runnable check) {
+        check.run();
+      }
+    } catch (RuntimeException e) {
+      transaction.abort(e);
+      throw e;
     }
-    // A conflict rolls the whole transaction back, so a caller's transaction cannot be retried.
-    AtomicBoolean isOwn = new AtomicBoolean();
-    Retry retry =
-        Retries.immediate(
-            ATTEMPTS,
-            failure ->
-                isOwn.get()
-                    // A lock timeout of the database must not multiply the wait.
-                    && !timeLeft(call).plusSeconds(1).isNegative()
-                    && failure.getCause() instanceof SQLTransactionRollbackException);
-    return retry.executeSupplier(
-        () -> {
-          TransactionStatus transaction = manager.getTransaction(definition);
-          isOwn.set(transaction.isNewTransaction());
-          try {
-            check(grant, timeLeft(call));
-            return transaction;
-          } catch (SQLTimeoutException e) {
-            rollBack(manager, transaction, e);
-            WaitTimeoutException timeout = new WaitTimeoutException(String.valueOf(e.getMessage()));
-            timeout.addSuppressed(e);
-            throw timeout;
-          } catch (SQLException e) {
-            rollBack(manager, transaction, e);
-            throw translate(e);
-          } catch (RuntimeException e) {
-            rollBack(manager, transaction, e);
-            throw e;
-          }
-        });
+    transaction.finish();
   }
 
   /** Returns how long a call may wait for the transaction of an earlier holder. */
@@ -243,33 +210,8 @@ final class FencedCall implements MethodInterceptor {
     Duration left =
         ((ProxyMethodInvocation) call).getUserAttribute(LockSource.DEADLINE) instanceof Long end
             ? Duration.ofNanos(end - System.nanoTime())
-            : idleTimeout.plus(LEADER_MARGIN);
+            : idle.longestWait();
     int seconds = attribute.getTimeout();
     return seconds > 0 && seconds <= left.toSeconds() ? Duration.ofSeconds(seconds) : left;
-  }
-
-  private void check(Grant grant, Duration timeout) throws SQLException {
-    DataSource source = database.get().source();
-    Connection connection = DataSourceUtils.getConnection(source);
-    try {
-      database.get().fence().check(connection, grant, timeout);
-    } finally {
-      DataSourceUtils.releaseConnection(connection, source);
-    }
-  }
-
-  private static void rollBack(
-      PlatformTransactionManager manager, TransactionStatus transaction, Throwable reason) {
-    try {
-      manager.rollback(transaction);
-    } catch (RuntimeException e) {
-      reason.addSuppressed(e);
-    }
-  }
-
-  private static DataAccessException translate(SQLException e) {
-    String task = "Using the table quorate_fence";
-    DataAccessException known = new SQLExceptionSubclassTranslator().translate(task, null, e);
-    return known != null ? known : new UncategorizedSQLException(task, null, e);
   }
 }

@@ -2,7 +2,7 @@ package io.quorate.spring;
 
 import io.quorate.Quorate;
 import io.quorate.recipes.internal.work.GrantScope;
-import io.quorate.spring.internal.OptionalBeans;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +13,6 @@ import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.PointcutAdvisor;
@@ -32,8 +30,6 @@ import org.springframework.util.function.SingletonSupplier;
 
 /** Creates the advisors of advised methods, and refuses each method that they cannot protect. */
 final class GrantAdvisors {
-  private static final Logger LOG = LoggerFactory.getLogger(GrantAdvisors.class);
-
   private final ConfigurableListableBeanFactory beans;
   private final Environment environment;
   private final CurrentGrant current;
@@ -74,13 +70,17 @@ final class GrantAdvisors {
     }
     List<MethodInterceptor> chain = new ArrayList<>();
     if (method.has(ScheduledJob.class)) {
-      chain.add(interceptor(method, JobMethod.of(method, environment)));
+      chain.add(interceptor(method, JobMethod.of(method, environment), null));
     }
     if (method.has(LeaderOnly.class)) {
-      chain.add(interceptor(method, leaderSource(method)));
+      // The fence makes the calls of a leader wait for each other, as a lock does.
+      boolean isLock = method.has(Fenced.class) && !method.has(Locked.class);
+      chain.add(
+          interceptor(
+              method, leaderSource(method), isLock ? freshReads(method, LeaderOnly.class) : null));
     }
     if (method.has(Locked.class)) {
-      chain.add(interceptor(method, lockSource(method)));
+      chain.add(interceptor(method, lockSource(method), freshReads(method, Locked.class)));
     }
     if (chain.isEmpty()) {
       throw new IllegalArgumentException(
@@ -101,10 +101,16 @@ final class GrantAdvisors {
     return chain.stream().<Advisor>map(each -> new DefaultPointcutAdvisor(pointcut, each)).toList();
   }
 
-  private MethodInterceptor interceptor(AdvisedMethod method, GrantSource source) {
+  /** Returns null if the application has no transactions. */
+  private @Nullable FreshReads freshReads(AdvisedMethod method, Class<? extends Annotation> lock) {
+    return CallInterceptor.HAS_TRANSACTIONS ? new FreshReads(method, lock, beans) : null;
+  }
+
+  private MethodInterceptor interceptor(
+      AdvisedMethod method, GrantSource source, @Nullable FreshReads reads) {
     return ResultShape.of(method) == ResultShape.REACTIVE
-        ? new ReactiveInterceptor(method, source, current, reactorTasks())
-        : new CallInterceptor(method, source, current);
+        ? new ReactiveInterceptor(method, source, current, reactorTasks(), reads)
+        : new CallInterceptor(method, source, current, reads);
   }
 
   private synchronized ReactorTasks reactorTasks() {
@@ -166,6 +172,11 @@ final class GrantAdvisors {
       public Request request(MethodInvocation call) {
         return new Request() {
           @Override
+          public String path() {
+            return enabled ? leadership.get().path() : "";
+          }
+
+          @Override
           public @Nullable GrantScope acquire(List<GrantScope> enclosing)
               throws InterruptedException {
             return enabled
@@ -194,12 +205,6 @@ final class GrantAdvisors {
 
   /** Creates the beans that the calls need, so that a fault shows at the start. */
   void prepare() {
-    if (OptionalBeans.exists(beans, FencedCall.OPEN_IN_VIEW)
-        && advisors.keySet().stream().anyMatch(method -> method.has(Locked.class))) {
-      LOG.warn(
-          "A @Locked method can see entities that its web request has loaded before it got the"
-              + " lock. Set spring.jpa.open-in-view=false.");
-    }
     elections.forEach(
         (method, election) ->
             prepare(

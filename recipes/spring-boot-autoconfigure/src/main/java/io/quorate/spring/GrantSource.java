@@ -19,6 +19,14 @@ interface GrantSource {
 
   /** One call's request for the grant. */
   interface Request {
+    /** Returns the path of the grant. */
+    String path();
+
+    /** Returns whether one of these scopes has the grant already. */
+    default boolean isNestedIn(List<GrantScope> scopes) {
+      return scopes.stream().anyMatch(scope -> scope.grant().path().equals(path()));
+    }
+
     /**
      * Acquires the grant, or shares it with an enclosing call.
      *

@@ -26,4 +26,10 @@ import java.lang.annotation.Target;
 public @interface LeaderOnly {
   /** {@return the name of a {@link Leadership} bean; by default the only or the primary one} */
   String value() default "";
+
+  /**
+   * {@return whether a {@link Fenced} method may join its caller's transaction} See {@link
+   * Locked#joinTransaction}.
+   */
+  boolean joinTransaction() default false;
 }

@@ -80,6 +80,11 @@ final class LockSource implements GrantSource {
     ((ProxyMethodInvocation) call).setUserAttribute(DEADLINE, endNanos);
     return new Request() {
       @Override
+      public String path() {
+        return at;
+      }
+
+      @Override
       public @Nullable GrantScope acquire(List<GrantScope> enclosing) throws InterruptedException {
         GrantScope shared = GrantScope.share(enclosing, at);
         return shared != null

@@ -15,8 +15,13 @@ import java.lang.annotation.Target;
  * }</pre>
  *
  * <p>The lock is held until the work ends: until the method returns, its {@code CompletableFuture}
- * completes, or its {@code Mono} or {@code Flux} terminates. If the caller has a transaction, the
- * lock is held until that transaction ends. A nested call with the same path shares the lock.
+ * completes, or its {@code Mono} or {@code Flux} terminates. A nested call with the same path
+ * shares the lock.
+ *
+ * <p>The method sees what the previous holder has committed. So a call from an open transaction
+ * throws {@code IllegalTransactionStateException} before it waits, unless the method begins its own
+ * transaction with {@code REQUIRES_NEW}. With {@code spring.jpa.open-in-view}, the method gets a
+ * persistence context of its own, and refuses its caller's entities as arguments.
  *
  * <p>If the lock is lost, the method is interrupted and the call throws {@code GrantLostException}.
  * A paused process notices the loss too late, so protect database writes with {@link Fenced}.
@@ -63,4 +68,12 @@ public @interface Locked {
    * io.quorate.recipes.lock.DistributedLock#cached}.
    */
   boolean cached() default false;
+
+  /**
+   * {@return whether the method may join a transaction that began before the lock was requested}
+   * The lock is then held until that transaction ends, and a waiter keeps its connection. Entities
+   * and snapshots from before the call are outdated, so read with {@code SELECT ... FOR UPDATE} or
+   * {@code refresh}.
+   */
+  boolean joinTransaction() default false;
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,9 +36,15 @@ final class ReactiveInterceptor implements MethodInterceptor {
   private final CurrentGrant current;
   private final ReactorTasks tasks;
   private final ReactiveAdapter adapter;
+  private final @Nullable FreshReads reads;
 
   ReactiveInterceptor(
-      AdvisedMethod advised, GrantSource source, CurrentGrant current, ReactorTasks tasks) {
+      AdvisedMethod advised,
+      GrantSource source,
+      CurrentGrant current,
+      ReactorTasks tasks,
+      @Nullable FreshReads reads) {
+    this.reads = reads;
     this.tasks = tasks;
     this.source = source;
     this.current = current;
@@ -69,6 +76,9 @@ final class ReactiveInterceptor implements MethodInterceptor {
         Objects.requireNonNull(context.getOrDefault(current, List.<GrantScope>of()));
     List<GrantScope> enclosing =
         Stream.concat(current.shareable().stream(), outer.stream()).toList();
+    if (reads != null && !request.isNestedIn(enclosing)) {
+      reads.beforeReactive(context.getOrDefault(FreshReads.REACTIVE_KEY, null), request.path());
+    }
     return Flux.using(
         () -> {
           Observation parent = context.getOrDefault(OBSERVATION, null);

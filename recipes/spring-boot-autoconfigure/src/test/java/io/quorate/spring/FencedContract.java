@@ -9,6 +9,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.jdbc.TestDatabase;
 import io.quorate.server.embedded.EmbeddedEnsemble;
@@ -46,8 +47,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
-import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
@@ -166,6 +167,12 @@ abstract class FencedContract {
       then.call();
     }
 
+    @Locked(value = "/locks/#{#invoice}", joinTransaction = true)
+    @Fenced
+    public void chargeInside(String invoice) {
+      store.insert(invoice);
+    }
+
     @LeaderOnly
     @Fenced
     @Transactional(noRollbackFor = IllegalStateException.class)
@@ -187,7 +194,7 @@ abstract class FencedContract {
           });
     }
 
-    @Locked(value = "/locks/#{#invoice}", timeout = "3s")
+    @Locked(value = "/locks/#{#invoice}", timeout = "3s", joinTransaction = true)
     public void read(String invoice) {}
   }
 
@@ -219,7 +226,7 @@ abstract class FencedContract {
     billing.charge(
         "outer",
         () -> {
-          billing.charge("inner", () -> null);
+          billing.chargeInside("inner");
           return null;
         });
     assertThatThrownBy(
@@ -242,7 +249,7 @@ abstract class FencedContract {
     Billing billing = shop.getBean(Billing.class);
     billing.charge("late", () -> null);
     outside.update("DELETE FROM charge");
-    outside.update("UPDATE quorate_fence SET token = ?", Long.MAX_VALUE);
+    outside.update("UPDATE quorate_fence SET token = ? WHERE kind = 'lock'", Long.MAX_VALUE);
 
     assertThatThrownBy(() -> billing.charge("late", () -> null))
         .isInstanceOf(GrantLostException.class);
@@ -349,29 +356,33 @@ abstract class FencedContract {
         .getBean(Qualified.class)
         .run();
 
-    assertThat(outside.queryForList("SELECT path FROM quorate_fence", String.class))
+    assertThat(
+            outside.queryForList(
+                "SELECT path FROM quorate_fence WHERE kind = 'lock'", String.class))
         .containsExactly("/locks/qualified");
   }
 
-  static class OpenInView {
-    @Bean
-    OpenEntityManagerInViewInterceptor openEntityManagerInViewInterceptor() {
-      return new OpenEntityManagerInViewInterceptor();
-    }
-  }
+  @ParameterizedTest
+  @ValueSource(classes = {Jdbc.class, Jpa.class})
+  void callInsideATransaction_throwsBeforeItWaits(Class<?> access, QuorateClient other)
+      throws InterruptedException {
+    ConfigurableApplicationContext shop = start(access);
+    Billing billing = shop.getBean(Billing.class);
+    TransactionTemplate caller =
+        new TransactionTemplate(shop.getBean(PlatformTransactionManager.class));
 
-  @Test
-  void entitiesThatLiveForAWholeRequest_failTheStart() {
-    assertThat(
-            applications.refusal(
-                ensemble,
-                Pool.class,
-                Jpa.class,
-                OpenInView.class,
-                Qualified.class,
-                "db.url=" + database.url(),
-                "db.user=" + database.user()))
-        .contains("spring.jpa.open-in-view=false");
+    try (Grant busy = Quorate.on(other).lock("/locks/busy").acquire(TIMEOUT)) {
+      for (Runnable call :
+          List.<Runnable>of(() -> billing.unfenced("busy", () -> {}), () -> billing.report("a"))) {
+        assertThatThrownBy(() -> caller.executeWithoutResult(status -> call.run()))
+            .isInstanceOf(IllegalTransactionStateException.class)
+            .hasMessageContainingAll("Billing.", "REQUIRES_NEW", "joinTransaction = true");
+      }
+    }
+    assertThatThrownBy(() -> billing.unfenced("a", () -> billing.unfenced("b", () -> {})))
+        .as("a call from afterCommit")
+        .isInstanceOf(IllegalTransactionStateException.class);
+    assertThat(rows()).containsExactly("a");
   }
 
   @Test

@@ -69,6 +69,13 @@ class FencedTest {
     public void run() {}
   }
 
+  static class NoTransaction {
+    @Locked("/locks/a")
+    @Fenced
+    @Transactional(propagation = Propagation.NOT_SUPPORTED)
+    public void run() {}
+  }
+
   static class OtherThread {
     @Locked("/locks/a")
     @Fenced
@@ -85,10 +92,16 @@ class FencedTest {
     @Test
     void workThatCouldEscapeTheFence_failsTheStart(EmbeddedEnsemble ensemble) {
       Map.of(
-              WithoutLock.class, "needs @Locked, @LeaderOnly or @ScheduledJob",
-              WithoutDatabase.class, "needs one transaction manager",
-              OwnTransaction.class, "default propagation",
-              OtherThread.class, "belongs to one thread")
+              WithoutLock.class,
+              "needs @Locked, @LeaderOnly or @ScheduledJob",
+              WithoutDatabase.class,
+              "needs one transaction manager",
+              OwnTransaction.class,
+              "@EnableTransactionManagement",
+              NoTransaction.class,
+              "REQUIRED or REQUIRES_NEW",
+              OtherThread.class,
+              "belongs to one thread")
           .forEach(
               (bean, message) ->
                   assertThat(applications.refusal(ensemble, bean))
