@@ -238,7 +238,8 @@ class Format1Test {
     Map<String, Long> rows = new TreeMap<>();
     try (Connection connection = database.getConnection();
         Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("SELECT path, token FROM quorate_fence")) {
+        ResultSet row =
+            statement.executeQuery("SELECT path, token FROM quorate_fence WHERE path LIKE '/%'")) {
       while (row.next()) {
         rows.put(row.getString(1), row.getLong(2));
       }

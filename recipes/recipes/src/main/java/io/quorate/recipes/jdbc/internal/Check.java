@@ -29,17 +29,20 @@ record Check(FenceTable table, Grant grant, String key, Row row) {
    */
   boolean pass(Header header) throws SQLException {
     long token = grant.fencingToken();
-    if (header.namespace() != TableSetup.numberOf(grant.namespace())) {
-      throw new SQLException(
-          "The table quorate_fence belongs to another environment than %s. Their jobs would skip each other's periods, so give each environment its own schema. If the other one no longer uses this schema, run: DELETE FROM quorate_fence WHERE path = '%s'"
-              .formatted(grant.namespace(), FenceTable.NAMESPACE),
-          "42000");
-    }
+    boolean isForeign = header.namespace() != TableSetup.numberOf(grant.namespace());
     if (row.token() > token) {
       throw lost(
-          "an owner with token %d has written since. If this happens to every owner, see \"Tokens went back\" in docs/operations/runbook.md"
-              .formatted(row.token()),
+          "an owner with token %d has written since. %s"
+              .formatted(
+                  row.token(),
+                  isForeign
+                      ? foreign()
+                      : "If this happens to every owner, see \"Tokens went back\" in"
+                          + " docs/operations/runbook.md"),
           row.token());
+    }
+    if (isForeign) {
+      throw new SQLException(foreign(), "42000");
     }
     if (row.isNew() && mayHaveBeenDeleted(header.floors()) && !grant.confirmHeld()) {
       table.reset(key); // in case the caller commits anyway
@@ -72,6 +75,11 @@ record Check(FenceTable table, Grant grant, String key, Row row) {
     }
     table.raise(period, planned, Kind.KEPT);
     return last < planned;
+  }
+
+  private String foreign() {
+    return "The table quorate_fence belongs to another environment than %s. Their jobs would skip each other's periods, so give each environment its own schema. If the other one no longer uses this schema, run: DELETE FROM quorate_fence WHERE path = '%s'"
+        .formatted(grant.namespace(), FenceTable.NAMESPACE);
   }
 
   private GrantLostException lost(String reason, long newest) {
