@@ -73,7 +73,9 @@ class RemoveHolderTest {
       String path = isLock ? "/app/lock" : "/app/permits";
       try (Grant grant = isLock ? ann.lock(path).acquire() : ann.semaphore(path, 2).acquire()) {
         for (String znode : bob.client().children(path).names()) {
-          assertKept(path, znode);
+          if (!znode.equals(".kept")) { // it preserves the limit, and belongs to no holder
+            assertKept(path, znode);
+          }
         }
         // This holder has come after the first check of the command.
         assertThatThrownBy(new Subtree(bob.client(), path)::delete)
