@@ -320,7 +320,7 @@ class LeaderTrapsTest extends EnsembleFixture {
   void e8_slowListener_keepsTheTitleBeyondTheHandOverTime(String how) throws InterruptedException {
     CountDownLatch mayLeave = new CountDownLatch(1);
     QuorateClient client =
-        client(ensemble.clientBuilder("a").requestTimeout(Duration.ofMillis(300)));
+        client("a").withRequestTimeout(Duration.ofMillis(300));
     LeaderLatch leading =
         latch(client, "old")
             .handOver(Duration.ZERO)

@@ -38,7 +38,7 @@ class CronLineTest extends ProgramFixture {
       String line = "lock --skip --timeout 2s --connect " + failing.connectString() + " " + path;
       run = begin(line, "echo >>runs");
       failing.await("the waiter", () -> holder.requestsAsync(path).join().size() == 2);
-      failing.stop(1);
+      failing.kill(1);
 
       assertThat(exitCode(run)).isEqualTo(ExitCodes.UNAVAILABLE);
     }
