@@ -319,8 +319,7 @@ class LeaderTrapsTest extends EnsembleFixture {
   @ValueSource(strings = {"depose", "close", "closeClient"})
   void e8_slowListener_keepsTheTitleBeyondTheHandOverTime(String how) throws InterruptedException {
     CountDownLatch mayLeave = new CountDownLatch(1);
-    QuorateClient client =
-        client("a").withRequestTimeout(Duration.ofMillis(300));
+    QuorateClient client = client("a").withRequestTimeout(Duration.ofMillis(300));
     LeaderLatch leading =
         latch(client, "old")
             .handOver(Duration.ZERO)

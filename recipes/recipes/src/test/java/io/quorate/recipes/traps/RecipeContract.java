@@ -67,7 +67,8 @@ abstract class RecipeContract extends EnsembleFixture {
   private static final Map<CommonTrap, String> ALWAYS =
       Map.of(
           CommonTrap.C9,
-          "Deadlines use the monotonic clock. See `WallClockTest`.",
+          "Deadlines use the monotonic clock, and the wall clock can only shorten them. See"
+              + " `WallClockTest`.",
           CommonTrap.C24,
           "There is no retry policy to choose. One timeout limits each call, which C21 tests.");
 
