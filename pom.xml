@@ -76,6 +76,7 @@
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <h2.version>2.6.260</h2.version>
     <mariadb.version>4.0.0</mariadb.version>
+    <mysql.version>26.10.0</mysql.version>
     <postgresql.version>42.7.15</postgresql.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <jackson.version>2.23.1</jackson.version>

@@ -22,7 +22,6 @@
     <kotlinx-coroutines.version>1.11.0</kotlinx-coroutines.version>
     <!-- The Spring module tests the older versions that Spring Boot 3.5 manages. -->
     <hibernate.version>7.4.18.Final</hibernate.version>
-    <mysql.version>26.10.0</mysql.version>
     <hikaricp.version>7.1.0</hikaricp.version>
   </properties>
 

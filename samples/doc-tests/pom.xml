@@ -62,6 +62,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
+      <version>${mysql.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.mariadb.jdbc</groupId>
       <artifactId>mariadb-java-client</artifactId>
       <version>${mariadb.version}</version>
@@ -191,6 +197,7 @@
             <!-- Spring Boot and JDBC find these as service providers. -->
             <ignore>*:quorate-spring-boot-autoconfigure</ignore>
             <ignore>*:mariadb-java-client</ignore>
+            <ignore>*:mysql-connector-j</ignore>
             <!-- The AWS SDK finds it as a service provider. -->
             <ignore>*:url-connection-client</ignore>
           </ignoredUnusedDeclaredDependencies>

@@ -1,132 +1,214 @@
-import { createHash, randomUUID } from 'node:crypto';
 import * as check from './check.js';
 import { GrantLostError } from './errors.js';
+import { cleanUp, isDueAfterNewRow } from './fence-clean-up.js';
+import {
+  definitionOf,
+  type Header,
+  keyOf,
+  type Known,
+  NAMESPACE,
+  numberOf,
+  type Row,
+  Table,
+  UNCLAIMED,
+} from './fence-table.js';
 import { type Grant, Request } from './lock.js';
+import { type Dialect, Sql, type SqlConnection } from './sql.js';
 
-const KEY_LENGTH = 255;
-/** Does not fit into a double, and sorts before LOW as text. */
-const HIGH = 2n ** 53n + 1n;
-const LOW = 99n;
+/** With strict isolation, only one of the transactions that wait for a row wins each round. */
+const ATTEMPTS = 100;
+/** A failure to create the table can mean that another process is creating it. */
+const CREATIONS = 3;
 
-/** One connection of `pg`, `mysql2/promise` or `node:sqlite`. A pool does not work. */
-export type SqlConnection =
-  { query(sql: string): Promise<unknown> } | { exec(sql: string): unknown; prepare(sql: string): { all(): unknown[] } };
+export interface FenceOptions {
+  /**
+   * The database rolls back a transaction that is idle for this time, so that a frozen process cannot block the next
+   * holder. The default is 30,000. SQLite has no such limit.
+   */
+  idleTimeoutMs?: number;
+}
 
-type Run = (sql: string) => Promise<{ token: string }[]>;
+/** A transaction that has passed the fence. */
+export interface Passage {
+  /** Call it once, after the last statement. It fails if the work has ignored an error that ended the transaction. */
+  verify(): Promise<void>;
+}
 
 /**
  * Lets a SQL database refuse the transactions of former lock holders. It shares the table `quorate_fence` with Java and
- * Python. Keep one object for each database.
+ * Python, and deletes its old rows. Keep one object for each database.
  */
 export class Fence {
-  /** The statement that creates the table. Run it once, for example in a migration. */
+  /** The statement that creates the table, for a migration. `transaction` creates a missing table itself. */
   readonly createTable: string;
-  readonly #dialect: string;
-  #isVerified = false;
+  readonly #dialect: Dialect;
+  readonly #idleTimeoutMs: number;
+  readonly #known: Known = { isVerified: false, hasKind: true, hasWarned: false };
 
   /** Use `mysql` for MariaDB too. */
-  constructor(dialect: 'postgresql' | 'mysql' | 'sqlite') {
+  constructor(dialect: Dialect, options: FenceOptions = {}) {
     check.matching(/^(postgresql|mysql|sqlite)$/, 'postgresql, mysql or sqlite')('dialect', dialect);
+    check.options(options, { idleTimeoutMs: check.between(1, check.WEEK_MS) });
     this.#dialect = dialect;
-    const [text, engine] =
-      dialect === 'mysql' ? [' CHARACTER SET ascii COLLATE ascii_bin', ' ENGINE=InnoDB'] : ['', ''];
-    const columns = `path VARCHAR(255)${text} NOT NULL PRIMARY KEY, token BIGINT NOT NULL`;
-    this.createTable = `CREATE TABLE IF NOT EXISTS quorate_fence (${columns})${engine}`;
+    this.#idleTimeoutMs = Math.ceil(options.idleTimeoutMs ?? 30_000);
+    this.createTable = definitionOf(dialect);
   }
 
   /**
-   * Fences the open transaction of a connection. Call it right after BEGIN, and roll back if it fails. It also fails
-   * without a transaction, or if the table is unsafe.
+   * Runs work in a fenced transaction. A call that succeeds has committed.
+   *
+   * @param connection has no open transaction, and no other user until the call ends
+   * @throws GrantLostError before the work, if a later holder has committed
+   */
+  async transaction<T>(connection: SqlConnection, grant: Grant, work: () => T | PromiseLike<T>): Promise<T> {
+    const table = this.#tableOn(connection);
+    const state = connection as { getTransactionStatus?(): string; isTransaction?: boolean };
+    if (state.isTransaction || /[TE]/.test(state.getTransactionStatus?.() ?? '')) {
+      const reason = 'which may not see what the previous holder has committed';
+      throw new Error(`Expected a connection without an open transaction, ${reason}. Commit it first.`);
+    }
+    try {
+      const row = await this.#begin(table, grant);
+      const result = await committing(table, async () => {
+        const value = await work();
+        await verify(table, row, grant);
+        return value;
+      });
+      // A failure must not make the caller repeat its committed work.
+      if (row.isNew && isDueAfterNewRow()) await cleanUpAlone(table, grant).catch(() => {});
+      return result;
+    } finally {
+      await table.removeIdleLimit().catch(() => {}); // The connection has ended already.
+    }
+  }
+
+  /**
+   * Fences a transaction that you or a framework commit. Call it right after BEGIN, and roll back if it fails. It also
+   * fails without a transaction, or if the table is unsafe. On MySQL and MariaDB, the connection keeps the idle limit.
    *
    * @throws GrantLostError if a later holder has committed, or if the call of the lock has already reported a loss
    */
-  async check(connection: SqlConnection, grant: Grant): Promise<void> {
-    const { path, fencingToken } = grant;
-    const run = runnerOf(connection);
-    await this.#requireTransaction(run);
-    // A frozen holder would block the next one.
-    if (this.#dialect === 'postgresql') await run('SET LOCAL idle_in_transaction_session_timeout = 30000');
-    const newest = await this.#raise(run, keyOf(path), BigInt(fencingToken));
-    if (!this.#isVerified) await this.#verify(run);
-    if (newest > fencingToken) {
-      const text = `${path} (token ${fencingToken}) is lost. A holder with the token ${newest} has written since.`;
-      throw new GrantLostError(text);
-    }
-    Request.passFence(grant);
+  async check(connection: SqlConnection, grant: Grant): Promise<Passage> {
+    const table = this.#tableOn(connection);
+    const { namespace, warn } = Request.originOf(grant);
+    const row = await lock(table, grant);
+    await pass(table, grant, row, row.header.namespace > UNCLAIMED ? row.header : await table.claimIfFree(namespace));
+    if (row.isNew && isDueAfterNewRow()) await cleanUp(table, warn);
+    return { verify: () => verify(table, row, grant) };
   }
 
-  /** Locks a row, raises its token, and returns it. It uses literals, because drivers can round large numbers. */
-  async #raise(run: Run, key: string, token: bigint): Promise<bigint> {
-    const hex = Buffer.from(key).toString('hex');
-    const isMySql = this.#dialect === 'mysql';
-    let path = `'${key.replaceAll("'", "''")}'`;
-    let update = 'CONFLICT (path) DO UPDATE SET token = MAX(token, EXCLUDED.token)';
-    if (this.#dialect === 'postgresql') {
-      path = `convert_from(decode('${hex}', 'hex'), 'UTF8') COLLATE "default"`;
-      update = 'CONFLICT (path) DO UPDATE SET token = GREATEST(quorate_fence.token, EXCLUDED.token)';
-    } else if (isMySql) {
-      path = `_ascii x'${hex}'`;
-      update = `DUPLICATE KEY UPDATE token = GREATEST(token, ${token})`;
+  #tableOn(connection: SqlConnection): Table {
+    if ('getConnection' in connection || 'idleCount' in connection) {
+      throw new TypeError('Expected the connection for the transaction, found a pool.');
     }
-    await run(`INSERT INTO quorate_fence (path, token) VALUES (${path}, ${token}) ON ${update}`);
-    const query = `SELECT CAST(token AS ${isMySql ? 'CHAR' : 'TEXT'}) AS token FROM quorate_fence WHERE path = ${path}`;
-    const rows = await run(isMySql ? `${query} FOR UPDATE` : query); // A plain SELECT could read an older snapshot.
-    this.#expect(rows.length === 1, 'the column path is not a primary key of 255 characters');
-    this.#expect(/^\d+$/.test(rows[0].token), 'the token is not a 64-bit integer');
-    return BigInt(rows[0].token);
+    return new Table(new Sql(this.#dialect, connection), this.#known, this.#idleTimeoutMs);
   }
 
-  async #requireTransaction(run: Run): Promise<void> {
-    const message = 'Expected a transaction, found a connection in auto-commit mode.';
-    const isSqlite = this.#dialect === 'sqlite';
+  async #begin(table: Table, grant: Grant): Promise<Row> {
+    for (let creations = 0; ; ) {
+      try {
+        const row = await attempt(table, async () => {
+          const locked = await lock(table, grant);
+          if (locked.header.namespace > UNCLAIMED) await pass(table, grant, locked, locked.header);
+          return locked;
+        });
+        if (row.header.namespace > UNCLAIMED) return row;
+        // The header gets its own transaction, so that other locks do not wait for this one's work.
+        await table.sql.run('ROLLBACK');
+        await attempt(table, () => table.limitIdleTime().then(() => table.claim(Request.originOf(grant).namespace)));
+        await table.sql.run('COMMIT');
+      } catch (error) {
+        if (table.sql.failure(error) !== 'missing table' || creations++ === CREATIONS) throw error;
+        await table.sql.run(this.createTable).catch((cause) => {
+          if (creations < CREATIONS) return;
+          throw new Error(`The table quorate_fence is missing and cannot be created. Use: ${this.createTable}`, {
+            cause,
+          });
+        });
+      }
+    }
+  }
+}
+
+/** Begins a transaction with a step, and repeats that after a conflict. Rolls back if it fails. */
+async function attempt<T>({ sql }: Table, step: () => Promise<T>): Promise<T> {
+  for (let attempts = 1; ; attempts++) {
+    await sql.run(sql.dialect === 'sqlite' ? 'BEGIN IMMEDIATE' : 'BEGIN');
     try {
-      await run(isSqlite ? 'BEGIN' : 'SAVEPOINT quorate_fence');
-      await run(isSqlite ? 'ROLLBACK' : 'RELEASE SAVEPOINT quorate_fence');
-    } catch (cause) {
-      if (isSqlite) return;
-      throw new Error(message, { cause });
+      return await step();
+    } catch (error) {
+      await sql.run('ROLLBACK').catch(() => {});
+      if (attempts === ATTEMPTS || sql.failure(error) !== 'conflict') throw error;
     }
-    if (isSqlite) throw new Error(message);
-  }
-
-  /** Writes trial rows, and rolls them back. */
-  async #verify(run: Run): Promise<void> {
-    const stem = `#${randomUUID()}`.padEnd(KEY_LENGTH - 1, '#');
-    await run('SAVEPOINT quorate_fence');
-    for (const token of [HIGH, LOW]) {
-      this.#expect((await this.#raise(run, `${stem}a`, token)) === HIGH, 'the token is not a 64-bit integer');
-    }
-    this.#expect((await this.#raise(run, `${stem}A`, LOW)) === LOW, 'the key ignores case or its end');
-    await run('ROLLBACK TO SAVEPOINT quorate_fence');
-    this.#expect((await this.#raise(run, `${stem}a`, LOW)) === LOW, 'it does not support transactions');
-    await run('ROLLBACK TO SAVEPOINT quorate_fence');
-    await run('RELEASE SAVEPOINT quorate_fence');
-    this.#isVerified = true;
-  }
-
-  #expect(condition: boolean, otherwise: string): void {
-    if (!condition)
-      throw new Error(`The table quorate_fence is unsafe, because ${otherwise}. Use: ${this.createTable}`);
   }
 }
 
-function runnerOf(connection: SqlConnection): Run {
-  if ('getConnection' in connection || 'idleCount' in connection) {
-    throw new TypeError('Expected the connection with the open transaction, found a pool.');
+/** Ends the open transaction after a last step. */
+async function committing<T>({ sql }: Table, step: () => Promise<T>): Promise<T> {
+  try {
+    const result = await step();
+    await sql.run('COMMIT');
+    return result;
+  } catch (error) {
+    await sql.run('ROLLBACK').catch(() => {}); // The connection or the transaction has ended already.
+    throw error;
   }
-  return async (sql) => {
-    if ('query' in connection) {
-      const result = await connection.query(sql);
-      return Array.isArray(result) ? result[0] : (result as { rows: unknown }).rows;
-    }
-    return sql.startsWith('SELECT') ? connection.prepare(sql).all() : connection.exec(sql);
-  };
 }
 
-/** Must agree with FenceTable.key in Java. */
-function keyOf(path: string): string {
-  const readable = path.replace(/[^!-~]|#/gu, '_');
-  if (readable === path && path.length <= KEY_LENGTH) return path;
-  const digest = `#${createHash('sha256').update(path).digest('hex')}`;
-  return readable.slice(0, KEY_LENGTH - digest.length) + digest;
+async function cleanUpAlone(table: Table, grant: Grant): Promise<void> {
+  await attempt(table, async () => {
+    // A serializable scan would abort other transactions.
+    if (table.sql.dialect === 'postgresql') await table.sql.run('SET TRANSACTION ISOLATION LEVEL READ COMMITTED');
+    await table.limitIdleTime();
+  });
+  await committing(table, () => cleanUp(table, Request.originOf(grant).warn));
+}
+
+async function lock(table: Table, grant: Grant): Promise<Row> {
+  const row = await table.lock(keyOf(grant.path), BigInt(grant.fencingToken));
+  // Each tenant can have its own table.
+  if (!table.known.isVerified || row.header.namespace <= UNCLAIMED) await table.verify();
+  table.known.isVerified = true;
+  return row;
+}
+
+/** Records the token, or throws if a later holder may have committed. Without a header, the floors are unknown. */
+async function pass(table: Table, grant: Grant, row: Row, header: Header | undefined): Promise<void> {
+  const { namespace, confirm } = Request.originOf(grant);
+  const [key, token] = [keyOf(grant.path), BigInt(grant.fencingToken)];
+  const lost = (reason: string) => new GrantLostError(`${grant.path} (token ${token}) is lost. ${reason}`.trim());
+  const foreign =
+    header && header.namespace !== numberOf(namespace)
+      ? `The table quorate_fence belongs to another environment than ${namespace}, so give each environment its own ` +
+        `schema. If the other one has left this schema, run: DELETE FROM quorate_fence WHERE path = '${NAMESPACE}'`
+      : '';
+  if (row.token > token) throw lost(`A holder with the token ${row.token} has written since. ${foreign}`);
+  if (foreign) throw new Error(foreign);
+  if (row.isNew) {
+    let floor = header?.higher.token;
+    if (header && header.higher.token <= token && !row.seesLatest) floor = await table.latestFloor(header);
+    // The clean-up may have deleted the row of a later holder.
+    if ((floor === undefined || token < floor) && !(await confirm())) {
+      await table.store(key, 0n); // in case the caller commits anyway
+      throw lost('The servers did not confirm that it is still held.');
+    }
+  }
+  Request.passFence(grant);
+  if (row.token !== token) await table.store(key, token);
+}
+
+async function verify(table: Table, row: Row, { path }: Grant): Promise<void> {
+  const isOpen = await table.isStillOpen(row).catch((cause) => {
+    if (table.sql.failure(cause) !== 'aborted') throw cause;
+    throw new Error(
+      `The transaction under ${path} cannot commit, because its work has ignored a failed statement. PostgreSQL then ` +
+        'rolls back all statements. Avoid the error, for example with ON CONFLICT, or roll back to a savepoint.',
+      { cause },
+    );
+  });
+  if (isOpen) return;
+  throw new Error(
+    `The transaction under ${path} has ended before its work did, so the later statements are not fenced. The work ` +
+      'must not ignore a deadlock or a lost connection, run DDL, commit or roll back.',
+  );
 }

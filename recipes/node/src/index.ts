@@ -14,7 +14,8 @@ export {
   RefusedError,
   UnavailableError,
 } from './errors.js';
-export { Fence, type SqlConnection } from './fence.js';
+export { Fence, type FenceOptions, type Passage } from './fence.js';
 export type { FollowOptions, Job, JobOptions } from './job.js';
 export type { Grant, LockOptions, Work } from './lock.js';
 export type { Health, HealthCheck, RegisterOptions } from './registration.js';
+export type { SqlConnection } from './sql.js';

@@ -56,6 +56,16 @@ type Outcome = { isFenced: boolean; reportedLoss?: GrantLostError };
 /** The outcomes of a grant's own call, and of the calls that enclosed it. */
 const outcomes = new WeakMap<Grant, Outcome[]>();
 
+/** What a fence needs from the client of a grant. */
+interface Origin {
+  namespace: string;
+  /** Asks the servers whether no later grant has begun. Unlike `remainingMs`, this relies on no clock. */
+  confirm(): Promise<boolean>;
+  warn(message: string): void;
+}
+
+const origins = new WeakMap<Grant, Origin>();
+
 /** @internal The protocol of locks and elections: queue in this process, queue at the servers, renew, release. */
 export class Request {
   readonly #context: Context;
@@ -95,6 +105,11 @@ export class Request {
     const all = [...(outcomes.get(grant) ?? []), ...Request.enclosing().map((each) => each.#outcome)];
     for (const each of all) if (each.reportedLoss) throw each.reportedLoss;
     for (const each of all) each.isFenced = true;
+  }
+
+  /** An object that only imitates a grant has no client. */
+  static originOf(grant: Grant): Origin {
+    return origins.get(grant) ?? { namespace: '/', confirm: async () => false, warn: console.warn };
   }
 
   belongsTo(context: Context): boolean {
@@ -177,6 +192,17 @@ export class Request {
     const renewals = childOf();
     const grant = this.#grantOf(granted);
     outcomes.set(grant, [this.#outcome, ...this.#outer]);
+    origins.set(grant, {
+      namespace: this.#context.namespace || '/',
+      confirm: async () => {
+        if (!this.#left(granted)) return false;
+        const [renewal] = await Promise.allSettled([
+          this.#renew(lease, granted, { timeoutMs: this.#context.timeoutMs }),
+        ]);
+        return renewal.status === 'fulfilled';
+      },
+      warn: (message) => this.#context.warn(message),
+    });
     this.#isWorking = true;
     void this.#keep(lease, granted, renewals.signal);
     // This reports a loss even while a renewal hangs.

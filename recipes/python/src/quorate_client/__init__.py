@@ -14,6 +14,6 @@ from ._errors import (
     RefusedError as RefusedError,
     UnavailableError as UnavailableError,
 )
-from ._fence import Fence as Fence
+from ._fence import Fence as Fence, FencedTransaction as FencedTransaction, Passage as Passage
 from ._lock import Grant as Grant, Lock as Lock
 from ._registration import Registration as Registration

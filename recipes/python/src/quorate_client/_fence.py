@@ -1,135 +1,283 @@
 import contextlib
-import hashlib
-import inspect
-import re
-import uuid
-from collections.abc import Awaitable, Callable, Mapping
-from typing import Any, Literal
+from collections.abc import Awaitable, Callable
+from typing import Any, TypeVar
 
 from . import _arguments as check
-from ._errors import GrantLostError
+from ._errors import GrantLostError, log
+from ._fence_clean_up import clean_up, is_due_after_new_row
+from ._fence_table import NAMESPACE, UNCLAIMED, Header, Known, Row, Table, create_statement, key_of, number_of
 from ._lock import Grant
+from ._sql import Dialect, Sql, blocking
 
-# Runs a statement, and returns the rows of a query. For a blocking cursor it never suspends.
-_Execute = Callable[[str], Awaitable[Any]]
+T = TypeVar("T")
 
-_KEY_LENGTH = 255
-_HIGH = 2**53 + 1  # Does not fit into a double, and sorts before _LOW as text.
-_LOW = 99
+_ATTEMPTS = 100  # With strict isolation, only one of the transactions that wait for a row wins each round.
+_CREATIONS = 3  # A failure to create the table can mean that another process is creating it.
 
 
 class Fence:
     """Lets a SQL database refuse the transactions of former lock holders. Keep one object for each database.
 
-    It shares the table `quorate_fence` with Java and Node. Use the dialect "mysql" for MariaDB too.
+    It shares the table `quorate_fence` with Java and Node, and deletes its old rows. Use the dialect "mysql" for
+    MariaDB too. The database rolls back a transaction that is idle for `idle_timeout` seconds, so that a frozen
+    process cannot block the next holder. SQLite has no such limit.
     """
 
     create_table: str
-    """The statement that creates the table. Run it once, for example in a migration."""
+    """The statement that creates the table, for a migration. `transaction` creates a missing table itself."""
 
-    def __init__(self, dialect: Literal["postgresql", "mysql", "sqlite"]) -> None:
-        self._dialect = check.text("dialect", dialect, "postgresql|mysql|sqlite", "postgresql, mysql or sqlite")
-        self._is_verified = False
-        text, engine = (" CHARACTER SET ascii COLLATE ascii_bin", " ENGINE=InnoDB") if dialect == "mysql" else ("", "")
-        self.create_table = (
-            "CREATE TABLE IF NOT EXISTS quorate_fence"
-            f" (path VARCHAR(255){text} NOT NULL PRIMARY KEY, token BIGINT NOT NULL){engine}"
-        )
+    def __init__(self, dialect: Dialect, *, idle_timeout: float = 30) -> None:
+        check.text("dialect", dialect, "postgresql|mysql|sqlite", "postgresql, mysql or sqlite")
+        self._dialect = dialect
+        self._idle_timeout = check.seconds("idle_timeout", idle_timeout, 0.001)
+        self._known = Known()
+        self.create_table = create_statement(dialect)
 
-    def check(self, cursor: Any, grant: Grant) -> None:
-        """Fences the transaction of a DB-API cursor. Call it first in the transaction, and roll back if it fails.
+    def transaction(self, connection: Any, grant: Grant) -> "FencedTransaction":
+        """Returns a fenced transaction for a `with` or `async with` block. A block that ends normally has committed.
+
+        The connection is one of the DB-API, of psycopg for asyncio, or of asyncpg. It must have no open transaction.
+        Raises `GrantLostError` before the block if a later holder has committed. Raises `RuntimeError` after the block
+        if that has ignored an error which ended the transaction.
+        """
+        return FencedTransaction(self, connection, grant)
+
+    def check(self, cursor: Any, grant: Grant) -> "Passage":
+        """Fences a transaction that a framework commits. Call it first in the transaction, and roll back if it fails.
+
+        Enclose the work in a `with` block of the result, which raises if the transaction can no longer commit. On MySQL
+        and MariaDB, the connection keeps the idle limit.
 
         Raises `GrantLostError` if a later holder has committed, or if the block of the grant has already reported a
         loss. Raises `RuntimeError` without a transaction, or if the table is unsafe.
         """
+        return blocking(self._join(self._table(cursor, False), grant, False))
 
-        async def execute(statement: str) -> Any:
-            if inspect.isawaitable(cursor.execute(statement)):
-                raise TypeError("Expected a cursor that blocks. Use 'await acheck()' with this one.")
-            return cursor.fetchall() if statement.startswith("SELECT") else None
-
-        with contextlib.suppress(StopIteration):
-            self._check(execute, grant).send(None)
-
-    async def acheck(self, cursor: Any, grant: Grant) -> None:
+    async def acheck(self, cursor: Any, grant: Grant) -> "Passage":
         """Is `check` for an asynchronous cursor, such as psycopg's, or for a connection of asyncpg."""
+        return await self._join(self._table(cursor, True), grant, True)
 
-        async def execute(statement: str) -> Any:
-            is_query = statement.startswith("SELECT")
-            if is_query and hasattr(cursor, "fetch"):
-                return await cursor.fetch(statement)
-            await cursor.execute(statement)
-            return await cursor.fetchall() if is_query else None
+    def _table(self, cursor: Any, may_suspend: bool) -> Table:
+        return Table(Sql(self._dialect, cursor, may_suspend), self._known, self._idle_timeout)
 
-        await self._check(execute, grant)
+    async def _join(self, table: Table, grant: Grant, may_suspend: bool) -> "Passage":
+        row = await _lock(table, grant)
+        header = row.header if row.header.namespace > UNCLAIMED else await table.claim_if_free(grant._namespace)
+        passage = await _pass(table, grant, row, header, may_suspend)
+        if row.is_new and is_due_after_new_row():
+            await clean_up(table)
+        return passage
 
-    async def _check(self, execute: _Execute, grant: Grant) -> None:
-        newest = await self._raise(execute, _key_of(grant.path), grant.fencing_token)
-        await self._require_transaction(execute)
-        if self._dialect == "postgresql":
-            # A frozen holder blocks the next one.
-            await execute("SET LOCAL idle_in_transaction_session_timeout = 30000")
-        if not self._is_verified:
-            await self._verify(execute)
-        if newest > grant.fencing_token:
-            raise GrantLostError(f"{grant} is lost. A holder with the token {newest} has written since.")
-        grant._pass_fence()
 
-    async def _raise(self, execute: _Execute, key: str, token: int) -> int:
-        """Locks a row, raises its token, and returns it. It uses literals, because placeholders differ by driver."""
-        suffix = ""
-        if self._dialect == "postgresql":
-            path = f"convert_from(decode('{key.encode().hex()}', 'hex'), 'UTF8') COLLATE \"default\""
-            update = "CONFLICT (path) DO UPDATE SET token = GREATEST(quorate_fence.token, EXCLUDED.token)"
-        elif self._dialect == "mysql":
-            path = f"_ascii x'{key.encode().hex()}'"
-            update = f"DUPLICATE KEY UPDATE token = GREATEST(token, {token:d})"
-            suffix = " FOR UPDATE"  # A plain SELECT could read an older snapshot.
-        else:
-            path = "'" + key.replace("'", "''") + "'"
-            update = "CONFLICT (path) DO UPDATE SET token = MAX(token, EXCLUDED.token)"
-        await execute(f"INSERT INTO quorate_fence (path, token) VALUES ({path}, {token:d}) ON {update}")
-        rows = await execute(f"SELECT token FROM quorate_fence WHERE path = {path}{suffix}")
-        self._expect(len(rows) == 1, "the column path is not a primary key of 255 characters")
-        return int(rows[0]["token" if isinstance(rows[0], Mapping) else 0])
+async def _lock(table: Table, grant: Grant) -> Row:
+    row = await table.lock(key_of(grant.path), grant.fencing_token)
+    if not table.known.is_verified or row.header.namespace <= UNCLAIMED:  # Each tenant can have its own table.
+        await table.verify()
+        table.known.is_verified = True
+    return row
 
-    async def _require_transaction(self, execute: _Execute) -> None:
-        missing = RuntimeError("Expected a transaction, found a connection in auto-commit mode.")
-        if self._dialect == "sqlite":
-            try:
-                await execute("BEGIN")
-            except Exception:
-                return
-            await execute("ROLLBACK")
-            raise missing
+
+async def _pass(table: Table, grant: Grant, row: Row, header: Header | None, may_suspend: bool) -> "Passage":
+    """Records the token, or raises if a later holder may have committed. Without a header, the floors are unknown."""
+    key, token, foreign = key_of(grant.path), grant.fencing_token, ""
+    if header and header.namespace != number_of(grant._namespace):
+        foreign = (
+            f" The table quorate_fence belongs to another environment than {grant._namespace}, so give each environment"
+            " its own schema. If the other one no longer uses this schema, run:"
+            f" DELETE FROM quorate_fence WHERE path = '{NAMESPACE}'"
+        )
+    if row.token > token:
+        raise GrantLostError(f"{grant} is lost. A holder with the token {row.token} has written since.{foreign}")
+    if foreign:
+        raise RuntimeError(foreign.strip())
+    if row.is_new:
+        floor = max(header.floors) if header else None
+        if header and floor is not None and floor <= token and not row.sees_latest:
+            floor = await table.latest_floor(header)
+        # The clean-up may have deleted the row of a later holder.
+        if (floor is None or token < floor) and not await grant._confirm(may_suspend):
+            await table.store(key, 0)  # in case the caller commits anyway
+            raise GrantLostError(f"{grant} is lost. The servers did not confirm that it is still held.")
+    grant._pass_fence()
+    if row.token != token:
+        await table.store(key, token)
+    return Passage(table, row, grant)
+
+
+class Passage:
+    """A transaction that has passed the fence. The end of its `with` block verifies that it can still commit."""
+
+    def __init__(self, table: Table, row: Row, grant: Grant) -> None:
+        self._table = table
+        self._row = row
+        self._grant = grant
+
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        blocking(self.__aexit__(kind))
+
+    async def __aenter__(self) -> None:
+        pass
+
+    async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        if kind:
+            return
+        subject = f"The transaction under {self._grant.path}"
         try:
-            await execute("SAVEPOINT quorate_fence")
-            await execute("RELEASE SAVEPOINT quorate_fence")
+            is_open = await self._table.is_still_open(self._row)
         except Exception as error:
-            raise missing from error
-
-    async def _verify(self, execute: _Execute) -> None:
-        """Writes trial rows, and rolls them back."""
-        stem = f"#{uuid.uuid4()}".ljust(_KEY_LENGTH - 1, "#")
-        await execute("SAVEPOINT quorate_fence")
-        for token in (_HIGH, _LOW):
-            self._expect(await self._raise(execute, stem + "a", token) == _HIGH, "the token is not a 64-bit integer")
-        self._expect(await self._raise(execute, stem + "A", _LOW) == _LOW, "the key ignores case or its end")
-        await execute("ROLLBACK TO SAVEPOINT quorate_fence")
-        self._expect(await self._raise(execute, stem + "a", _LOW) == _LOW, "it does not support transactions")
-        await execute("ROLLBACK TO SAVEPOINT quorate_fence")
-        await execute("RELEASE SAVEPOINT quorate_fence")
-        self._is_verified = True
-
-    def _expect(self, condition: bool, otherwise: str) -> None:
-        if not condition:
-            raise RuntimeError(f"The table quorate_fence is unsafe, because {otherwise}. Use: {self.create_table}")
+            if self._table.sql.failure(error) != "aborted":
+                raise
+            raise RuntimeError(
+                f"{subject} cannot commit, because its work has ignored a failed statement. PostgreSQL then rolls back"
+                " all statements. Avoid the error, for example with ON CONFLICT, or roll back to a savepoint."
+            ) from error
+        if not is_open:
+            raise RuntimeError(
+                f"{subject} has ended before its work did, so the later statements are not fenced. The work must not"
+                " ignore a deadlock or a lost connection, run DDL, commit or roll back."
+            )
 
 
-def _key_of(path: str) -> str:
-    """Must agree with FenceTable.key in Java."""
-    readable = re.sub("[^!-~]|#", "_", path)
-    if readable == path and len(path) <= _KEY_LENGTH:
-        return path
-    digest = "#" + hashlib.sha256(path.encode()).hexdigest()
-    return readable[: _KEY_LENGTH - len(digest)] + digest
+class FencedTransaction:
+    """The result of `Fence.transaction`. It serves one block."""
+
+    def __init__(self, fence: Fence, connection: Any, grant: Grant) -> None:
+        self._fence = fence
+        self._connection = connection
+        self._grant = grant
+
+    def __enter__(self) -> None:
+        blocking(self._enter(False))
+
+    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        blocking(self.__aexit__(kind))
+
+    async def __aenter__(self) -> None:
+        await self._enter(True)
+
+    async def _enter(self, may_suspend: bool) -> None:
+        connection, fence = self._connection, self._fence
+        if _has_transaction(connection):
+            raise RuntimeError(
+                "Expected a connection without an open transaction, which may not see what the previous holder has"
+                " committed. Commit it first, or use check() inside it."
+            )
+        is_asyncpg = hasattr(connection, "fetch")
+        cursor = connection if is_asyncpg else await fence._table(None, may_suspend).sql.result(connection.cursor())
+        self._table = fence._table(cursor, may_suspend)
+        # Such a driver begins each transaction itself, and must be told about its end.
+        self._is_implicit = fence._dialect != "mysql" and getattr(connection, "autocommit", True) is False
+        try:
+            if self._is_implicit:
+                await self._end("commit")
+            self._passage = await self._begin(may_suspend)
+        except BaseException:
+            await self._leave()
+            raise
+
+    async def _begin(self, may_suspend: bool) -> Passage:
+        table, grant = self._table, self._grant
+
+        async def enter() -> Passage | None:
+            row = await _lock(table, grant)
+            return await _pass(table, grant, row, row.header, may_suspend) if row.header.namespace > UNCLAIMED else None
+
+        async def claim() -> None:
+            await table.limit_idle_time()
+            await table.claim(grant._namespace)
+
+        creations = 0
+        while True:
+            try:
+                if passage := await self._attempt(enter):
+                    return passage
+                # The header gets its own transaction, so that other locks do not wait for this one's work.
+                await self._end("rollback")
+                await self._attempt(claim)
+                await self._end("commit")
+            except Exception as error:
+                if table.sql.failure(error) != "missing table" or creations == _CREATIONS:
+                    raise
+                creations += 1
+                await self._create(creations == _CREATIONS)
+
+    async def _create(self, is_last_attempt: bool) -> None:
+        try:
+            await self._attempt(lambda: self._table.sql.run(self._fence.create_table))
+            await self._end("commit")
+        except Exception as error:
+            if is_last_attempt:
+                text = f"The table quorate_fence is missing and cannot be created. Use: {self._fence.create_table}"
+                raise RuntimeError(text) from error
+
+    async def _attempt(self, step: Callable[[], Awaitable[T]]) -> T:
+        """Begins a transaction with a step, and repeats that after a conflict. Rolls back if it raises."""
+        attempts = 0
+        while True:
+            attempts += 1
+            try:
+                if not self._is_implicit:
+                    await self._table.sql.run("BEGIN IMMEDIATE" if self._fence._dialect == "sqlite" else "BEGIN")
+                return await step()
+            except BaseException as error:
+                await self._roll_back()
+                if attempts == _ATTEMPTS or self._table.sql.failure(error) != "conflict":
+                    raise
+
+    async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        has_committed = False
+        try:
+            if not kind:
+                await self._passage.__aexit__(None)
+                await self._end("commit")
+                has_committed = True
+                if self._passage._row.is_new and is_due_after_new_row():
+                    await self._clean_up()
+        finally:
+            if not has_committed:
+                await self._roll_back()
+            await self._leave()
+
+    async def _clean_up(self) -> None:
+        """A failure must not make the caller repeat its committed work."""
+        table = self._table
+
+        async def run() -> None:
+            if table.sql.dialect == "postgresql":  # A serializable scan would abort other transactions.
+                await table.sql.run("SET TRANSACTION ISOLATION LEVEL READ COMMITTED")
+            await table.limit_idle_time()
+            await clean_up(table)
+
+        try:
+            await self._attempt(run)
+            await self._end("commit")
+        except Exception:
+            log.debug("The clean-up of quorate_fence has failed.", exc_info=True)
+
+    async def _end(self, how: str) -> None:
+        if self._is_implicit:
+            await self._table.sql.result(getattr(self._connection, how)())
+        else:
+            await self._table.sql.run(how.upper())
+
+    async def _roll_back(self) -> None:
+        with contextlib.suppress(Exception):  # The connection or the transaction has ended already.
+            await self._end("rollback")
+
+    async def _leave(self) -> None:
+        with contextlib.suppress(Exception):
+            await self._table.remove_idle_limit()
+
+
+def _has_transaction(connection: Any) -> bool:
+    """The DB-API has no such question, so each driver has its own answer."""
+    if hasattr(connection, "is_in_transaction"):  # asyncpg
+        return bool(connection.is_in_transaction())
+    if hasattr(connection, "in_transaction"):  # sqlite3, which always has one without autocommit
+        return bool(connection.in_transaction) and getattr(connection, "autocommit", True) is not False
+    if hasattr(connection, "server_status"):  # PyMySQL
+        return bool(connection.server_status & 1)
+    return bool(getattr(getattr(connection, "info", None), "transaction_status", 0) in (2, 3))  # psycopg

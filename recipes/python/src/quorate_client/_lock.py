@@ -50,7 +50,9 @@ class Grant:
     recalled: bool
     """Whether another client has asked for the release."""
 
-    def __init__(self, request: "Request", answer: Answer) -> None:
+    def __init__(self, request: "Request", lease: Lease, answer: Answer) -> None:
+        self._namespace = request.runtime.namespace or "/"
+        self._lease, self._answer = lease, answer
         self.path = answer.body["path"].removeprefix(request.runtime.namespace)
         self.fencing_token = int(answer.body["fencingToken"])
         self.guard = {name: answer.body[name] for name in ("znode", "fencingToken")}
@@ -151,6 +153,21 @@ class Grant:
         if loss:
             raise loss
 
+    async def _confirm(self, may_suspend: bool) -> bool:
+        """Asks the servers whether no later grant has begun. Unlike `remaining`, this relies on no clock."""
+
+        async def ask(activity: Activity[Answer]) -> None:
+            activity.report(await request._renew(self._lease, self._answer, request.runtime.timeout))
+
+        if self._problem():
+            return False
+        request = self._request
+        answer = request.runtime.spawn(ask).ready
+        if may_suspend:
+            with contextlib.suppress(Exception):
+                await asyncio.wrap_future(answer)
+        return not answer.exception()
+
     def _pass_fence(self) -> None:
         blocks = [self, *self._outer, *enclosing()]
         if not any(each._has_reported_loss for each in blocks):
@@ -224,7 +241,7 @@ class Request:
             raise LockTimeoutError(f"This process still held or awaited {self.place} after {self.timeout} s.") from None
         try:
             lease, answer = await self._acquire(end, deadline)
-            grant = Grant(self, answer)
+            grant = Grant(self, lease, answer)
             renewals = asyncio.create_task(self._keep(lease, answer, grant))
             try:
                 yield grant
