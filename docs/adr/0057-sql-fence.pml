@@ -41,7 +41,7 @@ active [HOLDERS] proctype Holder() {
 #endif
   /* FenceTable.lock */
   d_step { rowOwner == 0 && (!isFormat1 || acceptsFormat1) -> rowOwner = token }
-  /* Check.pass */
+  /* TokenCheck.pass */
   d_step {
     if
     :: !hasSnapshot -> seen[0] = floor[0]; seen[1] = floor[1]

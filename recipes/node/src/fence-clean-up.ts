@@ -3,7 +3,7 @@ import { messageOf } from './errors.js';
 import { FLOORS, type Table } from './fence-table.js';
 
 const KEEP = 10_000;
-const ONE_IN = 1000;
+const ONE_IN = 2000;
 /** MariaDB turns a longer list into a join. */
 const KEYS_MAX = 500;
 /** The rows of periods have milliseconds as their tokens, which stay below 2 ** 44. */

@@ -6,7 +6,7 @@ from ._errors import log
 from ._fence_table import FLOORS, Table
 
 _KEEP = 10_000
-_ONE_IN = 1000
+_ONE_IN = 2000
 _KEYS_MAX = 500  # MariaDB turns a longer list into a join.
 # The rows of periods have milliseconds as their tokens, which stay below 2**44.
 _REMOVABLE = f"(kind = 'lock' OR (kind = 'old' AND SUBSTR(path, 1, 1) <> '#' AND token > {2**44}))"

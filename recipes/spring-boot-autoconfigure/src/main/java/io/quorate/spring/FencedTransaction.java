@@ -4,7 +4,7 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.jdbc.internal.Fence;
 import io.quorate.recipes.jdbc.internal.Passage;
-import io.quorate.recipes.jdbc.internal.Transactions;
+import io.quorate.recipes.jdbc.internal.TransactionOwner;
 import io.quorate.recipes.job.AlreadyCommittedException;
 import io.quorate.recipes.job.JobRun;
 import java.sql.Connection;
@@ -26,7 +26,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The transaction of one {@link FencedCall}, in Spring's transaction manager. */
-final class FencedTransaction implements Transactions {
+final class FencedTransaction implements TransactionOwner {
   private final PlatformTransactionManager manager;
   private final DataSource source;
   private final Fence fence;
@@ -66,7 +66,7 @@ final class FencedTransaction implements Transactions {
       fence.prepare();
       Connection connection = begin();
       try {
-        passed = fence.join(connection, grant, timeout);
+        passed = fence.join(connection, grant, timeout).marked();
       } catch (SQLException | RuntimeException e) {
         abort(e);
         throw e;

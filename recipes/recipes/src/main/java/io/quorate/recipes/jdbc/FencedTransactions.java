@@ -204,7 +204,9 @@ public final class FencedTransactions {
    */
   public OpenFence open(Connection connection, Grant grant) throws SQLException {
     return new OpenFence(
-        fence, join(connection, grant, idle.longestWait()), fence.removalOfIdleLimit(connection));
+        fence,
+        join(connection, grant, idle.longestWait()).marked(),
+        fence.removalOfIdleLimit(connection));
   }
 
   /**

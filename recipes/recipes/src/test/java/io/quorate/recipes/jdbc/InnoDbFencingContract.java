@@ -9,6 +9,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.List;
+import java.util.Properties;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,9 +124,11 @@ abstract class InnoDbFencingContract extends FencingContract {
   @ValueSource(booleans = {false, true})
   void replayOfALostTransaction_commitsNothing(boolean withCheck) throws SQLException {
     String url =
-        database.url().replaceFirst("jdbc:\\w+", "jdbc:mariadb:sequential")
-            + "&sslMode=disable&transactionReplay=true";
-    DataSource replaying = source(() -> DriverManager.getConnection(url, database.user(), ""));
+        database.url().replaceFirst("jdbc:\\w+", "jdbc:mariadb:sequential") + "&sslMode=disable";
+    Properties options = new Properties();
+    options.put("user", database.user());
+    options.put("transactionReplay", "true");
+    DataSource replaying = source(() -> DriverManager.getConnection(url, options));
     FencedTransactions transactions = prepared(replaying);
     FencedTransactions.Task work =
         connection -> {

@@ -35,9 +35,9 @@ public final class CleanUp {
 
   private record Candidate(String key, long token) {}
 
-  /** Keeps 10,000 rows, with one round for about 1,000 new ones. */
+  /** Keeps 10,000 rows, with one round for about 2,000 new ones. */
   public CleanUp() {
-    this(10_000, 1000);
+    this(10_000, 2000);
   }
 
   /**

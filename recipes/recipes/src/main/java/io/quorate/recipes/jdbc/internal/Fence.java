@@ -56,7 +56,7 @@ public final class Fence {
   }
 
   /** Takes no Java lock, because the waiting threads would hold connections of the pool. */
-  private void prepare(Transactions transactions) throws SQLException {
+  private void prepare(TransactionOwner transactions) throws SQLException {
     // H2 shows a new table before it has its primary key. Creating it waits for the creator.
     Dialect dialect = attempt(transactions, Sql::dialect);
     transactions.rollBack();
@@ -82,7 +82,8 @@ public final class Fence {
     }
   }
 
-  private static void create(Transactions transactions, boolean lastAttempt) throws SQLException {
+  private static void create(TransactionOwner transactions, boolean lastAttempt)
+      throws SQLException {
     try {
       attempt(transactions, TableSetup::create);
       transactions.commit();
@@ -99,23 +100,24 @@ public final class Fence {
    *
    * @param timeout how long to wait for the transaction of an earlier holder
    */
-  public Passage begin(Transactions transactions, Grant grant, Duration timeout)
+  public Passage begin(TransactionOwner transactions, Grant grant, Duration timeout)
       throws SQLException {
     if (!verified.get()) {
       prepare(transactions);
     }
     try {
-      return attempt(transactions, sql -> enter(sql, grant, timeout, /* mayClaim= */ false));
+      return attempt(transactions, sql -> enter(sql, grant, timeout, Entry.FIRST).marked());
     } catch (MissingTableException | MissingHeaderException e) {
       prepare(transactions);
       // The header gets its own transaction, so that other locks do not wait for this one's work.
       change(transactions, table -> TableSetup.claim(table, grant.namespace()));
-      return attempt(transactions, sql -> enter(sql, grant, timeout, /* mayClaim= */ true));
+      return attempt(
+          transactions, sql -> enter(sql, grant, timeout, Entry.FIRST_AFTER_SET_UP).marked());
     }
   }
 
   /** Commits a change of the header. */
-  private void change(Transactions transactions, Change change) throws SQLException {
+  private void change(TransactionOwner transactions, Change change) throws SQLException {
     attempt(
         transactions,
         sql -> {
@@ -147,7 +149,10 @@ public final class Fence {
     return new Header(TableSetup.claim(table, grant.namespace()), table.header().floors());
   }
 
-  /** Fences a transaction that may contain work. Never commits, and creates no table. */
+  /**
+   * Fences a transaction that may contain work. Never commits, and creates no table. Only a
+   * {@linkplain Passage#marked marked} result can be verified.
+   */
   public Passage join(Connection connection, Grant grant, Duration timeout) throws SQLException {
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
@@ -157,24 +162,28 @@ public final class Fence {
     if (!verified.get()) {
       verify(sql);
     }
-    return enter(sql, grant, timeout, /* mayClaim= */ true);
+    return enter(sql, grant, timeout, Entry.JOINED);
   }
 
-  private Passage enter(Sql sql, Grant grant, Duration timeout, boolean mayClaim)
-      throws SQLException {
+  /** The place of the check in its transaction. */
+  private enum Entry {
+    FIRST,
+    FIRST_AFTER_SET_UP,
+    JOINED
+  }
+
+  private Passage enter(Sql sql, Grant grant, Duration timeout, Entry entry) throws SQLException {
     FenceTable table = new FenceTable(sql.within(timeout), hasKind);
     try {
-      Check check = Check.lock(table, grant, idle);
+      TokenCheck check = TokenCheck.lock(table, grant, idle, entry != Entry.JOINED);
       Header header = check.row().header();
       if (header.namespace() <= Header.UNCLAIMED) {
-        if (!mayClaim) {
+        if (entry == Entry.FIRST) {
           throw new MissingHeaderException();
         }
         header = claimInside(table, grant, header);
       }
-      Passage passage = new Passage(check, sql, !check.pass(header));
-      passage.mark();
-      return passage;
+      return new Passage(check, sql, !check.pass(header));
     } catch (UnusableTableException | MissingTableException e) {
       throw e;
     } catch (SQLException e) {
@@ -206,7 +215,7 @@ public final class Fence {
    */
   public Runnable removalOfIdleLimit(Connection connection) throws SQLException {
     return Dialect.of(connection).isMySql()
-        ? () -> afterwards(connection, IdleLimit::remove)
+        ? () -> afterwards(connection, sql -> IdleLimit.remove(sql, /* autoCommit= */ false))
         : () -> {};
   }
 
@@ -236,7 +245,8 @@ public final class Fence {
   /**
    * Begins a transaction with a step, and repeats that after a conflict. Rolls back if it throws.
    */
-  private static <T> T attempt(Transactions transactions, Attempt<T> attempt) throws SQLException {
+  private static <T> T attempt(TransactionOwner transactions, Attempt<T> attempt)
+      throws SQLException {
     for (int attempts = 1; ; attempts++) {
       Connection connection = transactions.begin();
       Sql sql = null;

@@ -5,7 +5,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.Savepoint;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
@@ -33,6 +35,12 @@ public final class FenceTable {
       "(%1$s '%2$s'), (%1$s '%3$s'), (%1$s '%4$s')"
           .formatted("SELECT token FROM quorate_fence WHERE path =", NAMESPACE, Floors.A, Floors.B);
 
+  private static final String HEADER_KEYS =
+      "'%s', '%s', '%s'".formatted(NAMESPACE, Floors.A, Floors.B);
+
+  private static final String OLD_SNAPSHOT =
+      "The transaction has read data before the last holder committed.";
+
   /** Whether the clean-up may delete a row. */
   enum Kind {
     LOCK("lock"),
@@ -54,6 +62,12 @@ public final class FenceTable {
     static final long MISSING = 0;
     static final long UNCLAIMED = 1;
 
+    static Header of(Map<String, Long> tokens) {
+      return new Header(
+          tokens.getOrDefault(NAMESPACE, MISSING),
+          new Floors(tokens.getOrDefault(Floors.A, 0L), tokens.getOrDefault(Floors.B, 0L)));
+    }
+
     static Header read(ResultSet row, int column) throws SQLException {
       return new Header(
           row.getLong(column), new Floors(row.getLong(column + 1), row.getLong(column + 2)));
@@ -65,8 +79,8 @@ public final class FenceTable {
    *
    * @param isNew whether no holder has recorded a token in it
    * @param transaction tells this transaction from others on the connection. On MySQL and MariaDB,
-   *     it only tells it from a replay
-   * @param seesLatest whether each statement sees all commits before it
+   *     it only tells it from a replay, or is 0
+   * @param seesLatest whether the header is younger than the lock on the row
    */
   record Row(long token, boolean isNew, long transaction, boolean seesLatest, Header header) {}
 
@@ -96,14 +110,15 @@ public final class FenceTable {
   /**
    * Limits the idle time, and then locks the row of a key. A missing row is inserted.
    *
-   * @param token PostgreSQL raises the row to this token at once, which saves a round trip
+   * @param token the row may be raised to this token at once, which saves a round trip
+   * @param isFirst whether the transaction has run no statement yet
    */
-  Row lock(String key, long token, Kind kind, IdleLimit idle) throws SQLException {
+  Row lock(String key, long token, Kind kind, IdleLimit idle, boolean isFirst) throws SQLException {
     if (sql.dialect() == Dialect.POSTGRESQL) {
       return lockOnPostgres(key, token, kind, idle);
     }
     if (sql.dialect().isMySql()) {
-      return lockOnMySql(key, kind, idle);
+      return lockOnMySql(key, token, kind, idle, isFirst);
     }
     upsert(key, 0, kind);
     boolean isH2 = sql.dialect() == Dialect.H2;
@@ -128,10 +143,9 @@ public final class FenceTable {
       throws SQLException {
     List<Object> results =
         sql.rows(
-            idle.statement(Dialect.POSTGRESQL)
-                + "; "
-                + setKind(kind)
-                + INSERT
+            "INSERT INTO quorate_fence (path, token) SELECT ?, ? FROM (SELECT"
+                + " set_config('idle_in_transaction_session_timeout', ?, true),"
+                + " set_config('quorate.kind', ?, true)) settings"
                 + " ON CONFLICT (path) DO UPDATE SET token = CASE quorate_fence.token WHEN 0 THEN 0"
                 + " ELSE GREATEST(quorate_fence.token, EXCLUDED.token) END"
                 + " RETURNING true, token, xmax = 0, txid_current(),"
@@ -147,6 +161,8 @@ public final class FenceTable {
                     : Header.read(row, 2),
             key,
             token,
+            Long.toString(idle.time().toMillis()),
+            kind.text,
             MARK,
             markOf(key));
     Locked row = (Locked) results.get(0);
@@ -176,30 +192,62 @@ public final class FenceTable {
 
   private record Locked(long token, boolean isInserted, long transaction, boolean seesLatest) {}
 
-  /** The insert changes no existing row, so a plain read shows the row as the snapshot has it. */
-  private Row lockOnMySql(String key, Kind kind, IdleLimit idle) throws SQLException {
+  /**
+   * A transaction that begins here takes its snapshot while it has the row, and records its token
+   * at once. Any other one changes no existing row yet, so that a plain read shows the age of its
+   * snapshot. That way costs three more statements.
+   */
+  private Row lockOnMySql(String key, long token, Kind kind, IdleLimit idle, boolean isFirst)
+      throws SQLException {
+    String begins =
+        sql.mayReplay()
+            ? "0"
+            : sql.dialect() == Dialect.MARIADB ? "NOT @@in_transaction" : isFirst ? "1" : "0";
     sql.execute(
-        idle.statement(sql.dialect()) + ", @quorate_fence = UUID_SHORT() MOD 1000000000000000000");
-    upsert(key, 0, kind);
-    return only(
-        sql.rows(
-            "SELECT token, @quorate_fence, ("
-                + SELECT
-                + "), "
-                + HEADER
-                + " FROM quorate_fence WHERE path = ? FOR UPDATE",
-            row -> {
-              long token = row.getLong(1);
-              if (row.getLong(2) == 0) {
-                throw conflict("The driver has moved the transaction to another connection.");
-              }
-              if (row.getLong(3) != token) {
-                throw conflict("The transaction has read data before the last holder committed.");
-              }
-              return new Row(token, token == 0, row.getLong(2), false, Header.read(row, 4));
-            },
-            key,
-            key));
+        idle.statement(sql.dialect())
+            + ", @quorate_fence = IF("
+            + begins
+            + ", LAST_INSERT_ID(0), 1 + UUID_SHORT() MOD 1000000000000000000)");
+    // LAST_INSERT_ID keeps the token that the row had.
+    insert(
+        kind,
+        "IF(@quorate_fence = 0, ?, 0)",
+        " ON DUPLICATE KEY UPDATE token = IF(@quorate_fence = 0,"
+            + " IF(LAST_INSERT_ID(token) = 0, 0, GREATEST(token, ?)), token)",
+        key,
+        token,
+        token);
+    Map<String, Long> seen = new HashMap<>();
+    long[] session =
+        sql
+            .unlimited()
+            .rows(
+                "SELECT path, token, COALESCE(@quorate_fence, -1), LAST_INSERT_ID() FROM"
+                    + " quorate_fence FORCE INDEX (PRIMARY) WHERE path IN (?, "
+                    + HEADER_KEYS
+                    + ")",
+                row -> {
+                  seen.put(row.getString(1), row.getLong(2));
+                  return new long[] {row.getLong(3), row.getLong(4)};
+                },
+                key)
+            .stream()
+            .findFirst()
+            .orElseThrow(() -> conflict(OLD_SNAPSHOT));
+    Header header = Header.of(seen);
+    long transaction = session[0];
+    if (transaction == 0) {
+      long found = session[1];
+      return new Row(Math.max(found, seen.getOrDefault(key, 0L)), found == 0, 0, true, header);
+    }
+    if (transaction < 0) {
+      throw conflict("The driver has moved the transaction to another connection.");
+    }
+    Long found = only(latest(key));
+    if (!found.equals(seen.get(key))) {
+      throw conflict(OLD_SNAPSHOT);
+    }
+    return new Row(found, found == 0, transaction, false, header);
   }
 
   /**
@@ -207,7 +255,7 @@ public final class FenceTable {
    * fails with an overflow if a driver repeats the transaction on another connection.
    */
   void record(String key, Row row, long token) throws SQLException {
-    if (sql.dialect().isMySql()) {
+    if (sql.dialect().isMySql() && row.transaction() != 0) {
       sql.update(
           "UPDATE quorate_fence SET token = ? WHERE path = ? AND ~0 + (NOT @quorate_fence <=> ?)"
               + " * LENGTH('A fenced transaction cannot be replayed.') > 0",
@@ -256,10 +304,14 @@ public final class FenceTable {
 
   private void upsert(String key, long token, Kind kind) throws SQLException {
     if (sql.dialect().isMySql()) {
-      insert(kind, " ON DUPLICATE KEY UPDATE token = GREATEST(token, ?)", key, token, token);
+      insert(kind, "?", " ON DUPLICATE KEY UPDATE token = GREATEST(token, ?)", key, token, token);
     } else if (sql.dialect() == Dialect.SQLITE) {
       insert(
-          kind, " ON CONFLICT (path) DO UPDATE SET token = MAX(token, EXCLUDED.token)", key, token);
+          kind,
+          "?",
+          " ON CONFLICT (path) DO UPDATE SET token = MAX(token, EXCLUDED.token)",
+          key,
+          token);
     } else {
       // H2's waiters spin if their blocker has had a failed statement, so the update comes first.
       // H2 reports a conflict only if a value has changed. Without the nonce, a serializable waiter
@@ -276,7 +328,7 @@ public final class FenceTable {
   /** Returns false if the key exists. Only for H2. */
   boolean insertIfMissing(String key, long token, Kind kind) throws SQLException {
     try {
-      insert(kind, "", key, token);
+      insert(kind, "?", "", key, token);
       return true;
     } catch (SQLException e) {
       if (DUPLICATE_KEY.equals(e.getSQLState())) {
@@ -287,18 +339,24 @@ public final class FenceTable {
   }
 
   /** Inserts into a table with or without the column {@code kind}. Not for PostgreSQL. */
-  private void insert(Kind kind, String ifPresent, Object... parameters) throws SQLException {
+  private void insert(Kind kind, String token, String ifPresent, Object... parameters)
+      throws SQLException {
     String with =
-        "INSERT INTO quorate_fence (path, token, kind) VALUES (?, ?, '" + kind.text + "')";
+        "INSERT INTO quorate_fence (path, token, kind) VALUES (?, "
+            + token
+            + ", '"
+            + kind.text
+            + "')";
+    String without = "INSERT INTO quorate_fence (path, token) VALUES (?, " + token + ")";
     boolean expected = hasKind.get();
     try {
-      sql.update((expected ? with : INSERT) + ifPresent, parameters);
+      sql.update((expected ? with : without) + ifPresent, parameters);
     } catch (SQLException e) {
       if (!(expected ? sql.dialect().isMissingColumn(e) : sql.dialect().isMissingKind(e))) {
         throw e;
       }
       hasKind.set(!expected);
-      sql.update((expected ? INSERT : with) + ifPresent, parameters);
+      sql.update((expected ? without : with) + ifPresent, parameters);
     }
   }
 

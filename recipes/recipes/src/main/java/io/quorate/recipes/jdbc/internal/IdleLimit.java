@@ -43,8 +43,12 @@ public record IdleLimit(Duration time) {
         + time.plusMillis(999).toSeconds();
   }
 
-  /** Gives the session its own limit back. Call it after the transaction. Idempotent. */
-  static void remove(Sql sql) throws SQLException {
+  /**
+   * Gives the session its own limit back. Call it after the transaction. Idempotent.
+   *
+   * @param autoCommit whether to turn auto-commit on as well, which saves the driver a round trip
+   */
+  static void remove(Sql sql, boolean autoCommit) throws SQLException {
     if (sql.dialect().isMySql()) {
       String variable = variable(sql.dialect());
       sql.execute(
@@ -52,7 +56,8 @@ public record IdleLimit(Duration time) {
               + variable
               + " = CAST(COALESCE(@quorate_idle, "
               + variable
-              + ") AS UNSIGNED), @quorate_idle = NULL");
+              + ") AS UNSIGNED), @quorate_idle = NULL"
+              + (autoCommit ? ", autocommit = 1" : ""));
     }
   }
 

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A borrowed connection, which returns to its pool with its settings and without a transaction. */
-public final class Loan implements Transactions, AutoCloseable {
+public final class Loan implements TransactionOwner, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Loan.class);
 
   private final Connection connection;
@@ -76,12 +76,12 @@ public final class Loan implements Transactions, AutoCloseable {
       if (!succeeded) {
         connection.rollback();
       }
-      // This commits an open transaction, so it must not follow a failed rollback.
+      // Auto-commit would commit an open transaction, so it must not follow a failed rollback.
+      if (Dialect.of(connection).isMySql()) {
+        IdleLimit.remove(Sql.on(connection), restoreAutoCommit);
+      }
       if (restoreAutoCommit) {
         connection.setAutoCommit(true);
-      }
-      if (Dialect.of(connection).isMySql()) {
-        IdleLimit.remove(Sql.on(connection));
       }
     } catch (SQLException | RuntimeException e) {
       // The next user of the pool must not inherit the transaction or the settings.

@@ -12,26 +12,27 @@ import org.jspecify.annotations.Nullable;
 public final class Passage {
   private static final String ABORTED = "25P02";
 
-  private final Check check;
+  private final TokenCheck check;
   private final Sql sql;
   private final boolean isRepeated;
 
   /** Ends with the transaction, on databases that have no id for it. Null once it is released. */
   private @Nullable String savepoint;
 
-  Passage(Check check, Sql sql, boolean isRepeated) {
+  Passage(TokenCheck check, Sql sql, boolean isRepeated) {
     this.check = check;
     this.sql = sql;
     this.isRepeated = isRepeated;
   }
 
-  /** Prepares for {@link #verify}. */
-  void mark() throws SQLException {
+  /** Prepares for {@link #verify}, and returns this. */
+  public Passage marked() throws SQLException {
     if (sql.dialect().isMySql() || sql.dialect() == Dialect.SQLITE) {
       // MySQL replaces a savepoint of the same name, which an enclosing fence may have set.
       savepoint = "quorate_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
       sql.execute("SAVEPOINT " + savepoint);
     }
+    return this;
   }
 
   /** Returns whether this is a run of a job whose transaction an earlier attempt has committed. */

@@ -40,6 +40,16 @@ record Sql(Connection connection, Dialect dialect, int timeoutSeconds) {
     return new Sql(connection, dialect, (int) Math.max(1, Math.min(seconds, 1_000_000)));
   }
 
+  /** Returns a view for statements that wait for no lock. A limit costs time. */
+  Sql unlimited() {
+    return new Sql(connection, dialect, 0);
+  }
+
+  /** Returns whether MariaDB's driver repeats a transaction after it has lost its connection. */
+  boolean mayReplay() throws SQLException {
+    return String.valueOf(connection.getMetaData().getURL()).contains("transactionReplay");
+  }
+
   void execute(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);

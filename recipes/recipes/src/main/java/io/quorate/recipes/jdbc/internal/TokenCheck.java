@@ -11,15 +11,16 @@ import java.sql.SQLException;
 import java.time.Instant;
 
 /** Decides whether a grant may write, in a transaction that then holds the grant's row. */
-record Check(FenceTable table, Grant grant, String key, Row row) {
+record TokenCheck(FenceTable table, Grant grant, String key, Row row) {
   /** Waits for the transaction of an earlier holder. */
-  static Check lock(FenceTable table, Grant grant, IdleLimit idle) throws SQLException {
+  static TokenCheck lock(FenceTable table, Grant grant, IdleLimit idle, boolean isFirst)
+      throws SQLException {
     String key = FenceTable.key(grant.path());
     Row row =
         grant instanceof JobRun
-            ? table.lock(key, 0, Kind.KEPT, idle)
-            : table.lock(key, grant.fencingToken(), Kind.LOCK, idle);
-    return new Check(table, grant, key, row);
+            ? table.lock(key, 0, Kind.KEPT, idle, isFirst)
+            : table.lock(key, grant.fencingToken(), Kind.LOCK, idle, isFirst);
+    return new TokenCheck(table, grant, key, row);
   }
 
   /**
@@ -59,7 +60,9 @@ record Check(FenceTable table, Grant grant, String key, Row row) {
   /** Returns whether the clean-up may have deleted the row of a later holder. */
   private boolean mayHaveBeenDeleted(Floors floors) throws SQLException {
     long token = grant.fencingToken();
-    return token < floors.higher() || (!row.seesLatest() && token < floors.latest(table.sql));
+    // On MySQL, nothing shows whether the owner of the transaction has read before the check.
+    boolean isLatest = row.seesLatest() && grant.isHeld();
+    return token < floors.higher() || (!isLatest && token < floors.latest(table.sql));
   }
 
   /** Stores the planned time in a further row. Returns false if the row has it already. */

@@ -7,7 +7,7 @@ import java.sql.SQLException;
  * Begins and ends transactions for the {@link Fence}, one at a time. Their owner may prepare each
  * one, for example with the schema of a tenant.
  */
-public interface Transactions {
+public interface TransactionOwner {
   Connection begin() throws SQLException;
 
   void commit() throws SQLException;
