@@ -78,9 +78,17 @@ public class ClientIo implements SessionIo {
   public Runnable schedule(long delayNanos, Runnable task) {
     try {
       ScheduledFuture<?> scheduled = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-      return () -> scheduled.cancel(false);
+      return () -> cancel(scheduled);
     } catch (RejectedExecutionException e) {
       return () -> {};
+    }
+  }
+
+  private static void cancel(ScheduledFuture<?> scheduled) {
+    try {
+      scheduled.cancel(false);
+    } catch (RejectedExecutionException e) {
+      // The loop is ending, and drops its timers itself.
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.BadVersionException;
 import io.quorate.client.ClientClosedException;
+import io.quorate.client.Deadline;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
@@ -439,6 +440,7 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
     }
     isWriting = true;
     long sentMillis = clock.localMillis();
+    long sentNanos = client.spi().nanoTime();
     Futures.then(
         client.spi().withoutRequestTimeout().multiAsync(ops),
         serial,
@@ -447,13 +449,26 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
           clock.wrote(sentMillis, result.stat(0).mtimeMillis());
           pause.reset();
           checked(path(), null);
-          if (attempt != null) {
-            begin(state, data, result.stat(0), Ephemeral.of(result.created(result.size() - 1)));
+          if (attempt == null) {
+            onWritten();
+            return;
           }
-          isWriting = false;
-          proceed();
+          Ephemeral claim = Ephemeral.of(result.created(result.size() - 1));
+          CompletableFuture<Deadline> unbroken = ZnodeGrant.unbrokenUntil(client, claim, sentNanos);
+          Consumer<Deadline> launch =
+              until -> {
+                begin(state, data, result.stat(0), claim, until);
+                onWritten();
+              };
+          Futures.then(
+              unbroken, unbroken.isDone() ? Runnable::run : serial, launch, this::onNotWritten);
         },
         this::onNotWritten);
+  }
+
+  private void onWritten() {
+    isWriting = false;
+    proceed();
   }
 
   private void onNotWritten(Throwable failure) {
@@ -486,9 +501,10 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
 
   // ---- running ----------------------------------------------------------------------------------
 
-  private void begin(JobState state, byte[] data, ZnodeStat stored, Ephemeral znode) {
+  private void begin(
+      JobState state, byte[] data, ZnodeStat stored, Ephemeral znode, Deadline unbrokenUntil) {
     ZnodeGrant grant = new ZnodeGrant(client, path(), znode, null, List.of(), meters);
-    grant.begin();
+    grant.begin(unbrokenUntil);
     Execution execution = new Execution(state, data, stored, grant);
     running = execution;
     grant.onLost(loss -> execute(execution::cutOff));

@@ -49,7 +49,7 @@ public final class ZnodeGrant extends AbstractGrant {
     super(client.spi().onIoThread(), path, node, node.czxid(), meters);
     this.holdUntil = holdUntil;
     this.atRelease = List.copyOf(atRelease);
-    this.presence = new OwnZnode(client, node, null, this::onGone);
+    this.presence = new OwnZnode(this.client, node, null, this::onGone);
     var unused = presence.recalled().thenAccept(recalled::complete);
   }
 
@@ -65,6 +65,39 @@ public final class ZnodeGrant extends AbstractGrant {
   public void begin() {
     track();
     watch();
+  }
+
+  /**
+   * Starts to notice the end of a {@link Claim}, which a {@link Break} can take away.
+   *
+   * @param unbrokenUntil the result of {@link #unbrokenUntil}
+   */
+  public void begin(Deadline unbrokenUntil) {
+    presence.limitSafeTime(unbrokenUntil, this::onUnconfirmed);
+    begin();
+  }
+
+  /**
+   * Returns until when no break of a new znode admits another holder. Nobody has broken it before
+   * it was requested. If that was long ago, this reads the znode again. The future does not fail.
+   */
+  public static CompletableFuture<Deadline> unbrokenUntil(
+      QuorateClient client, Ephemeral znode, long sentNanos) {
+    long now = client.spi().nanoTime();
+    Duration timeout = client.sessionTimeout();
+    Deadline until = holdUntil(client, timeout.minusNanos(now - sentNanos));
+    if (now - sentNanos < timeout.toNanos() / 2) {
+      return CompletableFuture.completedFuture(until);
+    }
+    return client
+        .spi()
+        .peek(znode.path())
+        .thenCompose(
+            stat ->
+                stat.isPresent() && stat.get().czxid() == znode.czxid()
+                    ? unbrokenUntil(client, znode, now)
+                    : CompletableFuture.completedFuture(until))
+        .exceptionally(failure -> until);
   }
 
   /** Starts to notice the end of a request that was just granted. */
