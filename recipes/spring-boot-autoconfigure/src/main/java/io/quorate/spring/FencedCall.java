@@ -9,6 +9,7 @@ import io.quorate.recipes.job.JobRun;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -138,17 +139,22 @@ final class FencedCall implements MethodInterceptor {
   /**
    * Finds the database, and creates the table of the fence if it is missing. Only a table that
    * cannot be used is a failure, because the database may be down, or depend on a call's tenant.
+   *
+   * @param unready the databases that have failed already, and would only delay the start
    */
-  void prepare() {
+  void prepare(Set<Object> unready) {
     Fence fence = database.get().fence();
+    if (unready.contains(database.get().source())) {
+      return;
+    }
     try {
       fence.prepare();
     } catch (UnusableTableException e) {
       throw FencedTransaction.translate(e);
     } catch (SQLException | RuntimeException e) {
+      unready.add(database.get().source());
       LOG.warn(
-          "The table quorate_fence is not ready for {}, so its first call prepares it. {}",
-          beanType.getSimpleName(),
+          "The table quorate_fence is not ready, so the first fenced call prepares it. {}",
           e.toString());
     }
   }

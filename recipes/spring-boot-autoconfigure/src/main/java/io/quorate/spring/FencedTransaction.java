@@ -18,6 +18,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
@@ -38,6 +39,8 @@ final class FencedTransaction implements TransactionOwner {
   /** Null until the transaction has passed the fence. */
   private @Nullable Passage passage;
 
+  private @Nullable String path;
+
   FencedTransaction(
       PlatformTransactionManager manager,
       DataSource source,
@@ -51,6 +54,13 @@ final class FencedTransaction implements TransactionOwner {
 
   /** Begins a new transaction, and passes the fence. After an exception, none is open. */
   void start(Grant grant, Duration timeout) {
+    if (CallersTransaction.isActive()
+        && TransactionSynchronizationManager.getSynchronizations().stream()
+            .anyMatch(each -> each instanceof AfterEnd caller && caller.holds(source, grant))) {
+      throw new IllegalTransactionStateException(
+          "A new transaction would wait for its caller, whose transaction holds the fence of %s. Remove REQUIRES_NEW, or call the method after that transaction."
+              .formatted(grant.path()));
+    }
     definition.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
     try {
       accept(fence.begin(this, grant, timeout), grant);
@@ -84,6 +94,7 @@ final class FencedTransaction implements TransactionOwner {
       throw repeated;
     }
     passage = passed;
+    path = grant.path();
   }
 
   @Override
@@ -164,6 +175,10 @@ final class FencedTransaction implements TransactionOwner {
 
     AfterEnd(Runnable removeIdleLimit) {
       this.removeIdleLimit = removeIdleLimit;
+    }
+
+    boolean holds(DataSource database, Grant grant) {
+      return database.equals(source) && grant.path().equals(path);
     }
 
     @Override

@@ -5,8 +5,10 @@ import io.quorate.recipes.internal.work.GrantScope;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -212,10 +214,12 @@ final class GrantAdvisors {
                 () -> {
                   var unused = election.get();
                 }));
+    Set<Object> unready = new HashSet<>();
     advisors.forEach(
         (method, chain) -> {
           if (method.has(Fenced.class)) {
-            prepare(method, ((FencedCall) chain.get(chain.size() - 1).getAdvice())::prepare);
+            FencedCall call = (FencedCall) chain.get(chain.size() - 1).getAdvice();
+            prepare(method, () -> call.prepare(unready));
           }
         });
   }

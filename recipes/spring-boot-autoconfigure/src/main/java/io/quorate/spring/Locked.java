@@ -72,8 +72,9 @@ public @interface Locked {
   /**
    * {@return whether the method may join a transaction that began before the lock was requested}
    * The lock is then held until that transaction ends, and a waiter keeps its connection. Entities
-   * and snapshots from before the call are outdated, so read with {@code SELECT ... FOR UPDATE} or
-   * {@code refresh}.
+   * and snapshots from before the call are outdated, so read with {@code SELECT ... FOR UPDATE}.
+   * With JPA, use {@code refresh(entity, PESSIMISTIC_WRITE)}, because a query does not reload an
+   * entity.
    */
   boolean joinTransaction() default false;
 }

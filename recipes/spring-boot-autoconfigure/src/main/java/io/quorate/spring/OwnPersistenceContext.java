@@ -3,6 +3,8 @@ package io.quorate.spring;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.EntityNotFoundException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,6 +26,7 @@ import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
 
@@ -37,13 +40,13 @@ final class OwnPersistenceContext implements Isolation {
           "org.springframework.web.context.request.RequestContextHolder",
           OwnPersistenceContext.class.getClassLoader());
 
+  /** How deep an argument is searched for entities. */
+  private static final int DEPTH = 3;
+
   private final EntityManagerFactory factory;
   private final EntityManagerHolder callersHolder;
   private final SessionImplementor callers;
   private final String path;
-
-  /** Whether the caller had changed entities without saving them. */
-  private boolean wasDirty;
 
   OwnPersistenceContext(EntityManagerFactory factory, EntityManagerHolder callers, String path) {
     this.factory = factory;
@@ -56,7 +59,7 @@ final class OwnPersistenceContext implements Isolation {
   void refuseEntitiesIn(MethodInvocation call) {
     Optional<Object> entity =
         Stream.of(call.getArguments())
-            .flatMap(OwnPersistenceContext::elementsOf)
+            .flatMap(argument -> partsOf(argument, DEPTH))
             .filter(each -> manages(callers, each))
             .findFirst();
     if (entity.isPresent()) {
@@ -69,16 +72,28 @@ final class OwnPersistenceContext implements Isolation {
     }
   }
 
-  private static Stream<Object> elementsOf(@Nullable Object argument) {
-    if (argument instanceof Optional<?> optional) {
-      return Stream.ofNullable(optional.orElse(null));
+  /** Returns an argument and its parts, such as the elements of a list in a record. */
+  private static Stream<Object> partsOf(@Nullable Object value, int depth) {
+    if (value == null || depth == 0 || !Hibernate.isInitialized(value)) {
+      return Stream.ofNullable(value);
     }
-    if (argument instanceof Collection<?> many && Hibernate.isInitialized(many)) {
-      return many.stream().flatMap(Stream::ofNullable);
+    Stream<?> parts = Stream.empty();
+    if (value instanceof Optional<?> optional) {
+      parts = optional.stream();
+    } else if (value instanceof Collection<?> many) {
+      parts = many.stream();
+    } else if (value instanceof Map<?, ?> map) {
+      parts = map.values().stream();
+    } else if (value instanceof Object[] many) {
+      parts = Stream.of(many);
+    } else if (value instanceof Record) {
+      parts =
+          Stream.of(value.getClass().getRecordComponents())
+              .map(RecordComponent::getAccessor)
+              .filter(Method::trySetAccessible)
+              .map(accessor -> ReflectionUtils.invokeMethod(accessor, value));
     }
-    return argument instanceof Object[] many
-        ? Stream.of(many).flatMap(Stream::ofNullable)
-        : Stream.ofNullable(argument);
+    return Stream.concat(Stream.of(value), parts.flatMap(part -> partsOf(part, depth - 1)));
   }
 
   private static boolean manages(SessionImplementor session, Object object) {
@@ -86,9 +101,17 @@ final class OwnPersistenceContext implements Isolation {
         || session.getPersistenceContextInternal().containsProxy(object);
   }
 
+  /** The method would not save those changes, and the caller would save them over its work. */
+  void refuseUnsavedChanges() {
+    if (callers.isDirty()) {
+      throw new InvalidDataAccessApiUsageException(
+          "The caller has changed an entity before the lock %s was requested, and has not saved it. Make that change inside the locked method, or save it first."
+              .formatted(path));
+    }
+  }
+
   /** If each waiter kept its connection, the holder would get none from the pool. */
   void beforeWait() {
-    wasDirty = callers.isDirty();
     releaseConnection(callers);
   }
 
@@ -106,7 +129,7 @@ final class OwnPersistenceContext implements Isolation {
 
   /** Throws if the method has reached an entity of its caller, for example in a field. */
   void requireCallerUnchanged() {
-    if (!wasDirty && callers.isDirty()) {
+    if (callers.isDirty()) {
       callers.clear(); // A later transaction of the request would save it without the lock.
       throw new InvalidDataAccessApiUsageException(
           "The method has changed an entity that was loaded before the lock %s was requested. That change is not saved. Load the entity inside the method."
@@ -175,7 +198,7 @@ final class OwnPersistenceContext implements Isolation {
         own.getPersistenceContextInternal().reentrantSafeEntityEntries()) {
       Object copy =
           callers.getPersistenceContextInternal().getEntity(used.getValue().getEntityKey());
-      if (copy != null && !hasUnsavedChanges(copy)) {
+      if (copy != null) {
         outdated.add(copy);
       }
     }
@@ -188,19 +211,6 @@ final class OwnPersistenceContext implements Isolation {
         callers.detach(copy);
       }
     }
-  }
-
-  private boolean hasUnsavedChanges(Object entity) {
-    if (!wasDirty) {
-      return false;
-    }
-    EntityEntry entry = callers.getPersistenceContextInternal().getEntry(entity);
-    Object[] loaded = entry.getLoadedState();
-    return loaded != null
-        && entry
-                .getPersister()
-                .findDirty(entry.getPersister().getValues(entity), loaded, entity, callers)
-            != null;
   }
 
   private Object copyForCaller(SessionImplementor own, Object entity) {

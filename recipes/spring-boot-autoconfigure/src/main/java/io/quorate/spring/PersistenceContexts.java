@@ -35,6 +35,7 @@ record PersistenceContexts(List<OwnPersistenceContext> all) implements Isolation
     if (inTransaction || all.isEmpty()) {
       return NONE;
     }
+    all.forEach(OwnPersistenceContext::refuseUnsavedChanges);
     all.forEach(OwnPersistenceContext::beforeWait);
     Runnable check = () -> all.forEach(OwnPersistenceContext::requireCallerUnchanged);
     ((ProxyMethodInvocation) call).setUserAttribute(CHECK, check);

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.recipes.jdbc.TestDatabase;
 import io.quorate.server.embedded.EmbeddedEnsemble;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -47,6 +49,7 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -180,7 +183,7 @@ abstract class InvoiceContract {
     @Locked("/locks/invoice-#{#id}")
     @Fenced
     public void chargeEntity(int id, Object argument) {
-      (argument instanceof Receipt receipt ? receipt.invoice() : (Invoice) argument).paid = true;
+      ((Invoice) ((Supplier<?>) argument).get()).paid = true;
       jdbc.update("INSERT INTO charge VALUES (?)", id);
     }
   }
@@ -404,20 +407,33 @@ abstract class InvoiceContract {
   @Test
   void entityFromBeforeTheLock_isRefused() {
     Billing billing = shop.getBean(Billing.class);
-    for (boolean isHidden : List.of(false, true)) {
+    List<IntConsumer> mistakes =
+        List.of(
+            id -> billing.chargeEntity(id, find(id)),
+            id -> billing.chargeEntity(id, List.of(new Receipt(find(id)))),
+            id -> billing.chargeEntity(id, SingletonSupplier.of(find(id))),
+            id -> {
+              find(id).items.add("unsaved");
+              billing.charge(new Order(id, Access.JPA, Outer.NONE, true, false));
+            });
+    for (IntConsumer mistake : mistakes) {
       int id = newInvoice();
 
-      List<String> answers =
-          requests(
-              1,
-              () -> {
-                billing.chargeEntity(id, isHidden ? new Receipt(find(id)) : find(id));
-                return "charged";
-              });
+      List<String> answers = requests(1, () -> after(() -> mistake.accept(id), () -> "charged"));
 
-      assertThat(answers.get(0)).contains("loaded before the lock /locks/invoice-" + id);
+      assertThat(answers.get(0)).contains("before the lock /locks/invoice-" + id);
       assertThat(charges(id)).isZero();
     }
+  }
+
+  @Test
+  void newTransactionUnderTheSameFence_doesNotWaitForItself() {
+    Billing billing = shop.getBean(Billing.class);
+    Order order = new Order(newInvoice(), Access.JDBC, Outer.NONE, false, false);
+    Supplier<Object> nested = () -> billing.chargeAnew(order);
+
+    assertThatThrownBy(() -> billing.chargeEntity(order.id(), nested))
+        .hasMessageContaining("would wait for its caller");
   }
 
   @Test
