@@ -39,8 +39,8 @@ class BreakTest extends EnsembleFixture {
   private interface Reads {
     CompletableFuture<?> answer(boolean watches, Supplier<CompletableFuture<?>> plainRead);
 
-    default boolean covers(String path) {
-      return true;
+    default boolean covers(String znode) {
+      return znode.startsWith("/");
     }
   }
 
