@@ -277,7 +277,7 @@ class OptionsTest extends EnsembleFixture {
                 FencedTransactions.class,
                 () -> FencedTransactions.on(database),
                 it -> quorate.lock(path + "/row").run(LONG, grant -> it.run(grant, sql -> {})))
-            .time("idleTimeout", FencedTransactions::idleTimeout, ""),
+            .stored("idleTimeout", FencedTransactions::idleTimeout, TIME, "fence.idle.time"),
         new Case<LeaderLatch>(
                 LeaderLatch.class,
                 () -> quorate.leader(election),

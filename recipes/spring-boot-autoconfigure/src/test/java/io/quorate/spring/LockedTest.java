@@ -95,6 +95,11 @@ class LockedTest {
       return body.call();
     }
 
+    @Locked(value = "/locks/#{#key}", joinTransaction = true)
+    public Object inTransaction(Object key, Callable<?> body) throws Exception {
+      return body.call();
+    }
+
     @Locked(value = "/locks/#{#key}", timeout = "200ms")
     public CompletableFuture<String> future(String key, CompletableFuture<String> work) {
       return work;
@@ -636,12 +641,12 @@ class LockedTest {
         new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
     TransactionStatus transaction = manager.getTransaction(null);
 
-    assertThat(work.value("u", () -> catchThrowable(lock::unlock)))
+    assertThat(work.inTransaction("u", () -> catchThrowable(lock::unlock)))
         .isInstanceOf(IllegalMonitorStateException.class);
     through(lock).call(() -> "ran");
     assertThat(isFree(other, "/locks/u")).isFalse();
 
-    assertThat(work.value("u", lock::tryLock)).isEqualTo(true);
+    assertThat(work.inTransaction("u", lock::tryLock)).isEqualTo(true);
     manager.commit(transaction);
     assertThat(isFree(other, "/locks/u")).isFalse();
     lock.unlock();
