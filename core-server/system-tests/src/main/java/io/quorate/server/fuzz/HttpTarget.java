@@ -84,7 +84,7 @@ final class HttpTarget implements FuzzTarget {
         Operation operation = input.pick(operations);
         boolean prepares =
             (Stream.of("lease", "fencingToken", "id", "release").anyMatch(operation::takes)
-                    || operation.id().equals("purgeHistory"))
+                    || List.of("purgeHistory", "deleteZnode").contains(operation.id()))
                 && input.oneIn(2);
         Map<String, List<String>> fitting = prepares ? withLeaseFor(operation, known) : known;
         if (Stream.of("reader", "ticket", "rollout").anyMatch(operation::takes)) {
@@ -156,6 +156,7 @@ final class HttpTarget implements FuzzTarget {
           case "renewLeadership", "releaseLeadership" -> "acquireLeadership";
           case "drain", "deregister", "drainTraffic", "resumeTraffic", "setWeight" -> "register";
           case "getChanges", "rollBack", "purgeHistory" -> "setConfig";
+          case "deleteZnode" -> "createZnode";
           default -> "";
         };
     Map<String, List<String>> fitting = new HashMap<>(known);
