@@ -33,7 +33,7 @@ final class LockJob implements Job {
       Stream.concat(LOCKS.stream(), Stream.of("/locks/catalog", "/locks/pool")).sorted().toList();
 
   private static final String CATALOG = "/locks/catalog";
-  private static final String POOL = "/locks/pool";
+  static final String POOL = "/locks/pool";
   private static final int PERMITS = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

@@ -80,6 +80,8 @@ final class Settlement {
     try {
       return client.children(path, Consistency.LINEARIZABLE).names().stream()
           .filter(name -> !name.startsWith("~delay."))
+          // This znode preserves the limit of the semaphore, and is no request.
+          .filter(name -> !(path.equals(LockJob.POOL) && name.equals(".kept")))
           .toList();
     } catch (NoNodeException e) {
       return List.of();
