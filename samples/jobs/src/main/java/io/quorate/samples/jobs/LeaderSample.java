@@ -41,6 +41,7 @@ public final class LeaderSample {
       second.depose(); // any of them may ask; the old leader queues again
       hear("node-1 deposed");
       hear("node-2 elected");
+      awaitQueued(first, "node-1");
       out.accept("tokens    grow: " + (tokenOf(second) > token));
 
       second.close();
