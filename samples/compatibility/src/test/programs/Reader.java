@@ -37,6 +37,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Bean;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
+import org.springframework.transaction.annotation.Transactional;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /**
@@ -58,7 +59,7 @@ class Reader {
   final org.slf4j.Logger log = org.slf4j.LoggerFactory.getLogger("reader");
   final io.micrometer.core.instrument.MeterRegistry registry =
       new io.micrometer.core.instrument.simple.SimpleMeterRegistry();
-  final Reader exporter = this, pool = this, work = this, workers = this;
+  final Reader exporter = this, pool = this, work = this, workers = this, billing = this;
   final byte[] v = {1}, data = {2};
   final Object invoice = 7, job = "job";
 
@@ -114,6 +115,7 @@ class Reader {
 
   void show(Object... anything) { calls.add("show"); }
   void charge(Connection connection, Object invoice) { calls.add("charge"); }
+  void charge(String id) {}
   String charge(URI uri) { calls.add("charge " + uri); return ""; }
   CompletableFuture<String> chargeAsync(URI uri) { calls.add("chargeAsync"); return CompletableFuture.completedFuture(""); }
   String send(URI uri) { calls.add("send " + uri); return ""; }
