@@ -82,7 +82,8 @@ class ReadmeTest {
       type.getField("calls").set(readme, calls);
 
       type.getMethod("lock", DataSource.class).invoke(readme, database);
-      new JdbcTemplate(database).update("update quorate_fence set token = ?", Long.MAX_VALUE);
+      new JdbcTemplate(database)
+          .update("update quorate_fence set token = ? where kind = 'lock'", Long.MAX_VALUE);
       type.getMethod("lock", DataSource.class).invoke(readme, database);
       assertThat(calls).containsExactly("charged", "refused");
 
