@@ -3,7 +3,6 @@ package io.quorate.recipes.group;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.ClientClosedException;
-import io.quorate.client.Deadline;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.QuorateClient;
@@ -578,37 +577,34 @@ public final class SetPartitioner extends LocalCopy<SetPartitioner, ItemOwners> 
     }
   }
 
-  private record Taken(Ephemeral znode, Deadline unbrokenUntil) {}
-
   private void take(String name) {
     long askedNanos = client.spi().nanoTime();
     CompletableFuture<Void> settled = new CompletableFuture<>();
     asked.put(name, settled);
     Futures.then(
-        untimed
-            .createAsync(
-                ZnodePath.child(path(), Division.ITEM + name),
-                id.getBytes(UTF_8),
-                CreateMode.EPHEMERAL)
-            .thenApply(Ephemeral::of)
-            .thenCompose(
-                znode ->
-                    ZnodeGrant.unbrokenUntil(client, znode, askedNanos)
-                        .thenApply(until -> new Taken(znode, until))),
+        untimed.createAsync(
+            ZnodePath.child(path(), Division.ITEM + name),
+            id.getBytes(UTF_8),
+            CreateMode.EPHEMERAL),
         executor,
-        taken -> {
-          asked.remove(name);
+        created -> {
           checked(Division.ITEM, null);
-          Ephemeral znode = taken.znode();
+          Ephemeral znode = Ephemeral.of(created);
           ZnodeGrant grant = new ZnodeGrant(client, znode.path(), znode, null, List.of(), meters);
-          grant.begin(taken.unbrokenUntil());
-          if (closing || !grant.isHeld() || owned().size() >= share) {
-            Futures.then(grant.releaseAsync(), executor, settled::complete, failure -> {});
-          } else {
-            meters.attempted(null, client.spi().nanoTime() - askedNanos);
-            own(name, grant);
-          }
-          step();
+          Futures.then(
+              grant.beginClaim(),
+              executor,
+              confirmed -> {
+                asked.remove(name);
+                if (closing || !grant.isHeld() || owned().size() >= share) {
+                  Futures.then(grant.releaseAsync(), executor, settled::complete, failure -> {});
+                } else {
+                  meters.attempted(null, client.spi().nanoTime() - askedNanos);
+                  own(name, grant);
+                }
+                step();
+              },
+              failure -> {});
         },
         failure -> {
           asked.remove(name);

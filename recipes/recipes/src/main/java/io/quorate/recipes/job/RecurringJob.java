@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.BadVersionException;
 import io.quorate.client.ClientClosedException;
-import io.quorate.client.Deadline;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
@@ -440,7 +439,6 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
     }
     isWriting = true;
     long sentMillis = clock.localMillis();
-    long sentNanos = client.spi().nanoTime();
     Futures.then(
         client.spi().withoutRequestTimeout().multiAsync(ops),
         serial,
@@ -454,14 +452,15 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
             return;
           }
           Ephemeral claim = Ephemeral.of(result.created(result.size() - 1));
-          CompletableFuture<Deadline> unbroken = ZnodeGrant.unbrokenUntil(client, claim, sentNanos);
-          Consumer<Deadline> launch =
-              until -> {
-                begin(state, data, result.stat(0), claim, until);
-                onWritten();
-              };
+          ZnodeGrant grant = new ZnodeGrant(client, path(), claim, null, List.of(), meters);
           Futures.then(
-              unbroken, unbroken.isDone() ? Runnable::run : serial, launch, this::onNotWritten);
+              grant.beginClaim(),
+              serial,
+              confirmed -> {
+                begin(state, data, result.stat(0), grant);
+                onWritten();
+              },
+              this::onNotWritten);
         },
         this::onNotWritten);
   }
@@ -501,10 +500,7 @@ public final class RecurringJob extends LocalCopy<RecurringJob, Void> {
 
   // ---- running ----------------------------------------------------------------------------------
 
-  private void begin(
-      JobState state, byte[] data, ZnodeStat stored, Ephemeral znode, Deadline unbrokenUntil) {
-    ZnodeGrant grant = new ZnodeGrant(client, path(), znode, null, List.of(), meters);
-    grant.begin(unbrokenUntil);
+  private void begin(JobState state, byte[] data, ZnodeStat stored, ZnodeGrant grant) {
     Execution execution = new Execution(state, data, stored, grant);
     running = execution;
     grant.onLost(loss -> execute(execution::cutOff));

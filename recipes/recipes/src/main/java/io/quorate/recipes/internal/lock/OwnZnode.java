@@ -97,6 +97,11 @@ final class OwnZnode implements Subscription {
     whenUnconfirmed = whenPassed;
   }
 
+  /** Replaces the listener of {@link #limitSafeTime}. */
+  void whenPassed(Runnable listener) {
+    whenUnconfirmed = listener;
+  }
+
   /** Returns until when neither an expiry of the session nor a safe break admits another holder. */
   Deadline safeUntil() {
     // The order matters, because each of these is set before the previous one stops limiting.

@@ -9,6 +9,7 @@ import io.quorate.client.SessionLoss;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Retries;
 import java.time.Duration;
@@ -64,50 +65,41 @@ public final class ZnodeGrant extends AbstractGrant {
   /** Starts to notice the end of the grant. */
   public void begin() {
     track();
-    watch();
+    watch(presence::readSoon);
   }
 
   /**
-   * Starts to notice the end of a {@link Claim}, which a {@link Break} can take away.
+   * Starts to notice the end of a {@link Claim}, which a {@link Break} may have taken away since
+   * its creation. So the grant has no safe time until a read has found the znode and watches it.
    *
-   * @param unbrokenUntil the result of {@link #unbrokenUntil}
+   * @return completes when the grant can be used, or is lost. It does not fail
    */
-  public void begin(Deadline unbrokenUntil) {
-    presence.limitSafeTime(unbrokenUntil, this::onUnconfirmed);
-    begin();
-  }
-
-  /**
-   * Returns until when no break of a new znode admits another holder. Nobody has broken it before
-   * it was requested. If that was long ago, this reads the znode again. The future does not fail.
-   */
-  public static CompletableFuture<Deadline> unbrokenUntil(
-      QuorateClient client, Ephemeral znode, long sentNanos) {
-    long now = client.spi().nanoTime();
-    Duration timeout = client.sessionTimeout();
-    Deadline until = holdUntil(client, timeout.minusNanos(now - sentNanos));
-    if (now - sentNanos < timeout.toNanos() / 2) {
-      return CompletableFuture.completedFuture(until);
-    }
-    return client
-        .spi()
-        .peek(znode.path())
-        .thenCompose(
-            stat ->
-                stat.isPresent() && stat.get().czxid() == znode.czxid()
-                    ? unbrokenUntil(client, znode, now)
-                    : CompletableFuture.completedFuture(until))
-        .exceptionally(failure -> until);
+  public CompletableFuture<?> beginClaim() {
+    CompletableFuture<Boolean> read = new CompletableFuture<>();
+    presence.limitSafeTime(Deadline.after(Duration.ZERO, client.spi()::nanoTime), () -> {});
+    Runnable confirm =
+        () ->
+            Futures.then(
+                presence.confirm(),
+                Runnable::run,
+                found -> {
+                  presence.whenPassed(this::onUnconfirmed);
+                  read.complete(true);
+                },
+                failure -> read.complete(false));
+    track();
+    watch(() -> client.spi().executor().execute(confirm));
+    return CompletableFuture.anyOf(read, lost);
   }
 
   /** Starts to notice the end of a request that was just granted. */
   void takeOver(OwnZnode waiting) {
     presence.takeOver(waiting);
     presence.limitSafeTime(waiting.safeUntil(), this::onUnconfirmed);
-    watch();
+    watch(presence::readSoon);
   }
 
-  private void watch() {
+  private void watch(Runnable firstRead) {
     closeAtEnd(presence);
     closeAtEnd(client.onSessionLost(this::onSessionLost));
     if (holdUntil != null) {
@@ -117,7 +109,7 @@ public final class ZnodeGrant extends AbstractGrant {
       // The session ended before this listened.
       loseSession("it ended while this was granted");
     } else {
-      presence.readSoon();
+      firstRead.run();
     }
   }
 

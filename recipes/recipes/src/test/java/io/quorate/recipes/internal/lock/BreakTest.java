@@ -15,17 +15,14 @@ import io.quorate.client.internal.ClientSpi;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
-import io.quorate.recipes.Task;
-import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.internal.FakeClient;
-import io.quorate.recipes.job.JobRun;
+import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.lock.Acquirable;
 import java.lang.reflect.InvocationHandler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -38,10 +35,6 @@ import org.junit.jupiter.api.Test;
 class BreakTest extends EnsembleFixture {
   private interface Reads {
     CompletableFuture<?> answer(boolean watches, Supplier<CompletableFuture<?>> plainRead);
-
-    default boolean covers(String znode) {
-      return znode.startsWith("/");
-    }
   }
 
   private static final Duration HOUR = Duration.ofHours(1);
@@ -100,10 +93,10 @@ class BreakTest extends EnsembleFixture {
   /** A client whose pings succeed, but whose reads of a znode go through a function. */
   private static InvocationHandler withReads(Object target, Reads reads) {
     return (self, method, arguments) -> {
-      if (method.getName().equals("peek") && reads.covers((String) arguments[0])) {
+      if (method.getName().equals("peek")) {
         return reads.answer(false, () -> ((ClientSpi) target).peek((String) arguments[0]));
       }
-      if (method.getName().equals("getAsync") && reads.covers((String) arguments[0])) {
+      if (method.getName().equals("getAsync")) {
         return reads.answer(
             arguments[arguments.length - 1] instanceof WatchListener,
             () -> ((QuorateClient) target).getAsync((String) arguments[0]));
@@ -141,61 +134,32 @@ class BreakTest extends EnsembleFixture {
   }
 
   @Test
-  void claimsWithoutAWatch_getNoFurtherSafeTimeFromPings() throws Exception {
-    CompletableFuture<Boolean> end = new CompletableFuture<>();
-    Reads deaf =
-        new Reads() {
-          @Override
-          public CompletableFuture<?> answer(boolean watches, Supplier<CompletableFuture<?>> read) {
-            return end.thenCompose(ended -> read.get());
-          }
-
-          @Override
-          public boolean covers(String znode) {
-            return znode.endsWith("/item-one") || znode.endsWith("/job-run");
-          }
-        };
+  void claimThatIsBrokenBeforeItsWatch_isNeverHeld() throws Exception {
+    CompletableFuture<Boolean> broken = new CompletableFuture<>();
     QuorateClient holder = client("holder");
     QuorateClient operator = client("operator");
-    Quorate quorate = Quorate.on(FakeClient.of(withReads(holder, deaf)));
-    CompletableFuture<Grant> item = new CompletableFuture<>();
-    CompletableFuture<Grant> run = new CompletableFuture<>();
-    SetPartitioner items =
-        quorate.partitioner(path + "-items", "a").onTaken(item::complete).start();
-    items.setItems(Set.of("one"));
-    Task<JobRun, Exception> task = it -> assertThat(run.complete(it) && end.join()).isTrue();
-    quorate.job(path + "-job", after -> null, work -> new Thread(work).start(), task).start();
-    await("the job", () -> get(operator.existsAsync(path + "-job/job-state")).isPresent());
-    operator.create(path + "-job/job-request", null);
-    try {
-      for (Grant grant : List.of(get(item), get(run))) {
-        get(operator.syncAsync());
-        Claim claim = get(Claim.all(operator, grant.path())).get(0);
-        get(new Break(operator, grant.path()).safely(claim));
-      }
-      Deadline placeholders = Deadline.after(STEADY_SESSION, holder.spi()::nanoTime);
+    Reads late = (watches, plainRead) -> broken.thenCompose(done -> plainRead.get());
+    CreateOptions ephemeral = CreateOptions.of(CreateMode.EPHEMERAL).withParents();
+    Ephemeral run = Ephemeral.of(holder.create(path + "/" + Claim.RUN, null, ephemeral));
+    ZnodeGrant grant =
+        new ZnodeGrant(
+            FakeClient.of(withReads(holder, late)),
+            path,
+            run,
+            null,
+            List.of(),
+            new RecipeMeters(holder.spi().meters(), "test"));
+    CompletableFuture<?> begun = grant.beginClaim();
 
-      ensemble.advance(STEADY_SESSION.dividedBy(2));
-      await("a ping", () -> placeholders.isBefore(holder.safeUntil()));
+    get(operator.syncAsync());
+    get(new Break(operator, path).safely(get(Claim.all(operator, path)).get(0)));
+    assertThat(grant.isHeld()).isFalse();
+    assertThat(begun).isNotDone();
+    get(holder.syncAsync());
+    broken.complete(true);
 
-      assertThat(List.of(get(item), get(run)))
-          .allMatch(it -> it.safeUntil().isBefore(placeholders));
-    } finally {
-      end.complete(true);
-    }
-  }
-
-  @Test
-  void claimWhoseAnswerWasSlow_isReadAgain() throws Exception {
-    QuorateClient client = client("holder");
-    Ephemeral znode =
-        Ephemeral.of(
-            client.create(path, null, CreateOptions.of(CreateMode.EPHEMERAL).withParents()));
-    long longAgo = client.spi().nanoTime() - STEADY_SESSION.toNanos();
-
-    assertThat(get(ZnodeGrant.unbrokenUntil(client, znode, longAgo)).hasPassed()).isFalse();
-    client.delete(path);
-    assertThat(get(ZnodeGrant.unbrokenUntil(client, znode, longAgo)).hasPassed()).isTrue();
+    get(begun);
+    assertThat(grant.isHeld()).isFalse();
   }
 
   @Test
