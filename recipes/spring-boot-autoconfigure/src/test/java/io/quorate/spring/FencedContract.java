@@ -204,7 +204,8 @@ abstract class FencedContract {
         Pool.class,
         access,
         Billing.class,
-        "db.url=" + database.url(),
+        // H2 and SQLite wait for their own lock timeout.
+        "db.url=" + database.url().replaceFirst("(?i)(?<=_timeout=)20000", "3000"),
         "db.user=" + database.user(),
         "quorate.leader.path=/leaders/report");
   }
