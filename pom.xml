@@ -77,6 +77,7 @@
     <h2.version>2.6.260</h2.version>
     <mariadb.version>4.0.0</mariadb.version>
     <mysql.version>26.10.0</mysql.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
     <postgresql.version>42.7.15</postgresql.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <jackson.version>2.23.1</jackson.version>
@@ -115,7 +116,7 @@
       The supported packages. The compiler requires their complete Javadoc.
       SupportedApiTest compares the other places with this list. javac allows no spaces in it.
     -->
-    <quorate.api>io.quorate,io.quorate.client,io.quorate.data,io.quorate.grpc,io.quorate.recipes,io.quorate.recipes.cache,io.quorate.recipes.config,io.quorate.recipes.discovery,io.quorate.recipes.group,io.quorate.recipes.jdbc,io.quorate.recipes.job,io.quorate.recipes.leader,io.quorate.recipes.lock,io.quorate.shedlock,io.quorate.server.embedded,io.quorate.spring,io.quorate.spring.config,io.quorate.spring.discovery,io.quorate.spring.test</quorate.api>
+    <quorate.api>io.quorate,io.quorate.client,io.quorate.data,io.quorate.grpc,io.quorate.recipes,io.quorate.recipes.atomic,io.quorate.recipes.barrier,io.quorate.recipes.cache,io.quorate.recipes.config,io.quorate.recipes.discovery,io.quorate.recipes.group,io.quorate.recipes.jdbc,io.quorate.recipes.job,io.quorate.recipes.leader,io.quorate.recipes.lock,io.quorate.recipes.queue,io.quorate.shedlock,io.quorate.server.embedded,io.quorate.spring,io.quorate.spring.config,io.quorate.spring.discovery,io.quorate.spring.test,io.quorate.test</quorate.api>
 
     <!-- A module with a name of its own is published. -->
     <quorate.module>io.quorate.unpublished</quorate.module>
@@ -289,6 +290,11 @@
         <version>${h2.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.zaxxer</groupId>
+        <artifactId>HikariCP</artifactId>
+        <version>${hikaricp.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${postgresql.version}</version>
@@ -447,7 +453,7 @@
             <legacyMode>true</legacyMode>
             <detectOfflineLinks>false</detectOfflineLinks>
             <quiet>true</quiet>
-            <excludePackageNames>io.quorate.client.*:io.quorate.protocol:io.quorate.protocol.*:io.quorate.tls:*.internal:*.internal.*</excludePackageNames>
+            <excludePackageNames>io.quorate.client.*:io.quorate.protocol:io.quorate.protocol.*:io.quorate.text:io.quorate.tls:*.internal:*.internal.*</excludePackageNames>
             <nohelp>true</nohelp>
             <archive>
               <manifestFile>${quorate.manifest}</manifestFile>
@@ -513,6 +519,10 @@
               <relocation>
                 <pattern>org.yaml.snakeyaml</pattern>
                 <shadedPattern>io.quorate.shaded.org.yaml.snakeyaml</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>com.github.difflib</pattern>
+                <shadedPattern>io.quorate.shaded.com.github.difflib</shadedPattern>
               </relocation>
               <relocation>
                 <pattern>META-INF/native/libnetty</pattern>

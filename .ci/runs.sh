@@ -40,7 +40,7 @@ run long 'the tests with the tag long' '
   debian etcd-server redis-server
   mvn -B -ntp -Plong verify -fae -Dquorate.tags=long -Dsurefire.excludes="**/RecipeMutantsTest.java"'
 run recipes '300 seeds' 'dev recipe-sim --from $seed --seeds 300 --keep-going'
-for job in partition cached-lock semaphore turns schedule rollout; do
+for job in partition cached-lock semaphore turns schedule queue rollout; do
   run "recipes-$job" '300 seeds' "dev recipe-sim --job $job --from \$seed --seeds 300 --keep-going"
 done
 run full-size 'the other tests, with more rounds' '
@@ -57,6 +57,8 @@ run adversary '30 minutes' '
 run traffic 'six faults' 'dev traffic --sides quorate,unprotected'
 run rollouts 'ten applications' 'dev rollouts'
 run evidence 'all parts' 'dev evidence'
+run transfers '100,000 items, with and without the fence' 'debian postgresql; dev transfers
+  rejects "FAILED.*doubled effects" dev transfers --unfenced'
 run periods '10 minutes' 'debian postgresql; dev periods'
 run member-rounds 'all servers replaced' 'dev member-rounds $seed'
 run rolling-restart '5 rounds' 'dev rolling-restart 5'
@@ -79,5 +81,7 @@ done
 
 # These fail on a wrong answer, but not on a slow one. Read their tables.
 run benchmark 'measures the workloads with a target' 'debian etcd-server redis-server; dev benchmark --targets --dir ../benchmark'
+run benchmark-recipes 'measures counters, barriers, groups and caches' 'dev recipe-benchmark'
+run benchmark-queues 'measures the work queue' 'debian rabbitmq-server postgresql; dev queue-benchmark'
 run benchmark-tls 'measures writes with TLS' 'dev benchmark --dir ../benchmark --millis 5000 tls-16x32 tls-16x1 tls-1x1'
 run benchmark-disks 'measures four faults' 'dev benchmark --dir ../benchmark --rounds 1 disk-follower disk-leader disk-slow disks-stall'

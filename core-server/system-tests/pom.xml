@@ -52,6 +52,20 @@
       <type>test-jar</type>
     </dependency>
     <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-recipes</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
     </dependency>
@@ -134,6 +148,8 @@
             <!-- ZooKeeper's server needs these, but does not declare them. -->
             <ignore>*:metrics-core</ignore>
             <ignore>*:snappy-java</ignore>
+            <!-- The JDBC URL selects this driver. -->
+            <ignore>*:postgresql</ignore>
           </ignoredUnusedDeclaredDependencies>
         </configuration>
       </plugin>

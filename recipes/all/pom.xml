@@ -13,7 +13,7 @@
 
   <artifactId>quorate-all</artifactId>
   <name>Quorate all</name>
-  <description>Client and recipes in one jar, with Netty, protobuf and SnakeYAML inside under names of their own.</description>
+  <description>Client and recipes in one jar, with Netty, protobuf, SnakeYAML and Java Diff Utils inside under names of their own.</description>
 
   <properties>
     <quorate.module>io.quorate</quorate.module>
@@ -44,6 +44,7 @@
               <include>io.netty:*</include>
               <include>com.google.protobuf:*</include>
               <include>org.yaml:snakeyaml</include>
+              <include>io.github.java-diff-utils:java-diff-utils</include>
             </includes>
           </artifactSet>
           <!-- What is not inside stays a dependency: the application's versions of it are the ones used. -->

@@ -22,7 +22,6 @@
     <kotlinx-coroutines.version>1.11.0</kotlinx-coroutines.version>
     <!-- The Spring module tests the older versions that Spring Boot 3.5 manages. -->
     <hibernate.version>7.4.18.Final</hibernate.version>
-    <hikaricp.version>7.1.0</hikaricp.version>
   </properties>
 
   <dependencies>
@@ -75,6 +74,10 @@
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
     </dependency>
     <!-- Only the package io.quorate.grpc needs it. -->
     <dependency>
@@ -148,7 +151,6 @@
     <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
-      <version>${hikaricp.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

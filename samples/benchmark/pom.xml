@@ -119,6 +119,32 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>com.rabbitmq</groupId>
+      <artifactId>amqp-client</artifactId>
+      <version>5.29.0</version>
+      <exclusions>
+        <!-- It uses plain sockets unless told otherwise. -->
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.github.kagkarlsson</groupId>
+      <artifactId>db-scheduler</artifactId>
+      <version>16.7.1</version>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- Adds the probes of the timeline to copies of classes. -->
     <dependency>
       <groupId>org.ow2.asm</groupId>
@@ -154,6 +180,8 @@
             <!-- ZooKeeper's server needs these, but does not declare them. -->
             <ignore>*:metrics-core</ignore>
             <ignore>*:snappy-java</ignore>
+            <!-- The JDBC URL selects this driver. -->
+            <ignore>*:postgresql</ignore>
             <!-- `dev hot-paths` runs this annotation processor. -->
             <ignore>*:jmh-generator-annprocess</ignore>
           </ignoredUnusedDeclaredDependencies>

@@ -1,5 +1,5 @@
 // Finds a bad argument in the call that passes it. The servers check the remaining rules.
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 
 type Rule = (name: string, value: unknown) => void;
 
@@ -17,6 +17,14 @@ export const matching = (pattern: RegExp, expected: string) =>
 export const between = (least: number, most: number) =>
   rule(`a number from ${least} to ${most}`, (it) => typeof it === 'number' && it >= least && it <= most, RangeError);
 
+export const integer =
+  (least: number, most: number): Rule =>
+  (name, value) => {
+    between(least, most)(name, value);
+    rule('an integer', Number.isInteger, RangeError)(name, value);
+  };
+
+export const date = rule('a valid Date', (value) => types.isDate(value) && !Number.isNaN(+value));
 export const anything: Rule = () => {};
 export const string = matching(/^/, 'a string');
 export const text = matching(/./s, 'a string that is not empty');

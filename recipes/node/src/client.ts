@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import * as check from './check.js';
 import { type Config, type ConfigOptions, ConfigReader } from './config.js';
+import { isInHandlerOf } from './consumer.js';
 import { Context, type Logger } from './context.js';
 import { type Discovery, type Instance, Roster } from './discovery.js';
 import { Candidate, type Election, type ElectionOptions, type Leader, Observer } from './election.js';
@@ -8,6 +9,7 @@ import { LockTimeoutError, UnreadableError } from './errors.js';
 import { Http } from './http.js';
 import type { FollowOptions, Job } from './job.js';
 import { type LockOptions, Request, type Work } from './lock.js';
+import { Queue, type QueueOptions, type WorkQueue } from './queue.js';
 import { type RegisterOptions, Registration } from './registration.js';
 import { Secrets } from './secrets.js';
 import { Credentials, parseServers } from './settings.js';
@@ -205,6 +207,11 @@ export class Quorate implements AsyncDisposable {
     return new Roster(this.#context, this.#service(service), options).start();
   }
 
+  /** Returns a work queue, which the first put or consumer creates. */
+  queue<T = unknown>(path: string, options: QueueOptions<T> = {}): WorkQueue<T> {
+    return new Queue(this.#context, path, options);
+  }
+
   #service(service: string) {
     check.segment('service', service);
     return { service, root: `${this.#context.namespace}/services` };
@@ -213,7 +220,8 @@ export class Quorate implements AsyncDisposable {
   /** Closes all jobs, and aborts all grants. It waits for their work, unless that work is the caller. */
   async close(): Promise<void> {
     const closed = this.#context.close();
-    if (!Request.enclosing().some((each) => each.belongsTo(this.#context))) await closed;
+    const isInWork = Request.enclosing().some((each) => each.belongsTo(this.#context));
+    if (!isInWork && !isInHandlerOf(this.#context)) await closed;
   }
 
   [Symbol.asyncDispose](): Promise<void> {

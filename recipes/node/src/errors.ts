@@ -22,11 +22,20 @@ export class RefusedError extends QuorateError {
 /** Another owner still held the lock after the timeout. */
 export class LockTimeoutError extends QuorateError {}
 
-/** A lock or a leadership has ended before its work. Another process may have it now. */
+/** A lock, a leadership or the hold on an item has ended before its work. Another process may have it now. */
 export class GrantLostError extends QuorateError {}
 
-/** A lock was lost after a `Fence` had accepted it. The transaction may have committed, so check before a retry. */
+/**
+ * A write may have taken effect, so check before a retry. Either a lock was lost after a `Fence` had accepted it, or a
+ * put without an id has got no answer.
+ */
 export class OutcomeUnknownError extends QuorateError {}
+
+/** A put would exceed the capacity of a queue. Nothing was put. */
+export class QueueFullError extends QuorateError {}
+
+/** An earlier delivery of an item has committed its transaction. Let this end the handler, which acknowledges it. */
+export class AlreadyCommittedError extends QuorateError {}
 
 /** A configuration value is missing, cannot be decrypted, or was rejected by the application. */
 export class InvalidValueError extends QuorateError {}

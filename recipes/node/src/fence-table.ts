@@ -8,9 +8,9 @@ export const FLOORS = ['#floor-a', '#floor-b'] as const;
 export const [MISSING, UNCLAIMED] = [0n, 1n];
 
 const NO_TRANSACTION = 'Expected a transaction, found a connection in auto-commit mode.';
-const KEY_LENGTH = 255;
+export const KEY_LENGTH = 255;
 /** Does not fit into a double, and sorts before LOW as text. */
-const HIGH = 2n ** 53n + 1n;
+export const HIGH = 2n ** 53n + 1n;
 const LOW = 99n;
 /** The first half of the key of our advisory locks. */
 const MARK = 0x71756f72;
@@ -35,6 +35,7 @@ export interface Row {
 /** What a fence has learned about its database. A wrong `hasKind` costs one statement. */
 export interface Known {
   isVerified: boolean;
+  isDoneVerified?: boolean;
   isMariaDb?: boolean;
   hasKind: boolean;
   hasWarned: boolean;
@@ -89,7 +90,7 @@ export class Table {
       isNew: found === '0',
       seesLatest: !isMySql,
       header: this.#headerOf(header),
-      transaction: await this.#markTransaction(),
+      transaction: await this.markTransaction(),
     };
   }
 
@@ -134,9 +135,15 @@ export class Table {
     await this.sql.run('RELEASE SAVEPOINT quorate_fence');
   }
 
-  /** Without a transaction, a savepoint would begin one on SQLite, and do nothing on MySQL. */
-  async #markTransaction(): Promise<string> {
+  /** Returns a mark for `isStillOpen`. Fails in auto-commit mode. */
+  async markTransaction(): Promise<string> {
     const { sql } = this;
+    if (sql.dialect === 'postgresql') {
+      const [[transaction]] = await sql.rows('SELECT txid_current()::text');
+      if (await this.isStillOpen(transaction)) return transaction;
+      throw new Error(NO_TRANSACTION);
+    }
+    // Without a transaction, a savepoint would begin one on SQLite, and do nothing on MySQL.
     const name = `quorate_${randomUUID().replaceAll('-', '')}`;
     if (sql.dialect === 'sqlite') {
       const [begun] = await Promise.allSettled([sql.run('BEGIN')]);
@@ -153,8 +160,8 @@ export class Table {
     }
   }
 
-  /** Returns whether the transaction that has locked the row is the current one. Call it once. */
-  async isStillOpen({ transaction }: Row): Promise<boolean> {
+  /** Returns whether a marked transaction is the current one. It can use up the mark. */
+  async isStillOpen(transaction: string): Promise<boolean> {
     const { sql } = this;
     if (sql.dialect === 'postgresql') return (await sql.rows('SELECT txid_current()::text'))[0][0] === transaction;
     try {

@@ -1,5 +1,6 @@
 import * as check from './check.js';
-import { GrantLostError } from './errors.js';
+import { DoneCleanUp, doneDefinitionOf, DoneTable } from './done-table.js';
+import { AlreadyCommittedError, GrantLostError } from './errors.js';
 import { cleanUp, isDueAfterNewRow } from './fence-clean-up.js';
 import {
   definitionOf,
@@ -12,8 +13,9 @@ import {
   Table,
   UNCLAIMED,
 } from './fence-table.js';
+import { Delivery, type Item } from './item.js';
 import { type Grant, Request } from './lock.js';
-import { type Dialect, Sql, type SqlConnection } from './sql.js';
+import { ConflictError, type Dialect, Sql, type SqlConnection } from './sql.js';
 
 /** With strict isolation, only one of the transactions that wait for a row wins each round. */
 const ATTEMPTS = 100;
@@ -34,13 +36,27 @@ export interface Passage {
   verify(): Promise<void>;
 }
 
+/** An open transaction after the fence's statements. */
+interface Entry {
+  transaction: string;
+  /** Runs in an open transaction. */
+  cleanUp?: () => Promise<void>;
+  repetition?: AlreadyCommittedError;
+}
+
 /**
  * Lets a SQL database refuse the transactions of former lock holders. It shares the table `quorate_fence` with Java and
  * Python, and deletes its old rows. Keep one object for each database.
+ *
+ * With an `Item` in place of a grant, a transaction takes effect exactly once. It uses the table `quorate_done`. Each
+ * delivery can commit only one transaction.
  */
 export class Fence {
   /** The statement that creates the table, for a migration. `transaction` creates a missing table itself. */
   readonly createTable: string;
+  /** The same for the table of items. */
+  readonly createDoneTable: string;
+  readonly #doneCleanUps = new Map<string, DoneCleanUp>();
   readonly #dialect: Dialect;
   readonly #idleTimeoutMs: number;
   readonly #known: Known = { isVerified: false, hasKind: true, hasWarned: false };
@@ -52,6 +68,7 @@ export class Fence {
     this.#dialect = dialect;
     this.#idleTimeoutMs = Math.ceil(options.idleTimeoutMs ?? 30_000);
     this.createTable = definitionOf(dialect);
+    this.createDoneTable = doneDefinitionOf(dialect);
   }
 
   /**
@@ -59,8 +76,9 @@ export class Fence {
    *
    * @param connection has no open transaction, and no other user until the call ends
    * @throws GrantLostError before the work, if a later holder has committed
+   * @throws AlreadyCommittedError before the work, if an earlier delivery of the item has committed
    */
-  async transaction<T>(connection: SqlConnection, grant: Grant, work: () => T | PromiseLike<T>): Promise<T> {
+  async transaction<T>(connection: SqlConnection, grant: Grant | Item, work: () => T | PromiseLike<T>): Promise<T> {
     const table = this.#tableOn(connection);
     const state = connection as { getTransactionStatus?(): string; isTransaction?: boolean };
     if (state.isTransaction || /[TE]/.test(state.getTransactionStatus?.() ?? '')) {
@@ -68,14 +86,15 @@ export class Fence {
       throw new Error(`Expected a connection without an open transaction, ${reason}. Commit it first.`);
     }
     try {
-      const row = await this.#begin(table, grant);
+      const entry = await this.#begin(table, grant);
+      if (entry.repetition) throw await committing(table, async () => entry.repetition);
       const result = await committing(table, async () => {
         const value = await work();
-        await verify(table, row, grant);
+        await verify(table, entry, grant);
         return value;
       });
       // A failure must not make the caller repeat its committed work.
-      if (row.isNew && isDueAfterNewRow()) await cleanUpAlone(table, grant).catch(() => {});
+      if (entry.cleanUp) await cleanUpAlone(table, entry.cleanUp).catch(() => {});
       return result;
     } finally {
       await table.removeIdleLimit().catch(() => {}); // The connection has ended already.
@@ -87,14 +106,51 @@ export class Fence {
    * fails without a transaction, or if the table is unsafe. On MySQL and MariaDB, the connection keeps the idle limit.
    *
    * @throws GrantLostError if a later holder has committed, or if the call of the lock has already reported a loss
+   * @throws AlreadyCommittedError if an earlier delivery of the item has committed
    */
-  async check(connection: SqlConnection, grant: Grant): Promise<Passage> {
+  async check(connection: SqlConnection, grant: Grant | Item): Promise<Passage> {
     const table = this.#tableOn(connection);
-    const { namespace, warn } = Request.originOf(grant);
-    const row = await lock(table, grant);
-    await pass(table, grant, row, row.header.namespace > UNCLAIMED ? row.header : await table.claimIfFree(namespace));
-    if (row.isNew && isDueAfterNewRow()) await cleanUp(table, warn);
-    return { verify: () => verify(table, row, grant) };
+    const delivery = Delivery.of(grant);
+    const entry = await (delivery ? this.#passItem(table, delivery) : joinLock(table, grant as Grant));
+    if (entry.repetition) throw entry.repetition;
+    await entry.cleanUp?.();
+    return { verify: () => verify(table, entry, grant) };
+  }
+
+  /** Inserts the row of an item, and only then confirms the delivery, because the row may have been deleted. */
+  async #passItem(table: Table, delivery: Delivery): Promise<Entry> {
+    const { source, offer } = delivery;
+    const [identity, token] = [offer.identity, BigInt(offer.fencingToken)];
+    delivery.remainingMs();
+    const done = new DoneTable(table, source.fullPath, source.ensemble);
+    const transaction = await done.begin();
+    const isNew = await done.insert(identity, token);
+    const found = isNew ? undefined : await done.lock(identity);
+    try {
+      if (!(await delivery.confirm())) {
+        throw new GrantLostError(`${delivery} is lost. The servers did not confirm that it is still held.`);
+      }
+      Request.passFence(delivery);
+    } catch (error) {
+      if (isNew) await done.delete([identity]); // in case the caller commits anyway
+      throw error;
+    }
+    if (!isNew && found === undefined) {
+      throw new ConflictError('The row of the item was deleted during this transaction. Repeat it.');
+    }
+    if (found === offer.fencingToken) {
+      throw new Error(`${delivery} has committed a transaction already. Do all its work in one transaction.`);
+    }
+
+    const scope = source.ensemble + source.fullPath;
+    const rows = this.#doneCleanUps.get(scope) ?? new DoneCleanUp();
+    this.#doneCleanUps.set(scope, rows);
+    delivery.afterAck = () => rows.onAcknowledged(identity);
+    if (isNew) return { transaction, cleanUp: rows.isDue() ? () => rows.run(done, source) : undefined };
+    await done.store(identity, token);
+    const text = `${delivery} needs no work, because an earlier delivery has committed its transaction.`;
+    delivery.alreadyCommitted = new AlreadyCommittedError(text);
+    return { transaction, repetition: delivery.alreadyCommitted };
   }
 
   #tableOn(connection: SqlConnection): Table {
@@ -104,30 +160,43 @@ export class Fence {
     return new Table(new Sql(this.#dialect, connection), this.#known, this.#idleTimeoutMs);
   }
 
-  async #begin(table: Table, grant: Grant): Promise<Row> {
+  async #begin(table: Table, grant: Grant | Item): Promise<Entry> {
+    const delivery = Delivery.of(grant);
+    const [name, definition] = delivery ? ['quorate_done', this.createDoneTable] : ['quorate_fence', this.createTable];
     for (let creations = 0; ; ) {
       try {
-        const row = await attempt(table, async () => {
-          const locked = await lock(table, grant);
-          if (locked.header.namespace > UNCLAIMED) await pass(table, grant, locked, locked.header);
-          return locked;
-        });
-        if (row.header.namespace > UNCLAIMED) return row;
-        // The header gets its own transaction, so that other locks do not wait for this one's work.
-        await table.sql.run('ROLLBACK');
-        await attempt(table, () => table.limitIdleTime().then(() => table.claim(Request.originOf(grant).namespace)));
-        await table.sql.run('COMMIT');
+        return await (delivery
+          ? attempt(table, () => this.#passItem(table, delivery))
+          : beginLock(table, grant as Grant));
       } catch (error) {
         if (table.sql.failure(error) !== 'missing table' || creations++ === CREATIONS) throw error;
-        await table.sql.run(this.createTable).catch((cause) => {
+        await table.sql.run(definition).catch((cause) => {
           if (creations < CREATIONS) return;
-          throw new Error(`The table quorate_fence is missing and cannot be created. Use: ${this.createTable}`, {
-            cause,
-          });
+          throw new Error(`The table ${name} is missing and cannot be created. Use: ${definition}`, { cause });
         });
       }
     }
   }
+}
+
+async function beginLock(table: Table, grant: Grant): Promise<Entry> {
+  for (;;) {
+    const entry = await attempt(table, async () => {
+      const row = await lock(table, grant);
+      return row.header.namespace > UNCLAIMED ? pass(table, grant, row, row.header) : undefined;
+    });
+    if (entry) return entry;
+    // The header gets its own transaction, so that other locks do not wait for this one's work.
+    await table.sql.run('ROLLBACK');
+    await attempt(table, () => table.limitIdleTime().then(() => table.claim(Request.originOf(grant).namespace)));
+    await table.sql.run('COMMIT');
+  }
+}
+
+async function joinLock(table: Table, grant: Grant): Promise<Entry> {
+  const row = await lock(table, grant);
+  const { namespace } = Request.originOf(grant);
+  return pass(table, grant, row, row.header.namespace > UNCLAIMED ? row.header : await table.claimIfFree(namespace));
 }
 
 /** Begins a transaction with a step, and repeats that after a conflict. Rolls back if it fails. */
@@ -155,13 +224,13 @@ async function committing<T>({ sql }: Table, step: () => Promise<T>): Promise<T>
   }
 }
 
-async function cleanUpAlone(table: Table, grant: Grant): Promise<void> {
+async function cleanUpAlone(table: Table, step: () => Promise<void>): Promise<void> {
   await attempt(table, async () => {
     // A serializable scan would abort other transactions.
     if (table.sql.dialect === 'postgresql') await table.sql.run('SET TRANSACTION ISOLATION LEVEL READ COMMITTED');
     await table.limitIdleTime();
   });
-  await committing(table, () => cleanUp(table, Request.originOf(grant).warn));
+  await committing(table, step);
 }
 
 async function lock(table: Table, grant: Grant): Promise<Row> {
@@ -173,8 +242,8 @@ async function lock(table: Table, grant: Grant): Promise<Row> {
 }
 
 /** Records the token, or throws if a later holder may have committed. Without a header, the floors are unknown. */
-async function pass(table: Table, grant: Grant, row: Row, header: Header | undefined): Promise<void> {
-  const { namespace, confirm } = Request.originOf(grant);
+async function pass(table: Table, grant: Grant, row: Row, header: Header | undefined): Promise<Entry> {
+  const { namespace, confirm, warn } = Request.originOf(grant);
   const [key, token] = [keyOf(grant.path), BigInt(grant.fencingToken)];
   const lost = (reason: string) => new GrantLostError(`${grant.path} (token ${token}) is lost. ${reason}`.trim());
   const foreign =
@@ -195,10 +264,13 @@ async function pass(table: Table, grant: Grant, row: Row, header: Header | undef
   }
   Request.passFence(grant);
   if (row.token !== token) await table.store(key, token);
+  const isDue = row.isNew && isDueAfterNewRow();
+  return { transaction: row.transaction, cleanUp: isDue ? () => cleanUp(table, warn) : undefined };
 }
 
-async function verify(table: Table, row: Row, { path }: Grant): Promise<void> {
-  const isOpen = await table.isStillOpen(row).catch((cause) => {
+async function verify(table: Table, { transaction }: Entry, grant: Grant | Item): Promise<void> {
+  const { path } = grant;
+  const isOpen = await table.isStillOpen(transaction).catch((cause) => {
     if (table.sql.failure(cause) !== 'aborted') throw cause;
     throw new Error(
       `The transaction under ${path} cannot commit, because its work has ignored a failed statement. PostgreSQL then ` +
@@ -206,7 +278,7 @@ async function verify(table: Table, row: Row, { path }: Grant): Promise<void> {
       { cause },
     );
   });
-  if (isOpen) return;
+  if (isOpen) return void Delivery.of(grant)?.remainingMs();
   throw new Error(
     `The transaction under ${path} has ended before its work did, so the later statements are not fenced. The work ` +
       'must not ignore a deadlock or a lost connection, run DDL, commit or roll back.',

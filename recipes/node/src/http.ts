@@ -3,7 +3,7 @@ import http from 'node:http';
 import https from 'node:https';
 import { text } from 'node:stream/consumers';
 import { childOf, Gate, now } from './async.js';
-import { messageOf, RefusedError, UnavailableError } from './errors.js';
+import { messageOf, OutcomeUnknownError, RefusedError, UnavailableError } from './errors.js';
 import type { Credentials } from './settings.js';
 import { SafeTime } from './safe-time.js';
 
@@ -13,6 +13,7 @@ const DETOURS = 50;
 const REQUESTS = 16;
 const OPENING = 4;
 const COPY_INTERVAL_MS = 500;
+const RECENT_MS = 500;
 
 /** `safeUntil` counts from the request, because the answer may have been delayed. */
 export type Answer<T> = T & { server: number; safeUntil: SafeTime };
@@ -28,7 +29,7 @@ export interface Limits {
   signal?: AbortSignal;
 }
 
-/** A load balancer has chosen another server than the one that knows the reader. */
+/** A load balancer has chosen another server than the one that knows the reader or the consumer. */
 class Misdirected extends Error {}
 
 const isRenewal = (route: string) => route.endsWith('/renew') || route.endsWith('/poll');
@@ -76,6 +77,38 @@ export class Http {
       await queue.enter(turn.signal).finally(() => clearTimeout(timer));
       const timeoutMs = Math.min(deadline, Math.max(began, ...this.#lastAnswers) + limits.timeoutMs) - now();
       return await this.#race(route, fields, { ...limits, timeoutMs });
+    } finally {
+      turn.abort();
+    }
+  }
+
+  /** Sends a request that must not be repeated. Unless a server has just answered, a read finds one first. */
+  async callOnce<T>(route: string, fields: { path: string }, timeoutMs: number): Promise<Answer<T>> {
+    const [began, turn, queue] = [now(), childOf(), this.#queues.get(route) ?? new Gate(REQUESTS)];
+    this.#queues.set(route, queue);
+    await queue.enter(turn.signal);
+    try {
+      const end = Math.max(began, ...this.#lastAnswers) + timeoutMs;
+      for (;;) {
+        if (now() - this.#lastAnswers[this.#current] > RECENT_MS) {
+          await this.#race('GET znodes', { path: fields.path }, { timeoutMs: end - now() }).catch((error) => {
+            if (!(error instanceof RefusedError)) throw error;
+          });
+        }
+        const [server, sending] = [this.#current, childOf()];
+        const timer = setTimeout(() => sending.abort(), timeoutMs);
+        try {
+          return await this.#send<T>(server, route, fields, sending.signal);
+        } catch (error) {
+          if (error instanceof RefusedError) throw error;
+          this.#lastAnswers[server] = -Infinity;
+          if ((error as NodeJS.ErrnoException).code === 'ECONNREFUSED') continue;
+          const reason = `${this.servers[server]}: ${messageOf(error)}`;
+          throw new OutcomeUnknownError(`${route} may have taken effect or not (${reason}).`);
+        } finally {
+          clearTimeout(timer);
+        }
+      }
     } finally {
       turn.abort();
     }

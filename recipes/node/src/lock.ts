@@ -54,7 +54,7 @@ const enclosing = new AsyncLocalStorage<Request[]>();
 type Outcome = { isFenced: boolean; reportedLoss?: GrantLostError };
 
 /** The outcomes of a grant's own call, and of the calls that enclosed it. */
-const outcomes = new WeakMap<Grant, Outcome[]>();
+const outcomes = new WeakMap<object, Outcome[]>();
 
 /** What a fence needs from the client of a grant. */
 interface Origin {
@@ -101,7 +101,7 @@ export class Request {
   }
 
   /** A call that fails with `GrantLostError` commits no fenced transaction, not even in work that outlives it. */
-  static passFence(grant: Grant): void {
+  static passFence(grant: object): void {
     const all = [...(outcomes.get(grant) ?? []), ...Request.enclosing().map((each) => each.#outcome)];
     for (const each of all) if (each.reportedLoss) throw each.reportedLoss;
     for (const each of all) each.isFenced = true;

@@ -3,9 +3,10 @@ import math
 import os
 from collections.abc import Callable, Mapping, Sequence
 from types import EllipsisType
-from typing import Self, TypeVar
+from typing import Any, Self, TypeVar, Unpack, overload
 
 from . import _arguments as check
+from ._codec import Codec
 from ._config import Config, RequestCounts
 from ._discovery import Discovery, Instance
 from ._election import Election, Leader
@@ -15,6 +16,7 @@ from ._http import Http, Json
 from ._job import calling_job
 from ._lock import Grant, Lock, Request, enclosing
 from ._loop import refuse_event_loop
+from ._queue import QueueOptions, WorkQueue
 from ._registration import Registration
 from ._runtime import Runtime
 from ._secrets import Secrets
@@ -194,6 +196,16 @@ class Quorate:
     def discover(self, service: str, *, on_change: Callable[[Sequence[Instance]], object] | None = None) -> Discovery:
         """Follows the instances of a service. Keep the result, and call its `pick` for each request."""
         return Discovery(self._runtime, self._service(service), on_change)
+
+    @overload
+    def queue(self, path: str, **options: Unpack[QueueOptions]) -> WorkQueue[Any]: ...
+
+    @overload
+    def queue(self, path: str, codec: Codec[T], **options: Unpack[QueueOptions]) -> WorkQueue[T]: ...
+
+    def queue(self, path: str, codec: Codec[Any] = Codec.JSON, **options: Unpack[QueueOptions]) -> WorkQueue[Any]:
+        """Returns a work queue, which the first put or consumer creates. Give it the same options everywhere."""
+        return WorkQueue(self._runtime, check.path("path", path), codec, options)
 
     def _service(self, name: str) -> Json:
         return {"service": check.segment("service", name), "root": f"{self._runtime.namespace}/services"}

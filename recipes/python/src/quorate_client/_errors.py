@@ -28,11 +28,22 @@ class LockTimeoutError(QuorateError, TimeoutError):
 
 
 class GrantLostError(QuorateError):
-    """A lock or a leadership has ended before its work. Another process may have it now."""
+    """A lock, a leadership or the hold on an item has ended before its work. Another process may have it now."""
 
 
 class OutcomeUnknownError(QuorateError):
-    """A lock was lost after a `Fence` had accepted it. The transaction may have committed, so check before a retry."""
+    """A write may have taken effect, so check before a retry.
+
+    Either a lock was lost after a `Fence` had accepted it, or a put without an id has got no answer.
+    """
+
+
+class QueueFullError(QuorateError):
+    """A put would exceed the capacity of a queue. Nothing was put."""
+
+
+class AlreadyCommittedError(QuorateError):
+    """An earlier delivery of an item has committed its transaction. Let this end the handler, which acknowledges it."""
 
 
 class InvalidValueError(QuorateError):

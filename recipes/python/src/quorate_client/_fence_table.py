@@ -13,8 +13,8 @@ FLOORS = ("#floor-a", "#floor-b")
 MISSING, UNCLAIMED = 0, 1  # The tokens of the row NAMESPACE that stand for no namespace.
 NO_TRANSACTION = "Expected a transaction, found a connection in auto-commit mode."
 
-_KEY_LENGTH = 255
-_HIGH = 2**53 + 1  # Does not fit into a double, and sorts before _LOW as text.
+KEY_LENGTH = 255
+HIGH = 2**53 + 1  # Does not fit into a double, and sorts before _LOW as text.
 _LOW = 99
 _MARK = 0x71756F72  # The first half of the key of our advisory locks.
 _HEADER = ", ".join(
@@ -89,7 +89,7 @@ class Table:
         found, seen, *header = self._only(await self.sql.rows(query + (" FOR UPDATE" if is_mysql else "")))
         if seen != found:
             raise ConflictError("The transaction has read data before the last holder committed. Repeat it.")
-        return Row(int(found), found == 0, not is_mysql, Header.of(header), await self._mark_transaction())
+        return Row(int(found), found == 0, not is_mysql, Header.of(header), await self.mark_transaction())
 
     async def _lock_on_postgres(self, key: str, token: int) -> Row:
         ((transaction, isolation, lock_timeout, *_),) = await self.sql.rows(
@@ -123,7 +123,13 @@ class Table:
         await self.sql.run("ROLLBACK TO SAVEPOINT quorate_fence")
         await self.sql.run("RELEASE SAVEPOINT quorate_fence")
 
-    async def _mark_transaction(self) -> str:
+    async def mark_transaction(self) -> str:
+        """Returns a mark for `is_still_open`. Raises `RuntimeError` in auto-commit mode."""
+        if self.sql.dialect == "postgresql":
+            ((transaction,),) = await self.sql.rows("SELECT txid_current()::text")
+            if not await self.is_still_open(transaction):
+                raise RuntimeError(NO_TRANSACTION)
+            return str(transaction)
         name = f"quorate_{uuid.uuid4().hex}"
         try:
             # On SQLite, a savepoint would begin a transaction. On MySQL, it would do nothing.
@@ -140,12 +146,12 @@ class Table:
             raise RuntimeError(NO_TRANSACTION)
         return name
 
-    async def is_still_open(self, row: Row) -> bool:
-        """Returns whether the transaction that has locked the row is the current one. Call it once."""
+    async def is_still_open(self, transaction: str) -> bool:
+        """Returns whether a marked transaction is the current one. It can use up the mark."""
         if self.sql.dialect == "postgresql":
-            return await self.sql.rows("SELECT txid_current()::text") == [[row.transaction]]
+            return await self.sql.rows("SELECT txid_current()::text") == [[transaction]]
         try:
-            await self.sql.run(f"RELEASE SAVEPOINT {row.transaction}")
+            await self.sql.run(f"RELEASE SAVEPOINT {transaction}")
         except Exception as error:
             if self.sql.failure(error) != "savepoint":
                 raise
@@ -231,10 +237,10 @@ class Table:
         """Raises `RuntimeError` if the table is unsafe."""
         if self.sql.dialect == "mysql":
             return await self._verify_catalog()
-        stem = f"#{uuid.uuid4()}".ljust(_KEY_LENGTH - 1, "#")
+        stem = f"#{uuid.uuid4()}".ljust(KEY_LENGTH - 1, "#")
         await self.sql.run("SAVEPOINT quorate_fence")
-        for token in (_HIGH, _LOW):
-            self._expect(await self.raise_to(stem + "a", token) == _HIGH, "the token is not a 64-bit integer")
+        for token in (HIGH, _LOW):
+            self._expect(await self.raise_to(stem + "a", token) == HIGH, "the token is not a 64-bit integer")
         self._expect(await self.raise_to(stem + "A", _LOW) == _LOW, "the key ignores case or its end")
         await self.undo()
 
@@ -244,7 +250,7 @@ class Table:
         column = f"SELECT COUNT(*) FROM information_schema.columns WHERE {ours} AND column_name"
         checks = {
             "the token is not a 64-bit integer": f"{column} = 'token' AND data_type = 'bigint'",
-            "the key ignores case or its end": f"{column} = 'path' AND character_maximum_length >= {_KEY_LENGTH}"
+            "the key ignores case or its end": f"{column} = 'path' AND character_maximum_length >= {KEY_LENGTH}"
             " AND (collation_name IS NULL OR RIGHT(collation_name, 3) <> '_ci')",
             "the column path is not the primary key": "SELECT COUNT(*) = 1 AND MIN(column_name = 'path' AND sub_part"
             f" IS NULL) FROM information_schema.statistics WHERE {ours} AND index_name = 'PRIMARY'",
@@ -269,6 +275,7 @@ class Known:
     """What a fence has learned about its database."""
 
     is_verified: bool = False
+    is_done_verified: bool = False
     is_mariadb: bool | None = None
     has_kind: bool = True
     """A wrong value costs one statement."""
@@ -287,10 +294,10 @@ def create_statement(dialect: Dialect) -> str:
 def key_of(path: str) -> str:
     """Must agree with FenceTable.key in Java."""
     readable = re.sub("[^!-~]|#", "_", path)
-    if readable == path and len(path) <= _KEY_LENGTH:
+    if readable == path and len(path) <= KEY_LENGTH:
         return path
     digest = "#" + hashlib.sha256(path.encode()).hexdigest()
-    return readable[: _KEY_LENGTH - len(digest)] + digest
+    return readable[: KEY_LENGTH - len(digest)] + digest
 
 
 def number_of(namespace: str) -> int:

@@ -12,7 +12,7 @@ from typing import Any
 import aiohttp
 
 from ._safe_time import SafeTime
-from ._errors import RefusedError, UnavailableError, log
+from ._errors import OutcomeUnknownError, RefusedError, UnavailableError, log
 from ._settings import Credentials
 
 Json = dict[str, Any]
@@ -23,6 +23,7 @@ _DETOURS = 50
 _REQUESTS = 16
 _OPENING = 4
 _COPY_INTERVAL = 0.5
+_RECENT = 0.5
 
 
 @dataclass(frozen=True)
@@ -34,7 +35,7 @@ class Answer:
 
 
 class _Misdirected(OSError):
-    """A load balancer has chosen another server than the one that knows the reader."""
+    """A load balancer has chosen another server than the one that knows the reader or the consumer."""
 
 
 def ignore_failure(task: asyncio.Future[Any]) -> object:
@@ -94,6 +95,25 @@ class Http:
                 return await self._race(route, fields, end, 0, only)
         except TimeoutError:
             raise UnavailableError("No server has completed the earlier requests of this process in time.") from None
+
+    async def call_once(self, route: str, fields: Json, timeout: float) -> Answer:
+        """Sends a request that must not be repeated. Unless a server has just answered, a read finds one first."""
+        began = monotonic()
+        async with self._queues[route]:
+            end = max(began, *self._last_answers) + timeout
+            while True:
+                if monotonic() - self._last_answers[self._current] > _RECENT:
+                    with contextlib.suppress(RefusedError):
+                        await self._race("GET znodes", {"path": fields["path"]}, end, 0, None)
+                server = self._current
+                try:
+                    async with asyncio.timeout(timeout):
+                        return await self._send(server, route, fields)
+                except (aiohttp.ClientError, OSError) as error:
+                    self._last_answers[server] = -math.inf
+                    if not isinstance(error, aiohttp.ClientConnectorError):
+                        reason = f"{self._servers[server]}: {str(error) or type(error).__name__}"
+                        raise OutcomeUnknownError(f"{route} may have taken effect or not ({reason}).") from None
 
     def _may_copy(self, route: str, server: int, halfway: float) -> bool:
         """A server that answers other requests is only slow, and many copies would slow it further."""

@@ -18,9 +18,9 @@ if not "%QUORATE_LOG_FORMAT%"=="text" if not "%QUORATE_LOG_FORMAT%"=="json" goto
 set "_server="
 for %%c in (server ensemble demo) do if "%~1"=="%%c" set "_server=yes"
 set "_options="
-if defined _server set _options=%QUORATE_SERVER_OPTS%
+if defined _server set _options=-XX:+ExitOnOutOfMemoryError %QUORATE_SERVER_OPTS%
 
-"%_java%" -XX:+ExitOnOutOfMemoryError ^
+"%_java%" ^
   --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djdk.console=java.base ^
   "-Dquorate.home=%_home%" "-Dlogback.configurationFile=%_home%\conf\logback.xml" ^
   %QUORATE_OPTS% %_options% -cp "%_home%\lib\*" io.quorate.server.cli.QuorateMain %*

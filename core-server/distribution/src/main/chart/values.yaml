@@ -18,6 +18,10 @@ image:
 # "dns.port: 8600" also adds the Service FULLNAME-dns; see docs/operations/dns.md.
 settings: {}
 
+# The chart needs TLS, logins and a decision about backups, as in the values of "quorate init".
+# Set this to install it without them. Every pod can then read and change all data.
+insecure: false
+
 # Without a certificate, all ports use plain text.
 tls:
   # A Secret with tls.crt, tls.key and ca.crt. "quorate init --kubernetes" writes one.
@@ -46,7 +50,8 @@ volumePermissions:
   enabled: false
 
 backup:
-  enabled: false
+  # Set it to true, or to false if you save the data in another way.
+  enabled: null
   schedule: "17 2 * * *"
   keepDays: 7
   # The chart creates this volume, and keeps it when you uninstall.

@@ -210,6 +210,27 @@ tests:
         eval_time: 18m
         exp_samples:
           - { labels: '{alertname="QuorateJobFailed"}', value: 1 }
+  - name: a backlog grows old, and later a dead letter stays; a server that is cut off does not count
+    interval: 1m
+    input_series:
+      - { series: 'quorate_server_serving{job="quorate",instance="n1"}', values: '1+0x30' }
+      - { series: 'quorate_server_serving{job="quorate",instance="n2"}', values: '0+0x30' }
+      - { series: 'quorate_server_queues_backlog_age_seconds{job="quorate",instance="n1"}', values: '0+60x19 0+0x10' }
+      - { series: 'quorate_server_queues_backlog_age_seconds{job="quorate",instance="n2"}', values: '900+60x30' }
+      - { series: 'quorate_server_queues_dead_letters{job="quorate",instance="n1"}', values: '0+0x19 1+0x10' }
+      - { series: 'quorate_server_queues_dead_letters{job="quorate",instance="n2"}', values: '1+0x30' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"QuorateQueue.*"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"QuorateQueue.*"})
+        eval_time: 18m
+        exp_samples:
+          - { labels: '{alertname="QuorateQueueBacklog"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"QuorateQueue.*"})
+        eval_time: 28m
+        exp_samples:
+          - { labels: '{alertname="QuorateQueueDeadLetters"}', value: 1 }
   - name: processes reject a value for ten minutes, and nobody restarts another one
     interval: 1m
     input_series:

@@ -32,6 +32,8 @@ open module io.quorate {
   exports io.quorate.data;
   exports io.quorate.grpc;
   exports io.quorate.recipes;
+  exports io.quorate.recipes.atomic;
+  exports io.quorate.recipes.barrier;
   exports io.quorate.recipes.cache;
   exports io.quorate.recipes.config;
   exports io.quorate.recipes.discovery;
@@ -40,5 +42,6 @@ open module io.quorate {
   exports io.quorate.recipes.job;
   exports io.quorate.recipes.leader;
   exports io.quorate.recipes.lock;
+  exports io.quorate.recipes.queue;
   exports io.quorate.shedlock;
 }

@@ -60,6 +60,7 @@ class Reader {
   final io.micrometer.core.instrument.MeterRegistry registry =
       new io.micrometer.core.instrument.simple.SimpleMeterRegistry();
   final Reader exporter = this, pool = this, work = this, workers = this, billing = this;
+  final Reader invoices = this;
   final byte[] v = {1}, data = {2};
   final Object invoice = 7, job = "job";
 
@@ -116,6 +117,7 @@ class Reader {
   void show(Object... anything) { calls.add("show"); }
   void charge(Connection connection, Object invoice) { calls.add("charge"); }
   void charge(String id) {}
+  void markPaid(String invoice) {}
   String charge(URI uri) { calls.add("charge " + uri); return ""; }
   CompletableFuture<String> chargeAsync(URI uri) { calls.add("chargeAsync"); return CompletableFuture.completedFuture(""); }
   String send(URI uri) { calls.add("send " + uri); return ""; }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
 
 const require = createRequire(import.meta.url);
-const { Fence, Quorate } = require('quorate-client');
+const { AlreadyCommittedError, Fence, Quorate } = require('quorate-client');
 
 const [dialect, place] = process.argv.slice(2);
 const warnings = [];
@@ -44,6 +44,43 @@ async function fill(columns, kind) {
 async function checkAndCommit(grant) {
   await sql('BEGIN');
   await fence.check(db, grant).finally(() => sql('COMMIT'));
+}
+
+const queues = `/queues/${dialect}-${place}`;
+
+/** Passes `count` new items to a handler, and waits for its calls. Returns the error or undefined for each call. */
+async function handleEach(name, count, handle, options = {}) {
+  const items = quorate.queue(`${queues}/${name}`, { backoff: { firstMs: 2, longestMs: 2 }, ...options });
+  const [errors, all] = [[], Promise.withResolvers()];
+  let left = Math.max(1, count);
+  await items.putAll([...Array(count).keys()]);
+  const consumer = await items.consumer(async (item) => {
+    const [{ reason }] = await Promise.allSettled([handle(item)]);
+    errors.push(reason);
+    const isLast = !reason || reason instanceof AlreadyCommittedError || item.attempt === options.maxAttempts;
+    if (isLast && --left === 0) all.resolve();
+    if (reason) throw reason;
+  });
+  await all.promise;
+  await consumer.close();
+  return errors;
+}
+
+const insert = (item) => sql(`INSERT INTO invoice VALUES (${100 + item.value + 100 * item.attempt}, 'item')`);
+const append = (item, withFence = fence) => withFence.transaction(db, item, () => insert(item));
+const effects = async () => Number(await sql("SELECT COUNT(*) FROM invoice WHERE state = 'item'"));
+
+async function appendWithCheck(item) {
+  await sql('BEGIN');
+  try {
+    const passage = await fence.check(db, item);
+    await insert(item);
+    await passage.verify();
+  } catch (error) {
+    await sql('ROLLBACK');
+    throw error;
+  }
+  await sql('COMMIT');
 }
 
 const checks = {
@@ -119,11 +156,72 @@ const checks = {
     assert((await fill('path, token', '')) > 12_000);
     assert.match(warnings.join(), /older libraries/);
   },
+
+  async itemThatFailsAfterItsCommitTakesEffectOnce() {
+    for (const commit of [append, appendWithCheck]) {
+      await sql('DELETE FROM invoice');
+      // The second transaction of the first delivery fails.
+      const [second, repeated] = await handleEach(commit.name, 1, (item) => commit(item).then(() => commit(item)));
+      assert.match(second.message, /has committed a transaction already/);
+      assert(repeated instanceof AlreadyCommittedError);
+      assert.equal(await effects(), 1);
+    }
+    await assert.rejects(sql('SELECT * FROM quorate_fence'), /quorate_fence/);
+  },
+
+  async itemThatIsLostUnnoticedLeavesNoRow() {
+    const handle = async (item) => {
+      const [server] = process.env.QUORATE_CONNECT.split(',');
+      const body = JSON.stringify({ path: item.guard.znode });
+      await fetch(`http://${server}/v1/znodes/delete`, { method: 'POST', body });
+      assert(item.remainingMs() > 0);
+      await assert.rejects(checkAndCommit(item), /did not confirm/);
+    };
+    await sql(fence.createDoneTable);
+    assert.deepEqual(await handleEach('node-lost', 1, handle, { maxAttempts: 1 }), [undefined]);
+    assert.deepEqual(await sql('SELECT item FROM quorate_done'), []);
+  },
+
+  async onlyRowsOfFinishedItemsAreDeleted() {
+    await handleEach('node-rows', 1, (item) => append(item).then(() => assert.fail()), { maxAttempts: 1 });
+    const [[dead], [ensemble]] = [
+      await sql('SELECT item FROM quorate_done'),
+      await sql('SELECT ensemble FROM quorate_done'),
+    ];
+    const [stale, foreign] = [...'ab'].map((end) => `${'0'.repeat(19)}-${end}`);
+    await sql(`INSERT INTO quorate_done VALUES ('${queues}/node-rows', '${stale}', '${ensemble}', 1)`);
+    await sql(`INSERT INTO quorate_done VALUES ('${queues}/node-rows', '${foreign}', 'other', 1)`);
+    await sql('DELETE FROM invoice');
+    const fresh = new Fence(dialect);
+    // Each call lets the time between two batches pass.
+    const now = performance.now.bind(performance);
+    const handle = (item) => {
+      performance.now = () => now() + 50 * item.value;
+      return append(item, fresh);
+    };
+    await handleEach('node-rows', 20, handle, { maxAttempts: 1 });
+    const rows = await sql('SELECT item FROM quorate_done');
+    assert.equal(await effects(), 20);
+    assert(rows.includes(dead) && rows.includes(foreign) && !rows.includes(stale) && rows.length < 8, String(rows));
+  },
+
+  async unsafePlaceForAnItemGetsNoRow() {
+    const handle = async (item) => {
+      await sql(fence.createDoneTable.replace(', PRIMARY KEY (queue, item)', ''));
+      await assert.rejects(append(item, new Fence(dialect)), /not the primary key/);
+      await assert.rejects(fence.check(db, item), /auto-commit/);
+      await assert.rejects(append({ ...item }), /a copy/);
+    };
+    assert.deepEqual(await handleEach('node-unsafe', 1, handle, { maxAttempts: 1 }), [undefined]);
+    assert.deepEqual(await sql('SELECT item FROM quorate_done'), []);
+  },
 };
 
 db = await connect();
+// The last check of Python has committed this item, and has not acknowledged it.
+assert((await handleEach('for-node é', 0, append))[0] instanceof AlreadyCommittedError);
 for (const check of Object.values(checks)) {
-  for (const table of ['quorate_fence', 'invoice']) await sql(`DROP TABLE IF EXISTS ${table}`);
+  for (const table of ['quorate_fence', 'quorate_done', 'invoice']) await sql(`DROP TABLE IF EXISTS ${table}`);
   await sql('CREATE TABLE invoice (id INT PRIMARY KEY, state VARCHAR(20))');
   await sql("INSERT INTO invoice VALUES (7, 'open')");
   await check();

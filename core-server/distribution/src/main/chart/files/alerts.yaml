@@ -146,8 +146,22 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The last run of a scheduled job has failed. The console and 'quorate job list' name it."
+          summary: "A scheduled job has a failure that nobody has repeated or dismissed. The console and 'quorate job list' name it."
           runbook: docs/operations/runbook.md#a-failed-job
+      - alert: QuorateQueueBacklog
+        expr: max by (namespace, job) (quorate_server_queues_backlog_age_seconds{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 600
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Items of a queue have been due for more than ten minutes. The console and 'quorate queue list' name it."
+          runbook: docs/operations/runbook.md#an-old-backlog
+      - alert: QuorateQueueDeadLetters
+        expr: max by (namespace, job) (quorate_server_queues_dead_letters{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A queue has dead letters. One with a key blocks all later items of that key until somebody retries or deletes it. The console and 'quorate queue list' name the queue."
+          runbook: docs/operations/runbook.md#dead-letters
       - alert: QuorateConfigRejected
         expr: max by (namespace, job) (quorate_server_config_rejecting{job="quorate"} and quorate_server_serving{job="quorate"} == 1) > 0
         for: 1m

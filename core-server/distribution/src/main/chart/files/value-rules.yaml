@@ -21,6 +21,7 @@ rules:
     pullPolicy: [choice, IfNotPresent, Always, Never]
     pullSecrets: [list]
   settings: [labels, {}]
+  insecure: [switch, false]
   tls:
     existingSecret: [text, ""]
     certManager:

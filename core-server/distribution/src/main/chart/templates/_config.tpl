@@ -12,7 +12,8 @@
   "zookeeper.words" $values.fourlwCommandsWhitelist }}
 {{- if include "quorate.tlsSecret" . }}
   {{- $all = merge $all (dict "tls.certificate" "/secrets/tls.crt" "tls.key" "/secrets/tls.key" "tls.trust" "/secrets/ca.crt") }}
-{{- else }}
+{{- end }}
+{{- if not (and (include "quorate.tlsSecret" .) $values.auth.required) }}
   {{- $_ := set $all "insecure" true }}
 {{- end }}
 {{- /* Without viewers, a server with plain text shows its metrics to everybody. */}}

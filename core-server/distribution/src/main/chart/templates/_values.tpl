@@ -9,6 +9,9 @@ A schema could only refuse "3" or null, and could not explain a refusal.
   {{- $_ = set . "Warnings" list }}
   {{- $file := .Files.Get "files/value-rules.yaml" | fromYaml }}
   {{- $given := toJson .Values | fromJson }}
+  {{- $backup := dict }}
+  {{- include "quorate.findValue" (list $given "backup.enabled" $backup) }}
+  {{- $_ = set . "DecidesBackup" (not (include "quorate.isEmpty" (list $backup.value))) }}
   {{- $others := dict }}
   {{- range $path, $names := $file.otherNames }}
     {{- range $names }}

@@ -89,3 +89,11 @@
     {{- end }}
   {{- end }}
 {{- end }}
+
+{{- $lacking := list }}
+{{- if not (include "quorate.tlsSecret" .) }}{{ $lacking = append $lacking "TLS (tls.existingSecret)" }}{{ end }}
+{{- if not .Values.auth.required }}{{ $lacking = append $lacking "logins (auth.required)" }}{{ end }}
+{{- if not .DecidesBackup }}{{ $lacking = append $lacking "a decision about backups (backup.enabled)" }}{{ end }}
+{{- if and $lacking (not .Values.insecure) }}
+  {{- fail (printf "The values lack %s. Use the values of 'quorate init --kubernetes', or set insecure=true to go without. %s" (join ", " $lacking) $see) }}
+{{- end }}

@@ -1,5 +1,7 @@
 package shop;
 
+import io.quorate.Quorate;
+import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.spring.Fenced;
 import io.quorate.spring.Locked;
 import io.quorate.spring.config.Live;
@@ -11,16 +13,18 @@ import org.springframework.stereotype.Service;
 public class Billing {
   private final JdbcClient db;
   private final Live<Prices> prices;
+  private final WorkQueue<Order> charged;
 
-  Billing(JdbcClient db, Live<Prices> prices) {
+  Billing(JdbcClient db, Live<Prices> prices, Quorate quorate) {
     this.db = db;
     this.prices = prices;
+    this.charged = quorate.queue(Bonus.QUEUE, Order.class);
   }
 
   /** Runs in a transaction, which fails if another instance has got the lock in the meantime. */
   @Locked("/locks/invoice-#{#order.customer()}")
   @Fenced
-  public void charge(Order order) {
+  public void charge(Order order) throws InterruptedException {
     if (isCharged(order)) {
       return; // A customer who got no answer repeats the order.
     }
@@ -36,6 +40,7 @@ public class Billing {
             """)
         .params(order.customer(), total)
         .update();
+    charged.put(order); // The put joins the transaction.
   }
 
   private boolean isCharged(Order order) {

@@ -1,4 +1,4 @@
 package shop;
 
-/** An order that has not been charged yet. */
+/** An order, with its price before any discount. */
 public record Order(String id, String customer, int price) {}

@@ -18,7 +18,8 @@ import org.springframework.web.bind.annotation.RestController;
 class Web {
   private static final String INVOICES =
       """
-      SELECT customer, total, (SELECT sum(price) FROM charge c WHERE c.customer = i.customer) AS charged
+      SELECT customer, total, (SELECT sum(price) FROM charge c WHERE c.customer = i.customer) AS charged,
+        (SELECT sum(points) FROM bonus b WHERE b.customer = i.customer) AS points
       FROM invoice i ORDER BY customer
       """;
   private static final String REPORTS =
@@ -79,7 +80,8 @@ class Web {
   }
 
   @PutMapping("/orders/{id}")
-  void order(@PathVariable String id, @RequestParam String customer, @RequestParam int price) {
+  void order(@PathVariable String id, @RequestParam String customer, @RequestParam int price)
+      throws InterruptedException {
     billing.charge(new Order(id, customer, price));
   }
 

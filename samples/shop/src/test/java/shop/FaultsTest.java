@@ -95,6 +95,8 @@ class FaultsTest {
     await("the last charge", () -> charges() == orders.size());
     await("the last report", this::isReportComplete);
     assertThat(wrongRows()).isEmpty();
+    await("the last bonus", () -> count("SELECT count(DISTINCT order_id) FROM bonus") == charges());
+    assertThat(count("SELECT count(*) FROM bonus")).isEqualTo(charges());
     assertThat(db.sql("SELECT DISTINCT price FROM charge").query(Integer.class).list())
         .containsExactlyInAnyOrder(PRICE, PRICE / 2);
   }

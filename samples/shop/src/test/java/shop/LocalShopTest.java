@@ -29,7 +29,7 @@ class LocalShopTest {
   // An order repeats until it succeeds or the shop closes, and an interrupt does not end it.
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void repeatedOrder_isChargedOnce_andReported() {
+  void repeatedOrder_isChargedOnce_andReported_andEarnsItsPointsOnce() {
     shop.awaitInstances();
     JdbcClient db = JdbcClient.create(shop.database);
 
@@ -43,5 +43,18 @@ class LocalShopTest {
         "the leader's report",
         Duration.ofMinutes(1),
         () -> db.sql("SELECT total FROM report").query(Integer.class).list().contains(120));
+    shop.ensemble.await(
+        "the points of both orders",
+        Duration.ofMinutes(1),
+        () -> db.sql("SELECT points FROM bonus").query(Integer.class).list().size() >= 2);
+    shop.ensemble.await(
+        "empty tables of the queue",
+        () ->
+            db.sql("SELECT queue FROM quorate_outbox UNION ALL SELECT queue FROM quorate_done")
+                .query(String.class)
+                .list()
+                .isEmpty());
+    assertThat(db.sql("SELECT points FROM bonus").query(Integer.class).list())
+        .containsExactlyInAnyOrder(10, 2);
   }
 }

@@ -29,7 +29,7 @@ class ReadmeTest {
   private static final Path README = Path.of("..", "..", "README.md");
   private static final String SERVERS = "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183";
 
-  /** Takes the six examples in their order. The reader's own code only records its calls. */
+  /** Takes the seven examples in their order. The reader's own code only records its calls. */
   private static final String PROGRAM =
       """
       import io.quorate.Quorate;
@@ -39,6 +39,7 @@ class ReadmeTest {
       import io.quorate.recipes.discovery.*;
       import io.quorate.recipes.jdbc.*;
       import io.quorate.recipes.job.*;
+      import io.quorate.recipes.queue.*;
       import io.quorate.spring.*;
       import java.time.*;
       import java.util.List;
@@ -56,6 +57,9 @@ class ReadmeTest {
         void writeInvoices(java.sql.Connection connection, Instant day) { calls.add("invoices"); }
         void start(Grant term) { calls.add("elected"); }
         void stop() {}
+        record Webhook(String url) {}
+        Webhook hook = new Webhook("/paid");
+        void record(java.sql.Connection connection, Webhook hook) { calls.add("hook " + hook.url()); }
         void resize(int max) { calls.add("max " + max); }
         String send(java.net.URI uri) { calls.add(uri.toString()); return "ok"; }
 
@@ -63,7 +67,7 @@ class ReadmeTest {
         %s
         public void others(Quorate quorate, DataSource dataSource) throws Exception {
           transactions = FencedTransactions.on(dataSource);
-          %s %s %s %s
+          %s %s %s %s %s
         }
       }
       """;
@@ -95,7 +99,11 @@ class ReadmeTest {
       Quorate.on(client)
           .config("/config/billing/limits", Json.of(Map.class))
           .set(Map.of("max", 200));
-      List<String> expected = List.of("invoices", "elected", "max 200", "http://10.0.0.7:8080");
+      var hooks = Quorate.on(client).queue("/billing/queues/hooks", Map.class);
+      assertThat(hooks.sizes().delayed()).isEqualTo(1);
+      hooks.put(Map.of("url", "/now"));
+      List<String> expected =
+          List.of("hook /now", "invoices", "elected", "max 200", "http://10.0.0.7:8080");
       ensemble.await(
           "the calls " + expected, Duration.ofMinutes(1), () -> calls.containsAll(expected));
     }
@@ -110,7 +118,7 @@ class ReadmeTest {
             .results()
             .map(block -> block.group(1))
             .toArray();
-    assertThat(examples).hasSize(6);
+    assertThat(examples).hasSize(7);
     Path source = Files.writeString(directory.resolve("Readme.java"), PROGRAM.formatted(examples));
     String classPath =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));

@@ -254,7 +254,8 @@ class DifferentialTest {
                 "shop.yml",
                 "\uFEFFp.a: Zürich\r\np.b: 010",
                 "shop.properties",
-                "p.c=Zürich \\u6771"),
+                // Spring Boot would garble UTF-8 in the local file, unlike in the central one.
+                "p.c=Z\\u00fcrich \\u6771"),
             Map.of(
                 "shop.yaml",
                 "p: {a: &city 東京, b: *city, c: yaml}",

@@ -9,6 +9,13 @@ import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.RequestCounts;
 import io.quorate.recipes.Task;
+import io.quorate.recipes.atomic.DistributedLong;
+import io.quorate.recipes.atomic.DistributedValue;
+import io.quorate.recipes.atomic.IdAllocator;
+import io.quorate.recipes.barrier.DistributedBarrier;
+import io.quorate.recipes.barrier.DistributedCountDownLatch;
+import io.quorate.recipes.barrier.DistributedDoubleBarrier;
+import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
@@ -19,18 +26,16 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.internal.ServiceNames;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
+import io.quorate.recipes.group.Group;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
-import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.group.internal.KeptZnode;
 import io.quorate.recipes.internal.Setup;
-import io.quorate.recipes.internal.ThisProcess;
-import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.async.Waits;
 import io.quorate.recipes.internal.disk.CopyDirectory;
-import io.quorate.recipes.internal.lock.GrantRegistry;
-import io.quorate.recipes.internal.lock.LockKeys;
-import io.quorate.recipes.internal.lock.QueueInspector;
-import io.quorate.recipes.internal.work.RunningWork;
+import io.quorate.recipes.internal.process.ThisProcess;
+import io.quorate.recipes.internal.znodes.RecipePaths;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import io.quorate.recipes.job.JobRun;
 import io.quorate.recipes.job.RecurringJob;
 import io.quorate.recipes.job.Schedule;
@@ -39,6 +44,11 @@ import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
 import io.quorate.recipes.lock.MultiLock;
+import io.quorate.recipes.lock.internal.GrantRegistry;
+import io.quorate.recipes.lock.internal.LockKeys;
+import io.quorate.recipes.lock.internal.QueueInspector;
+import io.quorate.recipes.lock.internal.work.RunningWork;
+import io.quorate.recipes.queue.WorkQueue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -155,7 +165,8 @@ public final class Quorate implements AutoCloseable {
   /**
    * Sets the health check of this process. A stage of a rollout fails if a component begins to
    * fail, see also {@link Config#health}. Elections, jobs and partitioners run the check once a
-   * second, and prefer healthy processes. For them, a check that takes more than 4 s has failed.
+   * second, and prefer healthy processes. A healthy process stays so while it waits for a late
+   * answer, for up to a minute. The first check, and those after a failure, have 4 s.
    *
    * @param failures returns a text for each failing component, and must not block. All readers of
    *     the configuration or of an election can see the texts, so they must quote no secret
@@ -396,7 +407,7 @@ public final class Quorate implements AutoCloseable {
    * @throws IllegalArgumentException if the encoded value exceeds 1 MiB
    */
   public <T> PersistentNode<T> persistentNode(String path, Codec<T> codec, T value) {
-    return new PersistentNode<>(internal, path, codec, value);
+    return new KeptZnode<>(internal, path, codec, value);
   }
 
   /**
@@ -453,6 +464,30 @@ public final class Quorate implements AutoCloseable {
   }
 
   /**
+   * {@return a work queue, whose items all clients of the path share} The first put or take creates
+   * it.
+   *
+   * @param <T> the type of the values
+   * @param path the path of the queue
+   * @param codec converts the values
+   */
+  public <T> WorkQueue<T> queue(String path, Codec<T> codec) {
+    return new WorkQueue<>(internal, path, codec);
+  }
+
+  /**
+   * {@return a work queue whose values have the {@linkplain Codec#of(Class) usual format} of their
+   * class}
+   *
+   * @param <T> the type of the values
+   * @param path the path of the queue
+   * @param type the class of the values
+   */
+  public <T> WorkQueue<T> queue(String path, Class<T> type) {
+    return queue(path, Codec.of(type));
+  }
+
+  /**
    * {@return a new participant in an election, whose id is the name of the client} Call {@code
    * start} to take part.
    *
@@ -503,5 +538,128 @@ public final class Quorate implements AutoCloseable {
    */
   public MultiLock lockAll(String... paths) {
     return new MultiLock(internal, List.of(paths));
+  }
+
+  /**
+   * {@return a new cache of the values below a path} Call {@code start} to use it.
+   *
+   * @param <T> the type of the values
+   * @param path the znode above the values
+   * @param codec converts the values
+   */
+  public <T> NearCache<T> nearCache(String path, Codec<T> codec) {
+    return new NearCache<>(internal, path, codec);
+  }
+
+  /**
+   * {@return a new cache whose values have the {@linkplain Codec#of(Class) usual format} of their
+   * class}
+   *
+   * @param <T> the type of the values
+   * @param path the znode above the values
+   * @param type the class of the values
+   */
+  public <T> NearCache<T> nearCache(String path, Class<T> type) {
+    return nearCache(path, Codec.of(type));
+  }
+
+  /**
+   * {@return a new view of a group} Call {@code start} to load its members.
+   *
+   * @param <T> the type of the values
+   * @param path the path of the group
+   * @param codec converts the values
+   */
+  public <T> Group<T> group(String path, Codec<T> codec) {
+    return new Group<>(internal, path, codec);
+  }
+
+  /**
+   * {@return a new view of a group whose values have the {@linkplain Codec#of(Class) usual format}
+   * of their class}
+   *
+   * @param <T> the type of the values
+   * @param path the path of the group
+   * @param type the class of the values
+   */
+  public <T> Group<T> group(String path, Class<T> type) {
+    return group(path, Codec.of(type));
+  }
+
+  /**
+   * {@return an atomic long that all clients of the path share} It begins with 0.
+   *
+   * @param path the znode that stores the number
+   */
+  public DistributedLong atomicLong(String path) {
+    return new DistributedLong(internal, path);
+  }
+
+  /**
+   * {@return an atomic value that all clients of the path share}
+   *
+   * @param <T> the type of the values
+   * @param path the znode that stores the value
+   * @param codec converts the values
+   * @param initial the value until the first change
+   */
+  public <T> DistributedValue<T> atomicValue(String path, Codec<T> codec, T initial) {
+    return new DistributedValue<>(internal, path, codec, initial);
+  }
+
+  /**
+   * {@return a new atomic value whose values have the {@linkplain Codec#of(Class) usual format} of
+   * their class}
+   *
+   * @param <T> the type of the values
+   * @param path the znode that stores the value
+   * @param type the class of the values
+   * @param initial the value until the first change
+   */
+  public <T> DistributedValue<T> atomicValue(String path, Class<T> type, T initial) {
+    return atomicValue(path, Codec.of(type), initial);
+  }
+
+  /**
+   * {@return a source of ids that are unique among all clients of the path}
+   *
+   * @param path the znode that stores the next free id
+   * @param blockSize the number of ids taken from the ensemble at a time, 1 to 10^9; a crash may
+   *     leave a gap of this size
+   * @throws IllegalArgumentException if {@code blockSize} is out of range
+   */
+  public IdAllocator ids(String path, int blockSize) {
+    return new IdAllocator(internal, path, blockSize);
+  }
+
+  /**
+   * {@return a latch that opens after {@code count} counts}
+   *
+   * @param path the path of the latch
+   * @param count 1 to 100,000; must be the same for all clients of the path
+   * @throws IllegalArgumentException if {@code count} is out of range
+   */
+  public DistributedCountDownLatch countDownLatch(String path, int count) {
+    return new DistributedCountDownLatch(internal, path, count);
+  }
+
+  /**
+   * {@return a barrier that stops its waiters while a client keeps it closed}
+   *
+   * @param path the path of the barrier
+   */
+  public DistributedBarrier barrier(String path) {
+    return new DistributedBarrier(internal, path);
+  }
+
+  /**
+   * {@return a barrier that lets {@code size} members begin together and end together}
+   *
+   * @param path the path of the barrier
+   * @param size 1 to 1,000; must be the same for all clients of the path
+   * @throws IllegalArgumentException if {@code size} is out of range
+   */
+  public DistributedDoubleBarrier doubleBarrier(String path, int size) {
+    return new DistributedDoubleBarrier(internal, path, size);
   }
 }

@@ -81,6 +81,9 @@ final class ClientCall<T> {
     T result;
     try {
       result = converter.convert(answered.result(), answered.zxid());
+    } catch (QuorateException refusal) {
+      future.completeExceptionally(refusal);
+      return;
     } catch (ClassCastException | IllegalStateException e) {
       ServerRefusedException fault =
           new ServerRefusedException(what() + ": unexpected result " + answered.result());

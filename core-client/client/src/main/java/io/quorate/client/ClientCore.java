@@ -17,6 +17,7 @@ import io.quorate.client.session.SessionOutput;
 import io.quorate.client.session.SessionRequest;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.Credential;
+import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.LogLimit;
@@ -127,6 +128,9 @@ final class ClientCore {
   volatile long contactNanos = Long.MIN_VALUE / 2;
 
   volatile long clusterId;
+
+  /** The newest version of the state machine that a server has shown to this session. */
+  volatile int stateVersion = 1;
 
   volatile Duration sessionTimeout;
 
@@ -282,6 +286,10 @@ final class ClientCore {
     @Override
     public void output(SessionOutput output) {
       if (output instanceof SessionOutput.Complete complete) {
+        if (complete.outcome() instanceof SessionOutput.Answered answered
+            && answered.result() instanceof OpResult.EnsembleInfo info) {
+          stateVersion = Math.max(stateVersion, info.stateVersion());
+        }
         complete((ClientCall<?>) complete.handle(), complete.outcome());
       } else if (output instanceof SessionOutput.WatchNotice notice) {
         WatchTarget target = (WatchTarget) notice.listener();
@@ -299,6 +307,7 @@ final class ClientCore {
         meters.sessionsLost.increment();
         // A listener that is added too late for this event can see that there is no session.
         sessionId = 0;
+        stateVersion = 1; // the next session can be with a restored ensemble
         sessionLost(ended.sessionId(), ended.reason());
       } else if (output instanceof SessionOutput.StateChanged changed) {
         stateChanged(changed);

@@ -63,6 +63,15 @@ final class Converters {
         Duration.ofMillis(read.sessionTimeoutMillis()));
   }
 
+  static Moved moved(OpResult result) {
+    OpResult.Moved moved = (OpResult.Moved) result;
+    List<Moved.Child> children = new ArrayList<>(moved.children().size());
+    for (OpResult.Moved.Child child : moved.children()) {
+      children.add(new Moved.Child(child.name(), child.ctimeMillis(), child.data()));
+    }
+    return new Moved(moved.timeMillis(), moved.blocked(), children, moved.remaining());
+  }
+
   static Long count(OpResult result, long zxid) {
     return ((OpResult.Count) result).count();
   }

@@ -49,6 +49,22 @@ final class DefaultClientSpi implements ClientSpi {
   }
 
   @Override
+  public CompletableFuture<ChildrenPage> childrenPageAsync(
+      String path, String afterName, int limit, WatchListener listener) {
+    return view.childrenPageAsync(path, afterName, limit, listener);
+  }
+
+  @Override
+  public CompletableFuture<Long> timeAsync() {
+    return view.timeAsync();
+  }
+
+  @Override
+  public CompletableFuture<Void> requireVersionAsync(int version) {
+    return view.requireVersionAsync(version);
+  }
+
+  @Override
   public OpResult resultOf(MultiResult multi, int index) {
     return multi.results.get(index);
   }

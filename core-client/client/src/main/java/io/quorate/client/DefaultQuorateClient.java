@@ -8,6 +8,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.Credential;
 import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
@@ -270,6 +271,13 @@ final class DefaultQuorateClient extends QuorateClient {
     return page(path, afterName, limit, Consistency.SESSION, null, deadline());
   }
 
+  /** See {@link ClientSpi#childrenPageAsync}. */
+  CompletableFuture<ChildrenPage> childrenPageAsync(
+      String path, String afterName, int limit, WatchListener listener) {
+    Objects.requireNonNull(listener, "listener");
+    return page(path, afterName, limit, Consistency.SESSION, listener, deadline());
+  }
+
   private CompletableFuture<ChildrenPage> page(
       String path,
       String afterName,
@@ -400,6 +408,45 @@ final class DefaultQuorateClient extends QuorateClient {
   public CompletableFuture<List<Identity>> whoAmIAsync() {
     ClientCall<List<Identity>> call = call("whoAmI", "", List.of(), Converters::identities);
     return core.submit(call, SessionRequest.Read.plain(new ReadOp.WhoAmI(), false), deadline());
+  }
+
+  /** See {@link ClientSpi#timeAsync}. */
+  CompletableFuture<Long> timeAsync() {
+    return ensembleInfo(
+        false,
+        (result, zxid) -> {
+          if (result instanceof OpResult.EnsembleInfo info) {
+            return info.timeMillis();
+          }
+          throw new ServerRefusedException(
+              "This server is too old to tell its time. " + ErrorCode.UPGRADE_ADVICE);
+        });
+  }
+
+  /** See {@link ClientSpi#requireVersionAsync}. */
+  CompletableFuture<Void> requireVersionAsync(int version) {
+    if (version <= core.stateVersion) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return ensembleInfo(
+        true,
+        (result, zxid) -> {
+          int found = OpResult.EnsembleInfo.versionIn(result);
+          if (found < version) {
+            throw Failures.of(
+                "version check",
+                "",
+                new OpResult.Failure(ErrorCode.UNIMPLEMENTED, 0, version, found));
+          }
+          return Converters.nothing(result, zxid);
+        });
+  }
+
+  private <T> CompletableFuture<T> ensembleInfo(
+      boolean linearizable, ClientCall.Converter<T> converter) {
+    ReadOp op = new ReadOp.EnsembleInfo();
+    ClientCall<T> call = call(op.title(), "", List.of(), converter);
+    return core.submit(call, SessionRequest.Read.plain(op, linearizable), deadline());
   }
 
   @Override

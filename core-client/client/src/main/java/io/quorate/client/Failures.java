@@ -44,9 +44,34 @@ final class Failures {
           token,
           failure.found());
     }
-    if (code == ErrorCode.NO_NODE && op.write() instanceof WriteOp.Create) {
+    if (code == ErrorCode.NO_NODE && op.write().kind().permission() == Acl.CREATE) {
       String why = op.write().parents() == 0 ? "" : PARENTS_NOT_CREATED;
       return new NoNodeException(where + ": the parent does not exist" + why, path, index);
+    }
+    if (code == ErrorCode.QUOTA_EXCEEDED && op.write() instanceof WriteOp.CheckSize) {
+      return new QuotaExceededException(
+          where
+              + ": the subtree has too many znodes or bytes: expected at most "
+              + failure.expected()
+              + ", found "
+              + failure.found(),
+          path,
+          index,
+          failure.expected(),
+          failure.found());
+    }
+    if (code == ErrorCode.NO_NODE && op.write() instanceof WriteOp.Move) {
+      return new NoNodeException(
+          where + ": the old parent, the new one or that of the marker does not exist",
+          path,
+          index);
+    }
+    if (code == ErrorCode.NODE_EXISTS && op.write() instanceof WriteOp.Move) {
+      return new NodeExistsException(where + ": the new name already exists", path, index);
+    }
+    if (code == ErrorCode.BAD_ARGUMENTS && op.write() instanceof WriteOp.Move) {
+      return new BadArgumentsException(
+          where + ": a new name is empty or invalid, or a path is below /zookeeper", path, index);
     }
     if (code == ErrorCode.INVALID_ACL) {
       String why = invalidEntry(op.write().acl(), failure.found());

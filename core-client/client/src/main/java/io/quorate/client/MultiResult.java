@@ -101,6 +101,16 @@ public final class MultiResult {
     return Converters.count(result(OpResult.Count.class, index), zxid);
   }
 
+  /**
+   * {@return the result of the move at {@code index}}
+   *
+   * @param index the position of the operation in the multi, from 0
+   * @throws IllegalArgumentException if that operation is of another kind
+   */
+  public Moved moved(int index) {
+    return Converters.moved(result(OpResult.Moved.class, index));
+  }
+
   private OpResult result(Class<? extends OpResult> type, int index) {
     OpResult result = results.get(index);
     if (!type.isInstance(result)) {

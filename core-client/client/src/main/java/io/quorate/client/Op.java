@@ -8,6 +8,7 @@ import io.quorate.data.internal.Utf8Size;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.Zxid;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -144,6 +145,66 @@ public final class Op {
                 options.expireAfter().toMillis(),
                 options.acl().isEmpty(),
                 parents));
+  }
+
+  /**
+   * Creates a persistent znode whose name has a time and a serial number from the servers. It
+   * inherits the access control list of its parent, which must exist.
+   *
+   * <p>In the last name of the template, each {@code {time}} becomes 13 digits: the later one of
+   * the log time plus {@code after}, and {@code notBefore}, in milliseconds since 1970. Each {@code
+   * {serial}} becomes 19 hexadecimal digits, which increase with each operation of the ensemble.
+   *
+   * @param template the path, for example {@code /jobs/@{time}-{serial}}
+   * @param data the data, at most 1 MiB, or null
+   * @param after the delay; {@link Duration#ZERO} for none
+   * @param notBefore the earliest time; {@link Instant#EPOCH} for none
+   * @return the operation, whose result is {@link MultiResult#created}
+   * @throws IllegalArgumentException if the delay is negative
+   */
+  public static Op createStamped(
+      String template, byte @Nullable [] data, Duration after, Instant notBefore) {
+    long afterMillis = delayMillis(after);
+    long notBeforeMillis =
+        notBefore.isAfter(Instant.EPOCH)
+            ? delayMillis(Duration.ofSeconds(notBefore.getEpochSecond(), notBefore.getNano()))
+            : 0;
+    return new Op(
+        Paths.valid(template),
+        at -> new WriteOp.CreateStamped(at, data, afterMillis, notBeforeMillis));
+  }
+
+  /** Rounds up, so that nothing is due too early. */
+  static long delayMillis(Duration delay) {
+    if (delay.isNegative()) {
+      throw new IllegalArgumentException("expected a delay of 0 or more, found " + delay);
+    }
+    return delay.getSeconds() >= Long.MAX_VALUE / 1000
+        ? Long.MAX_VALUE
+        : delay.toMillis() + (delay.getNano() % 1_000_000 == 0 ? 0 : 1);
+  }
+
+  /**
+   * Makes the multi fail with {@link QuotaExceededException} if a subtree exceeds a limit. It sees
+   * the changes of the operations before it, and takes constant time. Needs READ on the znode.
+   *
+   * @param path the root of the subtree
+   * @param descendantsMax the most znodes below the root; {@link Long#MAX_VALUE} for no limit
+   * @param bytesMax the most data, including that of the root; {@link Long#MAX_VALUE} for no limit
+   * @return the operation
+   */
+  public static Op checkSize(String path, long descendantsMax, long bytesMax) {
+    return new Op(Paths.valid(path), at -> new WriteOp.CheckSize(at, descendantsMax, bytesMax));
+  }
+
+  /**
+   * Moves the first children of a znode to another parent.
+   *
+   * @param move the parents and the options
+   * @return the operation, whose result is {@link MultiResult#moved}
+   */
+  public static Op move(Move move) {
+    return new Op(move.write().path(), at -> move.write());
   }
 
   /**
@@ -340,6 +401,12 @@ public final class Op {
 
   /** Returns the operation with the path on the server. */
   WriteOp inside(Paths paths) {
+    if (paths.isRoot()) {
+      return write;
+    }
+    if (write instanceof WriteOp.Move move) {
+      return move.withPaths(paths::inside);
+    }
     boolean isPrefix = write instanceof WriteOp.Create create && create.mode().isSequential();
     String path = write.path();
     return withPath.apply(isPrefix ? paths.insidePrefix(path) : paths.inside(path));
@@ -360,6 +427,9 @@ public final class Op {
       return guard
           ? "guard " + check.path() + " with token " + check.expectedCzxid()
           : "check " + check.path() + " of " + Zxid.format(check.expectedCzxid());
+    }
+    if (write instanceof WriteOp.Move move) {
+      return "move from " + move.path() + " to " + move.to();
     }
     return write.title() + " " + write.path();
   }

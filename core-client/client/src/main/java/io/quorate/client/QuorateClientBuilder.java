@@ -11,6 +11,7 @@ import io.quorate.data.internal.Credential;
 import io.quorate.data.internal.ServerStatus;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.protocol.Framing;
+import io.quorate.text.SavedText;
 import io.quorate.tls.Certificates;
 import io.quorate.tls.Reloadable;
 import io.quorate.tls.TlsFiles;
@@ -159,7 +160,7 @@ public final class QuorateClientBuilder {
    * Logs in with the token in a file, like {@link #password}. The client reads the file again for
    * each connection, so Kubernetes can renew it.
    *
-   * @param file contains the token in UTF-8; surrounding white space is ignored
+   * @param file contains the token as text; surrounding white space is ignored
    * @return this builder
    * @throws IllegalArgumentException if the file is unreadable or empty
    */
@@ -167,9 +168,7 @@ public final class QuorateClientBuilder {
     Supplier<Credential> token =
         () -> {
           byte[] text =
-              new String(Reloadable.read(file), StandardCharsets.UTF_8)
-                  .strip()
-                  .getBytes(StandardCharsets.UTF_8);
+              SavedText.decode(Reloadable.read(file)).strip().getBytes(StandardCharsets.UTF_8);
           if (text.length == 0) {
             throw new IllegalArgumentException(file + ": expected a token, found an empty file");
           }

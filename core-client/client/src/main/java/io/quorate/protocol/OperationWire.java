@@ -117,6 +117,25 @@ final class OperationWire {
                 .setText(label.text()));
       }
       case PURGE_HISTORY -> wire.setPurgeHistory(Wire.PurgeHistory.newBuilder().setPath(op.path()));
+      case CREATE_STAMPED -> {
+        WriteOp.CreateStamped create = (WriteOp.CreateStamped) op;
+        Wire.CreateStamped.Builder builder =
+            Wire.CreateStamped.newBuilder()
+                .setTemplate(create.path())
+                .setAfterMillis(create.afterMillis())
+                .setNotBeforeMillis(create.notBeforeMillis());
+        byte[] data = create.data();
+        wire.setCreateStamped(data == null ? builder : builder.setData(ByteString.copyFrom(data)));
+      }
+      case CHECK_SIZE -> {
+        WriteOp.CheckSize check = (WriteOp.CheckSize) op;
+        wire.setCheckSize(
+            Wire.CheckSize.newBuilder()
+                .setPath(check.path())
+                .setDescendantsMax(check.descendantsMax())
+                .setBytesMax(check.bytesMax()));
+      }
+      case MOVE -> wire.setMove(MoveWire.toWire((WriteOp.Move) op));
       case READ -> wire.setRead(toWire(((WriteOp.Read) op).op()));
     }
     return wire.build();
@@ -185,14 +204,30 @@ final class OperationWire {
           new WriteOp.Label(
               op.getLabel().getPath(), op.getLabel().getKind(), op.getLabel().getText());
       case PURGE_HISTORY -> new WriteOp.PurgeHistory(op.getPurgeHistory().getPath());
+      case CREATE_STAMPED -> {
+        Wire.CreateStamped create = op.getCreateStamped();
+        yield new WriteOp.CreateStamped(
+            create.getTemplate(),
+            create.hasData() ? create.getData().toByteArray() : null,
+            WireValues.atLeast(0, create.getAfterMillis(), "after_millis"),
+            WireValues.atLeast(0, create.getNotBeforeMillis(), "not_before_millis"));
+      }
+      case CHECK_SIZE -> {
+        Wire.CheckSize check = op.getCheckSize();
+        yield new WriteOp.CheckSize(
+            check.getPath(), check.getDescendantsMax(), check.getBytesMax());
+      }
+      case MOVE -> MoveWire.fromWire(op.getMove());
       case READ -> {
         // The log has no format for these.
         if (op.getRead().hasGetLifetime()
             || op.getRead().hasChildrenData()
             || op.getRead().hasHistory()
-            || op.getRead().hasValueAt()) {
+            || op.getRead().hasValueAt()
+            || op.getRead().getWhoAmI().getEnsembleInfo()) {
           throw new ProtocolException(
-              "a multi cannot contain get_lifetime, children_data, history or value_at");
+              "a multi cannot contain get_lifetime, children_data, history, value_at or"
+                  + " ensemble_info");
         }
         if (multiAllowed) {
           throw new ProtocolException("a read can be sent as a write only in a multi");
@@ -256,6 +291,8 @@ final class OperationWire {
       wire.setValueAt(Wire.ValueAt.newBuilder().setPath(value.path()).setNumber(value.number()));
     } else if (op instanceof ReadOp.WhoAmI) {
       wire.setWhoAmI(Wire.WhoAmI.getDefaultInstance());
+    } else if (op instanceof ReadOp.EnsembleInfo) {
+      wire.setWhoAmI(Wire.WhoAmI.newBuilder().setEnsembleInfo(true));
     } else {
       throw new IllegalArgumentException("no encoding for " + op.getClass());
     }
@@ -290,7 +327,8 @@ final class OperationWire {
               op.getHistory().getFromKey(),
               op.getHistory().getVersions());
       case VALUE_AT -> new ReadOp.ValueAt(op.getValueAt().getPath(), op.getValueAt().getNumber());
-      case WHO_AM_I -> new ReadOp.WhoAmI();
+      case WHO_AM_I ->
+          op.getWhoAmI().getEnsembleInfo() ? new ReadOp.EnsembleInfo() : new ReadOp.WhoAmI();
       case OP_NOT_SET -> throw WireValues.unknown("read operation");
     };
   }
@@ -338,6 +376,13 @@ final class OperationWire {
       wire.setMultiDone(builder);
     } else if (result instanceof OpResult.Checked) {
       wire.setChecked(Wire.Checked.getDefaultInstance());
+    } else if (result instanceof OpResult.Moved moved) {
+      wire.setMoved(MoveWire.toWire(moved));
+    } else if (result instanceof OpResult.EnsembleInfo info) {
+      wire.setEnsembleInfo(
+          Wire.EnsembleInfo.newBuilder()
+              .setStateVersion(info.stateVersion())
+              .setTimeMillis(info.timeMillis()));
     } else if (result instanceof OpResult.Done) {
       wire.setDone(Wire.Done.getDefaultInstance());
     } else if (result instanceof OpResult.AclRead read) {
@@ -416,6 +461,10 @@ final class OperationWire {
         yield multiDone(result.getMultiDone());
       }
       case CHECKED -> new OpResult.Checked();
+      case MOVED -> MoveWire.fromWire(result.getMoved());
+      case ENSEMBLE_INFO ->
+          new OpResult.EnsembleInfo(
+              result.getEnsembleInfo().getStateVersion(), result.getEnsembleInfo().getTimeMillis());
       case DONE -> new OpResult.Done();
       case ACL_READ ->
           new OpResult.AclRead(

@@ -1,8 +1,8 @@
 package io.quorate.tls;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import io.quorate.text.SavedText;
 import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -33,7 +33,7 @@ final class Pem {
   private final List<MatchResult> blocks;
 
   Pem(byte[] file) throws GeneralSecurityException {
-    String text = new String(file, ISO_8859_1);
+    String text = SavedText.decode(file);
     blocks = BLOCK.matcher(text).results().toList();
     if (blocks.size() != text.split(BEGIN, -1).length - 1) {
       throw new GeneralSecurityException("a PEM block is incomplete");
@@ -42,7 +42,7 @@ final class Pem {
 
   /** Returns whether this class reads the file. It does not read key stores. */
   static boolean isPem(byte[] file) {
-    return new String(file, ISO_8859_1).contains(BEGIN);
+    return SavedText.decode(file).contains(BEGIN);
   }
 
   /** Returns the certificates in the order of the file. */
@@ -61,9 +61,9 @@ final class Pem {
   /** Returns the certificates of a damaged file that can still be read. */
   static List<X509Certificate> intactCertificates(byte[] file) {
     List<X509Certificate> intact = new ArrayList<>();
-    for (String block : new String(file, ISO_8859_1).split("(?=" + BEGIN + ")", -1)) {
+    for (String block : SavedText.decode(file).split("(?=" + BEGIN + ")", -1)) {
       try {
-        intact.addAll(new Pem(block.getBytes(ISO_8859_1)).certificates());
+        intact.addAll(new Pem(block.getBytes(StandardCharsets.UTF_8)).certificates());
       } catch (GeneralSecurityException | IllegalArgumentException e) {
         // The caller knows that the file is damaged.
       }

@@ -114,6 +114,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
           "io.quorate.server.cli..",
           "io.quorate.client.dispatch..",
           "io.quorate.recipes.internal.disk",
+          "io.quorate.recipes.jdbc.internal", // JDBC blocks, which the client's threads must not
           "io.quorate.spring", // listeners and reloads may block, so they get threads of their own
           "io.quorate.spring.config",
           "io.quorate.spring.discovery", // a health indicator can hang
@@ -183,7 +184,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
 
   // --- the supported API -----------------------------------------------------------------------
 
-  /** The only exceptions are the methods {@code spi}, through which friends reach the client. */
+  /** The only exceptions are these methods {@code spi}, through which friends reach internals. */
   @Test
   public void supportedSignaturesShowNoInternalType() {
     List<String> supported = Repository.of(module).supportedPackages();
@@ -198,7 +199,9 @@ public abstract class ArchitectureContract extends TestCodeContract {
       for (JavaMember member : type.getAllMembers()) {
         if (isVisible(member.getModifiers())
             && Arrows.isOurs(member.getOwner().getPackageName())
-            && !member.getFullName().matches(".*\\.QuorateClient(Builder)?\\.spi\\(\\)")) {
+            && !member
+                .getFullName()
+                .matches(".*\\.(QuorateClient(Builder)?|Drainable|WorkQueue|Item)\\.spi\\(\\)")) {
           shown.addAll(member.getAllInvolvedRawTypes());
         }
       }
@@ -520,6 +523,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
                             resideInAnyPackage(
                                 "io.quorate.client",
                                 "io.quorate.client.internal",
+                                "io.quorate.text",
                                 "io.quorate.data..",
                                 "io.quorate.recipes.."))))
             .as("A10: recipes use the public client and the data types only"));

@@ -19,6 +19,7 @@ final class Arrows {
       Set.of(
           "data",
           "protocol",
+          "text",
           "tls",
           "client",
           "recipes",

@@ -12,6 +12,8 @@ import io.quorate.data.internal.ServerStatus;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.data.internal.WatchKind;
 import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.WriteOp.Move.Marker;
+import io.quorate.data.internal.WriteOp.Move.Range;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import java.util.ArrayList;
@@ -28,6 +30,8 @@ public final class ExampleMessages {
   private static final ZnodeStat STAT =
       new ZnodeStat(
           1L << 40, Long.MAX_VALUE, 3, 4, 5, -7, Integer.MIN_VALUE, 8, 1L << 33, 9, 10, 0);
+
+  private static final List<Range> RANGES = List.of(new Range("", ""), new Range("a", "b"));
 
   private ExampleMessages() {}
 
@@ -57,6 +61,11 @@ public final class ExampleMessages {
             new WriteOp.KeepHistory("/a", 2, -1, 7),
             new WriteOp.StartHistory("/a"),
             new WriteOp.PurgeHistory("/a"),
+            new WriteOp.CreateStamped("/a/{time}", null, 1, Long.MAX_VALUE),
+            new WriteOp.CreateStamped("/a/{serial}", new byte[] {7}, 0, 0),
+            new WriteOp.CheckSize("/a", -1, Long.MAX_VALUE),
+            new WriteOp.Move("/a", "/b", 0, RANGES, true, 0, "", -1, false, Marker.NONE, ""),
+            new WriteOp.Move("/a", "/b", 256, RANGES, false, 2, "c", 0, true, Marker.PASSING, "/d"),
             new WriteOp.SetExpiry("/a", 30_000));
     List<ClientMessage> messages = new ArrayList<>();
     for (WriteOp op : ops) {
@@ -80,6 +89,7 @@ public final class ExampleMessages {
     messages.add(new ClientMessage.Read(1, new ReadOp.ChildrenData("/a", "b", 2), 0, false));
     messages.add(new ClientMessage.Read(1, new ReadOp.History("/a", "b", 2), 0, false));
     messages.add(new ClientMessage.Read(1, new ReadOp.ValueAt("/a", 2), 0, false));
+    messages.add(new ClientMessage.Read(1, new ReadOp.EnsembleInfo(), 0, true));
     messages.add(new ClientMessage.Write(0, 1, 0, new WriteOp.Multi(inMulti)));
     messages.add(new ClientMessage.OpenSession(10_000, "billing-A@host7 pid 4711"));
     messages.add(new ClientMessage.AttachSession(1L << 32, SECRET, 0));
@@ -131,6 +141,11 @@ public final class ExampleMessages {
     results.add(
         new OpResult.HistoryPage(
             List.of(new HistoryEntry("k", 1, 2, 3, "a", "m", "c", 4, STAT, "p")), "n", 5, 6, true));
+    results.add(new OpResult.Moved(1, true, List.of(), List.of()));
+    results.add(
+        new OpResult.Moved(
+            1, false, List.of(new OpResult.Moved.Child("a", 2, new byte[] {3})), List.of("b")));
+    results.add(new OpResult.EnsembleInfo(2, 3));
     results.add(new OpResult.Count(Long.MAX_VALUE));
     results.add(new OpResult.Paths(List.of("/a", "/b"), true));
     results.add(new OpResult.Identities(List.of(Identity.ANYONE)));

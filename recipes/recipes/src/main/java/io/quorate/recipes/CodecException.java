@@ -1,6 +1,7 @@
 package io.quorate.recipes;
 
 import io.quorate.client.QuorateException;
+import org.jspecify.annotations.Nullable;
 
 /** The data of a znode cannot be read as a value, or a value cannot be written as data. */
 public final class CodecException extends QuorateException {
@@ -10,7 +11,7 @@ public final class CodecException extends QuorateException {
    * @param message the description of the failure
    * @param cause the underlying failure
    */
-  public CodecException(String message, Throwable cause) {
+  public CodecException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

@@ -3,8 +3,8 @@ package io.quorate.recipes;
 import io.quorate.client.QuorateException;
 
 /**
- * Thrown if a request asks for more permits than the stored limit of a semaphore, or if its znode
- * stores no readable limit. Nothing was changed.
+ * Thrown if the count of a latch or the size of a double barrier differs from the stored one, or if
+ * a request asks for more permits than a semaphore has. Nothing was changed.
  */
 public final class CountMismatchException extends QuorateException {
   private final int expected;

@@ -2,6 +2,7 @@ package io.quorate.recipes;
 
 import io.quorate.client.Deadline;
 import io.quorate.client.Op;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -16,6 +17,20 @@ public abstract class ForwardingGrant implements Grant {
    */
   protected ForwardingGrant(Grant grant) {
     this.grant = grant;
+  }
+
+  /**
+   * {@return the outermost grant of a type, among a grant and those to which it forwards}
+   *
+   * @param <G> the type of the result
+   * @param grant any grant
+   * @param type for example the class of a queue's item
+   */
+  public static <G extends Grant> Optional<G> unwrap(Grant grant, Class<G> type) {
+    if (type.isInstance(grant)) {
+      return Optional.of(type.cast(grant));
+    }
+    return grant instanceof ForwardingGrant outer ? unwrap(outer.grant, type) : Optional.empty();
   }
 
   @Override

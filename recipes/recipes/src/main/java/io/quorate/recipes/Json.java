@@ -17,23 +17,17 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.cfg.MapperBuilder;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.quorate.text.SavedText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Codecs that store values as JSON.
@@ -53,9 +47,9 @@ public final class Json {
   /**
    * {@return a codec for a record, a bean or a simple value}
    *
-   * <p>Decoding fails if a field of a record is missing, so that a forgotten limit is not read as
-   * 0. If older writers leave a field out, make it an {@code Optional} or annotate it with
-   * {@code @Nullable} from any library. A missing field of a bean keeps its initial value.
+   * <p>A field of a record must be neither missing nor null, so that a forgotten limit is not read
+   * as 0. To allow both, make it an {@code Optional} or annotate it with {@code @Nullable} from any
+   * library. A missing field of a bean keeps its initial value.
    *
    * <p>In an {@code Object}, a number that does not fit into a {@code Double} is a {@code
    * BigDecimal}.
@@ -112,7 +106,10 @@ public final class Json {
             .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
             // The JDK's own text for a double differs between its versions.
             .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
-            .addModule(new SimpleModule().setDeserializerModifier(new ExactValues()))
+            .addModule(
+                new SimpleModule()
+                    .setDeserializerModifier(new ExactValues())
+                    .setSerializerModifier(RequiredFields.whenWriting()))
             .annotationIntrospector(new RequiredFields())
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
             .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
@@ -122,25 +119,6 @@ public final class Json {
     JavaType type = typeOf.apply(mapper.getTypeFactory());
     return Codec.of(
         "JSON of " + what, value -> write(mapper, value), bytes -> read(mapper, bytes, type));
-  }
-
-  /** Jackson can require all fields or none. This requires all that are not optional. */
-  private static final class RequiredFields extends JacksonAnnotationIntrospector {
-    @Override
-    public @Nullable Boolean hasRequiredMarker(AnnotatedMember member) {
-      Boolean declared = super.hasRequiredMarker(member);
-      if (Boolean.TRUE.equals(declared)
-          || !(member instanceof AnnotatedParameter parameter)
-          || !member.getDeclaringClass().isRecord()) {
-        return declared;
-      }
-      RecordComponent field =
-          member.getDeclaringClass().getRecordComponents()[parameter.getIndex()];
-      return field.getType() != Optional.class
-          && Stream.of(field.getAnnotations(), field.getAnnotatedType().getAnnotations())
-              .flatMap(Arrays::stream)
-              .noneMatch(each -> each.annotationType().getSimpleName().equals("Nullable"));
-    }
   }
 
   /** JSON has no NaN and no infinity. Jackson would write them as texts. */
@@ -187,8 +165,7 @@ public final class Json {
   private static <T> T read(ObjectMapper mapper, byte[] bytes, JavaType type) throws IOException {
     String text = Utf8.decode(bytes);
     T value;
-    // Some editors begin a file with a byte order mark.
-    try (JsonParser in = mapper.createParser(text.substring(text.startsWith("\uFEFF") ? 1 : 0))) {
+    try (JsonParser in = mapper.createParser(SavedText.withoutMark(text))) {
       value = mapper.readValue(in, type);
       if (in.nextToken() != null) {
         throw new JsonParseException(in, "more data follows the value");
@@ -208,6 +185,7 @@ public final class Json {
     String message =
         problem
             .getOriginalMessage()
+            .replaceFirst("^Invalid `null` value encountered .*", RequiredFields.NULL)
             .replaceFirst("^Missing required creator property .*", "a value is missing")
             .replaceFirst(" \\((set Deserialization|but (might|could) if|for root starting).*", "")
             .replaceFirst(": (enable|disable) .*Feature.*", "");

@@ -2,10 +2,10 @@ package io.quorate.shedlock;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.recipes.internal.lock.LockObservation;
-import io.quorate.recipes.internal.work.GrantScope;
-import io.quorate.recipes.internal.work.RunningWork;
-import io.quorate.recipes.internal.work.ThreadScopes;
+import io.quorate.recipes.lock.internal.LockObservation;
+import io.quorate.recipes.lock.internal.work.GrantScope;
+import io.quorate.recipes.lock.internal.work.RunningWork;
+import io.quorate.recipes.lock.internal.work.ThreadScopes;
 import java.time.Duration;
 
 /** The lock of a job that runs on the creating thread. It has no time limit. */

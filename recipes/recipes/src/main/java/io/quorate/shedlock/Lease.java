@@ -3,7 +3,7 @@ package io.quorate.shedlock;
 import io.quorate.client.Deadline;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.recipes.internal.work.GrantScope;
+import io.quorate.recipes.lock.internal.work.GrantScope;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,6 +6,7 @@ import io.quorate.docs.JavaBlock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class ApiPageTest {
   private static final String OTHER_IMPORTS =
       """
       import io.micrometer.core.instrument.MeterRegistry;
-      import java.time.Duration;
+      import java.time.*;
       import java.util.*;
       import java.util.concurrent.*;
       """;
@@ -47,10 +48,8 @@ class ApiPageTest {
       static Work work;
       static byte[] v;
       static void work(Grant grant) {}
-      static Object job;
-      static void print(Object job, long token) {}
-      record PriorityLock(Quorate quorate, String path) {
-        Grant acquire(int priority, Duration timeout) { return null; }
+      record Gate(Quorate quorate, String path) {
+        CompletableFuture<Void> whenOpen() { return null; }
       }
       static int compute() { return 1; }
       static CompletableFuture<Integer> computeAsync() { return null; }
@@ -78,12 +77,17 @@ class ApiPageTest {
 
   @Test
   void testThatIsShown_isTheOneThatRuns() throws IOException {
-    String test =
-        Files.readString(Path.of("src/test/java/io/quorate/recipes/docs/BillingTest.java"));
-    String withoutPackage = test.substring(test.indexOf("import "));
+    List<String> withoutPackage = new ArrayList<>();
+    for (String file :
+        List.of(
+            "src/test/java/io/quorate/recipes/docs/BillingTest.java",
+            "../../samples/shop/src/test/java/shop/InvoicesTest.java",
+            "src/test/java/io/quorate/recipes/docs/RemindersTest.java")) {
+      String test = Files.readString(Path.of(file));
+      withoutPackage.add(test.substring(test.indexOf("import ")));
+    }
 
     assertThat(JavaBlock.of(Files.readString(TEST_KIT)))
-        .singleElement()
         .extracting(JavaBlock::code)
         .isEqualTo(withoutPackage);
   }
@@ -92,11 +96,15 @@ class ApiPageTest {
   void recipeThatIsShown_isTheOneThatIsTested() throws IOException {
     List<JavaBlock> blocks =
         JavaBlock.of(Files.readString(Path.of("..", "..", "docs", "write-a-recipe.md")));
-    String recipe =
-        Files.readString(Path.of("src/test/java/io/quorate/recipes/docs/PriorityLock.java"));
+    List<String> parts = new ArrayList<>();
+    for (String name : List.of("GateZnodes", "GateMachine", "Gate")) {
+      String file =
+          Files.readString(Path.of("src/test/java/io/quorate/recipes/docs/" + name + ".java"));
+      parts.add(file.substring(file.indexOf("\n\n") + 2));
+    }
 
     assertThat(problems(blocks.subList(0, 1))).isEmpty();
-    assertThat(blocks.get(1).code()).isEqualTo(recipe.substring(recipe.indexOf("import ")));
+    assertThat(blocks.subList(1, blocks.size())).extracting(JavaBlock::code).isEqualTo(parts);
   }
 
   @Test

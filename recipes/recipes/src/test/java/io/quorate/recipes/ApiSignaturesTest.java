@@ -7,6 +7,11 @@ import io.micrometer.observation.ObservationRegistry;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.job.Schedule;
+import io.quorate.recipes.queue.DeadLetter;
+import io.quorate.recipes.queue.Item;
+import io.quorate.recipes.queue.WorkQueue;
+import io.quorate.recipes.queue.internal.ItemDelivery;
+import io.quorate.recipes.queue.internal.QueueSpi;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -32,6 +37,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +52,13 @@ import org.junit.jupiter.api.Test;
  * Method: reads every signature that another package can see.
  */
 class ApiSignaturesTest {
+  /** Like the client, these show friends their internals, through the method {@code spi}. */
+  private static final Map<Class<?>, Class<?>> SPIS =
+      Map.of(WorkQueue.class, QueueSpi.class, Item.class, ItemDelivery.class);
+
+  /** These take a time of the servers, and do not wait for it. */
+  private static final Set<String> DATES =
+      Set.of("createStamped", "withTime", DeadLetter.class.getName());
 
   @Test
   void publicSignatures_nameOnlyTheJdkQuorateAndMicrometersRegistries() throws Exception {
@@ -53,7 +66,7 @@ class ApiSignaturesTest {
 
     for (Class<?> type : api()) {
       for (Class<?> named : namedBy(type)) {
-        if (!isAllowed(named)) {
+        if (!isAllowed(named) && named != SPIS.get(type)) {
           strangers.add(type.getName() + " names " + named.getName());
         }
       }
@@ -96,7 +109,8 @@ class ApiSignaturesTest {
         List<Class<?>> parameters = Arrays.asList(each.getParameterTypes());
         boolean prescribed = type.isInterface() ? false : overridesJdk(each);
         // A schedule computes times, and does not wait.
-        if ((parameters.contains(Instant.class) && type != Schedule.class)
+        boolean takesDate = type == Schedule.class || DATES.contains(each.getName());
+        if ((parameters.contains(Instant.class) && !takesDate)
             || (parameters.contains(TimeUnit.class) && !prescribed)) {
           found.add(each.toString());
         }

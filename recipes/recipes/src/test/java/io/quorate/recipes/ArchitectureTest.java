@@ -2,20 +2,33 @@ package io.quorate.recipes;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.quorate.Quorate;
 import io.quorate.architecture.ArchitectureContract;
+import io.quorate.recipes.lock.Acquirable;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks the architecture rules for the packages of this module. */
 class ArchitectureTest extends ArchitectureContract {
+  private static final JavaClasses RECIPES =
+      new ClassFileImporter().importPath("target/classes/io/quorate");
+
   @Test
   void decisionsOfARollout_arePure() {
     noClasses()
         .that()
         .haveNameMatching(
-            ".*\\.(RolloutMachine|ReaderMachine|Members?|Evidence|Restarts|Comparison|Sentences|Texts|Stages|Verdict)(\\$.*)?")
+            ".*\\.(RolloutMachine|ReaderMachine|Asking|StageSequence|RestartTrials|Conclusion|Judgement|QuestionRounds|ReaderProcess(es)?|Evidence|Restarts|FailureShares|StopReason|Sentences|Texts|Stages|Verdict)(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .haveNameMatching(
@@ -46,5 +59,63 @@ class ArchitectureTest extends ArchitectureContract {
         .should()
         .notDependOnEachOther()
         .check(classes);
+  }
+
+  /** Returns the types that {@link Quorate} hands out, and the classes that implement them. */
+  private static List<JavaClass> handles(JavaClasses all) {
+    return all.get(Quorate.class).getMethods().stream()
+        .map(JavaMethod::getRawReturnType)
+        .filter(type -> type.getPackageName().startsWith("io.quorate.recipes."))
+        .flatMap(type -> Stream.concat(Stream.of(type), type.getAllSubclasses().stream()))
+        .distinct()
+        .toList();
+  }
+
+  /** {@link Acquirable} is the API that all locks share, and knows no state of a lock. */
+  @Test
+  void recipes_holdTheirMechanisms_insteadOfInheritingThem() {
+    List<JavaClass> handles = handles(RECIPES);
+
+    assertThat(handles).hasSizeGreaterThan(20);
+    assertThat(handles)
+        .flatExtracting(JavaClass::getAllRawSuperclasses)
+        .extracting(JavaClass::getName)
+        .isSubsetOf(Object.class.getName(), Acquirable.class.getName());
+  }
+
+  @Test
+  void noMachine_reachesTheHandleOfARecipe() {
+    List<JavaClass> handles = handles(RECIPES);
+    List<JavaClass> machines =
+        RECIPES.stream().filter(it -> it.getSimpleName().endsWith("Machine")).toList();
+
+    assertThat(machines).hasSizeGreaterThanOrEqualTo(6);
+    for (JavaClass machine : machines) {
+      assertThat(reachedFrom(machine, new HashSet<>()))
+          .as(machine.getName())
+          .doesNotContainAnyElementsOf(handles);
+    }
+  }
+
+  private static Set<JavaClass> reachedFrom(JavaClass type, Set<JavaClass> reached) {
+    for (Dependency each : type.getDirectDependenciesFromSelf()) {
+      JavaClass next = each.getTargetClass();
+      if (next.getPackageName().startsWith("io.quorate.recipes") && reached.add(next)) {
+        reachedFrom(next, reached);
+      }
+    }
+    return reached;
+  }
+
+  @Test
+  void machinesOfElectionsJobsAndPartitioners_haveNoClient() {
+    noClasses()
+        .that()
+        .haveNameMatching(".*\\.(Election|Job|Partition)Machine(\\$.*)?")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            ".*\\.(QuorateClient|ClientSpi|System|Thread)|java\\.util\\.concurrent\\..*")
+        .check(RECIPES);
   }
 }

@@ -99,7 +99,7 @@ class JsonTest {
       value = {
         "{'zone':'a'}|12|a value is missing, in field max, at line 1, column 12",
         "{'max':7}|9|a value is missing, in field zone, at line 1, column 9",
-        "{'max':null,'zone':'a'}|23|Cannot map `null` into type `int`, in field max, at line 1",
+        "{'max':null,'zone':'a'}|23|" + RequiredFields.NULL + ", in field max, at line 1",
       })
   void fieldThatIsMissing_isRefusedAndNamed(String text, int length, String reason) {
     assertThatThrownBy(() -> Json.of(Mixed.class).decode(text.replace('\'', '"').getBytes(UTF_8)))
@@ -117,8 +117,8 @@ class JsonTest {
   void nullThatWasWritten_comesBack() {
     Codec<Mixed> codec = Json.of(Mixed.class);
 
-    assertThat(codec.decode(codec.encode(new Mixed(7, null, null))))
-        .isEqualTo(new Mixed(7, null, null));
+    assertThat(codec.decode(codec.encode(new Mixed(7, "a", null))))
+        .isEqualTo(new Mixed(7, "a", null));
   }
 
   @ParameterizedTest

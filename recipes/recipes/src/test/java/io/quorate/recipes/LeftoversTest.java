@@ -8,6 +8,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Watch;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.data.CreateMode;
+import io.quorate.recipes.barrier.DistributedBarrier;
+import io.quorate.recipes.barrier.DistributedCountDownLatch;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
 import io.quorate.recipes.discovery.Instance;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -87,6 +90,11 @@ class LeftoversTest {
     try (LeaderLatch leader = quorate.leader("/all/leader", "me").start()) {
       leader.await(LONG);
     }
+    DistributedBarrier barrier = quorate.barrier("/all/barrier");
+    barrier.acquire().close();
+    barrier.set();
+    barrier.remove();
+    quorate.doubleBarrier("/all/double", 1).enter(LONG).leave(LONG);
     try (PersistentNode<String> node =
         quorate.persistentNode("/all/a/node", Codec.TEXT, "here").start()) {
       node.await(LONG);
@@ -106,12 +114,22 @@ class LeftoversTest {
 
   @Test
   void parentsOfStoredValues_goWithTheValues() throws Exception {
-    quorate.semaphore("/stored/by/pool", 2).setLimit(7);
+    quorate.atomicLong("/stored/by/counter").incrementAndGet();
+    quorate.countDownLatch("/stored/latch", 1).countDown();
     awaitSweep();
 
-    assertThat(text(client, "/stored/by/pool")).isEqualTo("7");
+    assertThat(quorate.atomicLong("/stored/by/counter").incrementAndGet()).isEqualTo(2);
+    quorate.countDownLatch("/stored/latch", 1).await(Duration.ZERO);
 
-    client.delete("/stored/by/pool/.kept");
+    for (String each : List.of("/stored/by/counter", "/stored/latch")) {
+      for (String child : get(client.childrenAsync(each)).names()) {
+        for (String mark : get(client.childrenAsync(each + "/" + child)).names()) {
+          get(client.deleteAsync(each + "/" + child + "/" + mark));
+        }
+        get(client.deleteAsync(each + "/" + child));
+      }
+      get(client.deleteAsync(each));
+    }
 
     awaitGone("/stored");
   }
@@ -125,26 +143,34 @@ class LeftoversTest {
       config.set("1");
       tree.update(Map.of("color", "red"));
     }
+    quorate.atomicLong("/total").incrementAndGet();
 
     awaitSweep();
 
     assertThat(text(client, "/prices")).isEqualTo("1");
     assertThat(text(client, "/app/color")).isEqualTo("red");
+    assertThat(quorate.atomicLong("/total").get()).isEqualTo(1);
   }
 
   @Test
   void parentOfALock_countsAsAValueThatNobodyHasSet() throws Exception {
     List<Grant> below = new ArrayList<>();
-    for (String each : List.of("pool", "color")) {
+    for (String each : List.of("ids", "pool", "loaded", "steps", "color")) {
       below.add(quorate.lock("/shared/" + each + "/lock").acquire(LONG));
     }
     DistributedSemaphore pool = quorate.semaphore("/shared/pool", 2);
+    DistributedCountDownLatch loaded = quorate.countDownLatch("/shared/loaded", 1);
+    CompletableFuture<?> waiting = loaded.awaitAsync(LONG);
 
+    assertThat(quorate.ids("/shared/ids", 10).next()).isEqualTo(1);
     assertThat(pool.limit()).isEqualTo(2);
     assertThat(pool.available()).isEqualTo(2);
     assertThat(pool.recall()).isEmpty();
     pool.acquire(LONG).close();
     pool.setLimit(7);
+    assertThat(loaded.countDown()).isZero();
+    get(waiting);
+    quorate.doubleBarrier("/shared/steps", 1).enter(LONG).close();
     try (Config<String> color =
         quorate.config("/shared/color", Codec.TEXT).initially("red").start()) {
       color.await(LONG);
@@ -155,7 +181,9 @@ class LeftoversTest {
     below.forEach(Grant::close);
     awaitSweep();
 
+    assertThat(quorate.ids("/shared/ids", 10).next()).isEqualTo(11);
     assertThat(pool.limit()).isEqualTo(7);
+    loaded.await(Duration.ZERO);
     assertThat(text(client, "/shared/color")).isEqualTo("blueish");
   }
 

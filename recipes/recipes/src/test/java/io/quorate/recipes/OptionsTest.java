@@ -12,6 +12,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
+import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
@@ -22,16 +23,20 @@ import io.quorate.recipes.config.TestKey;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.group.Group;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.EnsembleFixture;
-import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.recipes.internal.disk.CopyDirectory;
+import io.quorate.recipes.internal.process.ThisProcess;
 import io.quorate.recipes.jdbc.FencedTransactions;
 import io.quorate.recipes.job.RecurringJob;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
+import io.quorate.recipes.queue.ItemHandler;
+import io.quorate.recipes.queue.QueueConsumer;
+import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.seeds.SeededTest;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -216,7 +221,9 @@ class OptionsTest extends EnsembleFixture {
     Set<String> existing =
         ApiSignaturesTest.api().stream()
             .filter(type -> !type.getPackageName().startsWith("io.quorate.client"))
-            .filter(type -> !type.isRecord() && !Modifier.isAbstract(type.getModifiers()))
+            .filter(type -> !type.isRecord())
+            .filter(
+                type -> type == PersistentNode.class || !Modifier.isAbstract(type.getModifiers()))
             .filter(type -> !Grant.class.isAssignableFrom(type))
             .filter(type -> !Throwable.class.isAssignableFrom(type))
             .filter(type -> !NO_RECIPES.contains(type.getSimpleName()))
@@ -255,7 +262,7 @@ class OptionsTest extends EnsembleFixture {
   }
 
   private List<Case<?>> cases() {
-    return Stream.of(grants(), configuration(), services(), groups(), caches())
+    return Stream.of(grants(), configuration(), services(), groups(), caches(), queues())
         .flatMap(List::stream)
         .toList();
   }
@@ -302,9 +309,16 @@ class OptionsTest extends EnsembleFixture {
                 () -> quorate.job(path + "/job", after -> after, THREADS, run -> {}),
                 RecurringJob::start)
             .called("onProblem", RecurringJob::onProblem)
-            .stored("catchUp", RecurringJob::catchUp, 4, "timetable.catchUp")
-            .stored("retries", (it, times) -> it.retries(times, TIME), 2, "retries")
-            .time("handOver", RecurringJob::handOver, ""));
+            .stored("catchUp", RecurringJob::catchUp, 4, "catchUp")
+            .stored("maxAttempts", RecurringJob::maxAttempts, 3, "attempts.maxAttempts")
+            .stored("backoff", (it, time) -> it.backoff(time, time), TIME, "attempts.firstPause")
+            .stored("timeout", RecurringJob::timeout, TIME, "attempts.timeout")
+            .time("handOver", RecurringJob::handOver, ""),
+        new Case<RecurringJob>(
+                RecurringJob.class,
+                () -> quorate.job(path + "/retried", after -> null, THREADS, run -> {}),
+                RecurringJob::start)
+            .stored("retries", (it, time) -> it.retries(2, time), TIME, "attempts.longestPause"));
   }
 
   private Case<DistributedLock> lock(String name) {
@@ -346,30 +360,30 @@ class OptionsTest extends EnsembleFixture {
                 it -> {
                   it.start().update(was -> new Size(was.size() + 1));
                   quorate.config(value, String.class).set("invalid");
-                  ((Callable<?>) read(it, "isHealthy")).call();
+                  ((Callable<?>) read(it, "followed.isHealthy")).call();
                 })
             .option("initially", it -> it.initially(new Size(7)), it -> it.get().size() == 8)
             .called("validate", Config::validate)
             .called("onChange", Config::onChange)
             .called("onProblem", Config::onProblem)
             .called("health", (it, check) -> it.health(healthy(check)))
-            .flag("passive", Config::passive, "reader.passive", true)
-            .flag("withoutDecryption", Config::withoutDecryption, "decrypts", false),
+            .flag("passive", Config::passive, "followed.reader.passive", true)
+            .flag("withoutDecryption", Config::withoutDecryption, "followed.decrypts", false),
         new Case<ConfigTree>(
                 ConfigTree.class,
                 () -> quorate.configTree(tree),
                 it -> {
                   it.start().update(Map.of("size", "1"));
                   quorate.configTree(tree).update(Map.of("size", "invalid"));
-                  ((Callable<?>) read(it, "isHealthy")).call();
+                  ((Callable<?>) read(it, "followed.isHealthy")).call();
                 })
             .option("validate", it -> it.validate(Size.class), it -> it.problem().isPresent())
             .called("validate", ConfigTree::validate)
             .called("onChange", ConfigTree::onChange)
             .called("onProblem", ConfigTree::onProblem)
             .called("health", (it, check) -> it.health(healthy(check)))
-            .flag("passive", ConfigTree::passive, "reader.passive", true)
-            .flag("withoutDecryption", ConfigTree::withoutDecryption, "decrypts", false),
+            .flag("passive", ConfigTree::passive, "followed.reader.passive", true)
+            .flag("withoutDecryption", ConfigTree::withoutDecryption, "followed.decrypts", false),
         rolloutWithAReader()
             .stored(
                 "stages",
@@ -486,6 +500,7 @@ class OptionsTest extends EnsembleFixture {
   }
 
   private List<Case<?>> groups() {
+    String group = path + "/group";
     String shards = path + "/shards";
     return List.of(
         new Case<PersistentNode<String>>(
@@ -497,6 +512,19 @@ class OptionsTest extends EnsembleFixture {
                 (it, listener) -> it.onPresenceChange(listener::accept),
                 Boolean.TRUE::equals)
             .called("onProblem", PersistentNode::onProblem),
+        new Case<Group<String>>(
+                Group.class,
+                () -> quorate.group(group, String.class),
+                it -> startWhileTaken(group + "/me", it::start, () -> it.problem().isPresent()))
+            .option(
+                "join",
+                it -> it.join("me", "up"),
+                it -> {
+                  it.await(LONG); // the problem can be known before the members
+                  return it.members().find("me").filter(me -> "up".equals(me.value())).isPresent();
+                })
+            .called("onChange", Group::onChange)
+            .called("onProblem", Group::onProblem),
         new Case<SetPartitioner>(
                 SetPartitioner.class,
                 () -> quorate.partitioner(shards, "me"),
@@ -530,6 +558,14 @@ class OptionsTest extends EnsembleFixture {
   private List<Case<?>> caches() {
     String tree = path + "/tree";
     return List.of(
+        new Case<NearCache<String>>(
+                NearCache.class,
+                () -> quorate.nearCache(path + "/near", String.class),
+                it -> {
+                  it.start().get("a");
+                  it.get("b");
+                })
+            .option("maximumSize", it -> it.maximumSize(1), it -> it.size() == 1),
         new Case<TreeCache>(
                 TreeCache.class,
                 () -> quorate.treeCache(tree),
@@ -548,6 +584,35 @@ class OptionsTest extends EnsembleFixture {
                 it -> it.get(tree + "/a").isPresent() && it.children(tree + "/a").isEmpty())
             .called("onChange", TreeCache::onChange)
             .called("onProblem", TreeCache::onProblem));
+  }
+
+  private List<Case<?>> queues() {
+    WorkQueue<String> failing = quorate.queue(path + "/failing", String.class);
+    ItemHandler<String> refusal =
+        item -> {
+          throw new IllegalStateException("planned");
+        };
+    return List.of(
+        new Case<WorkQueue<String>>(
+                WorkQueue.class,
+                () -> quorate.queue(path + "/queue", String.class),
+                it -> it.put("x"))
+            .stored("maxAttempts", WorkQueue::maxAttempts, 3, "core.attempts.maxAttempts")
+            .stored(
+                "backoff", (it, time) -> it.backoff(time, time), TIME, "core.attempts.firstPause")
+            .stored("maxHold", WorkQueue::maxHold, TIME, "core.attempts.timeout")
+            .stored("capacity", WorkQueue::capacity, 5L, "core.limits.items")
+            .stored("capacityBytes", WorkQueue::capacityBytes, 5_000L, "core.limits.bytes")
+            .stored("rememberIds", WorkQueue::rememberIds, TIME, "core.limits.idMemory"),
+        new Case<QueueConsumer>(
+                QueueConsumer.class,
+                () -> failing.consumer(THREADS, refusal),
+                it -> {
+                  failing.put("x");
+                  it.start();
+                })
+            .stored("concurrency", QueueConsumer::concurrency, 3, "concurrency")
+            .called("onProblem", QueueConsumer::onProblem));
   }
 
   private static Object read(Object owner, String fields) throws ReflectiveOperationException {

@@ -62,6 +62,11 @@ final class OutageTest {
         () -> quorate.discover("pay").strategy(Strategy.leastOutstanding()).start().await(timeout));
     waits.put("member", () -> quorate.persistentNode("/m", Codec.TEXT, "x").start().await(timeout));
     waits.put("partitioner", () -> quorate.partitioner("/p", "me").start().await(timeout));
+    waits.put("group", () -> quorate.group("/g", Codec.TEXT).start().awaitMembers(1, timeout));
+    waits.put("latch", () -> quorate.countDownLatch("/cdl", 2).await(timeout));
+    waits.put("barrier", () -> quorate.barrier("/b").await(timeout));
+    waits.put("double barrier", () -> quorate.doubleBarrier("/db", 2).enter(timeout));
+    waits.put("counter", () -> quorate.atomicLong("/n").incrementAndGet());
     return waits;
   }
 

@@ -30,6 +30,8 @@ class RecipePagesTest {
       import io.quorate.client.*;
       import io.quorate.data.*;
       import io.quorate.recipes.*;
+      import io.quorate.recipes.atomic.*;
+      import io.quorate.recipes.barrier.*;
       import io.quorate.recipes.cache.*;
       import io.quorate.recipes.config.*;
       import io.quorate.recipes.discovery.*;
@@ -38,6 +40,7 @@ class RecipePagesTest {
       import io.quorate.recipes.job.*;
       import io.quorate.recipes.leader.*;
       import io.quorate.recipes.lock.*;
+      import io.quorate.recipes.queue.*;
       import jakarta.persistence.EntityManager;
       import java.io.IOException;
       import java.time.*;
@@ -61,6 +64,10 @@ class RecipePagesTest {
       static byte[] data;
       static void charge(java.sql.Connection to, Object invoice) throws java.sql.SQLException {}
       static void update(EntityManager entityManager, Object invoice) {}
+      static java.sql.Connection connection;
+      static WorkQueue<String> paid;
+      static Outbox<String> outbox;
+      static void book(java.sql.Connection to, String invoice) {}
       static void retryLater(Object invoice) {}
       static void readCatalog() {}
       static void train() {}
@@ -81,6 +88,15 @@ class RecipePagesTest {
       record Customer(String name) {}
       static void check(boolean condition) {}
       static void resize(int max) {}
+      // ---- queues
+      record Mail(String to) {}
+      static Mail mail;
+      static WorkQueue<Mail> mails;
+      static void send(Mail mail) {}
+      // ---- barriers
+      interface Migration { void run(); void abort(); }
+      static Migration migration;
+      static void compute() {}
       // ---- discovery
       static String charge(java.net.URI uri) throws IOException { return ""; }
       static CompletableFuture<String> chargeAsync(java.net.URI uri) { return null; }

@@ -15,13 +15,14 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.protocol.message.ClientMessage;
+import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.cache.TreeChange;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.internal.EnsembleFixture;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.znodes.RecipePaths;
 import io.quorate.recipes.lock.Acquirable;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
@@ -83,6 +84,7 @@ class RequestCountsTest extends EnsembleFixture {
     assertWrites(2, at -> counted.readWriteLock(at).readLock().acquire(LONG).close());
     assertWrites(2, at -> counted.readWriteLock(at).writeLock().acquire(LONG).close());
     assertWrites(1, at -> counted.persistentNode(at, Codec.TEXT, "a").start().await(LONG));
+    assertWrites(1, at -> counted.atomicLong(at).incrementAndGet());
     assertWrites(1, at -> counted.config(at, Codec.TEXT).set("a"));
     assertWrites(1, at -> counted.configTree(at).update(Map.of("folder/key", "a")));
   }
@@ -315,6 +317,20 @@ class RequestCountsTest extends EnsembleFixture {
 
     assertThat(take(heard).changes()).hasSize(3);
     assertThat(proxy.reads()).isEqualTo(reads);
+  }
+
+  @Test
+  void nearCache_takesChangesOfItsEntriesFromTheEvents() throws Exception {
+    client.create(path + "/a", null, CreateOptions.DEFAULT.withParents());
+    NearCache<String> cache = counted.nearCache(path, Codec.TEXT).start();
+    cache.get("a");
+    long reads = proxy.reads();
+
+    client.multi(Op.set(path + "/a", Codec.TEXT.encode("new")), Op.create(path + "/b", null));
+    assertThat(cache.get("a")).contains("new");
+
+    assertThat(proxy.reads()).isEqualTo(reads);
+    assertThat(cache.size()).isEqualTo(1);
   }
 
   @Test

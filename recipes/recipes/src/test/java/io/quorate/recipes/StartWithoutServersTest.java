@@ -10,7 +10,7 @@ import io.quorate.Quorate;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.cache.LocalCopy;
+import io.quorate.recipes.cache.LiveCopy;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
 import io.quorate.recipes.config.ReaderStatus;
@@ -61,7 +61,7 @@ class StartWithoutServersTest {
     return quorate.config(path, Codec.TEXT).validate(text -> assertThat(text).containsOnlyDigits());
   }
 
-  private static <T extends LocalCopy<?, ?>> T loaded(T copy) throws InterruptedException {
+  private static <T extends LiveCopy> T loaded(T copy) throws InterruptedException {
     copy.await(LONG);
     return copy;
   }

@@ -26,15 +26,16 @@ import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.EnsembleFixture;
-import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.recipes.internal.disk.CopyFile;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.SickCandidate;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import io.quorate.recipes.job.JobRun;
 import io.quorate.recipes.job.RecurringJob;
 import io.quorate.recipes.job.internal.JobState;
+import io.quorate.recipes.job.internal.JobStatus;
 import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.recipes.lock.DistributedSemaphore;
 import java.nio.file.Path;
@@ -299,13 +300,13 @@ class UnreadableRecordsTest extends EnsembleFixture {
       for (String name : client.children(path).names()) {
         children.put(name, client.get(path + "/" + name));
       }
-      assertThat(new JobZnodes(path, children).isTurnOf("runner-0")).isTrue();
+      assertThat(new JobZnodes(path, children).isTurnOf("runner-0", List.of())).isTrue();
       assertThat(jobStatus().overdueMillis()).isEqualTo(JobState.NEVER);
       assertThat(jobStatus().isDamaged()).isFalse();
     }
   }
 
-  private JobZnodes.Status jobStatus() {
+  private JobStatus jobStatus() {
     return get(RemoteTree.read(client, tree -> JobZnodes.statusAt(tree, path))).orElseThrow();
   }
 

@@ -1,6 +1,10 @@
 package io.quorate.spring;
 
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.lock.internal.work.GrantScope;
+import io.quorate.recipes.lock.internal.work.ThreadScopes;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -26,13 +30,15 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * A method with {@link ScheduledJob}, {@link Locked}, {@link LeaderOnly} or {@link Fenced}.
+ * A method with {@link ScheduledJob}, {@link QueueListener}, {@link Locked}, {@link LeaderOnly} or
+ * {@link Fenced}.
  *
  * @param beanType the class of the bean, which can inherit the method
  */
 record AdvisedMethod(Class<?> beanType, Method method) {
   private static final List<Class<? extends Annotation>> ANNOTATIONS =
-      List.of(ScheduledJob.class, LeaderOnly.class, Locked.class, Fenced.class);
+      List.of(
+          ScheduledJob.class, QueueListener.class, LeaderOnly.class, Locked.class, Fenced.class);
 
   /** Interfaces whose methods Spring calls on the bean itself, not on its proxy. */
   private static final List<Class<?>> CALLBACKS =
@@ -140,6 +146,21 @@ record AdvisedMethod(Class<?> beanType, Method method) {
   boolean isInOneOf(List<Class<?>> interfaces) {
     return declarations()
         .anyMatch(each -> interfaces.stream().anyMatch(each.getDeclaringClass()::isAssignableFrom));
+  }
+
+  /** Calls the method on the proxy of its bean, under the grant of a run or an item. */
+  void call(Object bean, Grant grant, ThreadScopes scopes, Object... arguments) throws Exception {
+    GrantScope scope = new GrantScope(grant, ended -> {});
+    Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+    ReflectionUtils.makeAccessible(invocable);
+    scopes.enter(Thread.currentThread(), ThreadScopes.Use.METHOD, scope);
+    try {
+      invocable.invoke(bean, arguments);
+    } catch (InvocationTargetException e) {
+      ReflectionUtils.rethrowException(e.getTargetException());
+    } finally {
+      scopes.exit(Thread.currentThread(), ThreadScopes.Use.METHOD, scope);
+    }
   }
 
   /** Returns the exception that fails the start. */

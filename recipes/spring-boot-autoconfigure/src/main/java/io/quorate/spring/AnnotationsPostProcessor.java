@@ -65,6 +65,10 @@ final class AnnotationsPostProcessor
 
   record BeanJob(String bean, JobMethod method) {}
 
+  private final Map<List<Object>, BeanListener> listeners = new ConcurrentHashMap<>();
+
+  record BeanListener(String bean, ListenerMethod method) {}
+
   AnnotationsPostProcessor(
       ConfigurableListableBeanFactory beans, Environment environment, CurrentGrant current) {
     this.beans = beans;
@@ -185,6 +189,12 @@ final class AnnotationsPostProcessor
       if (method.has(ScheduledJob.class)) {
         addJob(new BeanJob(name, JobMethod.of(method, environment)));
       }
+      if (method.has(QueueListener.class)) {
+        requireSingleton(name, method, "listener");
+        listeners.computeIfAbsent(
+            List.of(name, method.method()),
+            key -> new BeanListener(name, ListenerMethod.of(method, environment)));
+      }
     }
     Class<?> type = advised.isEmpty() ? null : advised.get(0).beanType();
     // In a bean that has only interfaces, "this" is the proxy.
@@ -198,9 +208,7 @@ final class AnnotationsPostProcessor
 
   private void addJob(BeanJob job) {
     AdvisedMethod method = job.method().advised();
-    if (!beans.containsBeanDefinition(job.bean()) || !beans.isSingleton(job.bean())) {
-      throw method.refusal("The bean is no singleton. Move the job to one.", null);
-    }
+    requireSingleton(job.bean(), method, "job");
     BeanJob first = jobs.computeIfAbsent(job.method().path(), path -> job);
     Method other = first.method().advised().method();
     if (!first.bean().equals(job.bean()) || !other.equals(method.method())) {
@@ -209,6 +217,16 @@ final class AnnotationsPostProcessor
               .formatted(other.getName(), first.bean()),
           null);
     }
+  }
+
+  private void requireSingleton(String bean, AdvisedMethod method, String what) {
+    if (!beans.containsBeanDefinition(bean) || !beans.isSingleton(bean)) {
+      throw method.refusal("The bean is no singleton. Move the " + what + " to one.", null);
+    }
+  }
+
+  Collection<BeanListener> listeners() {
+    return listeners.values();
   }
 
   Collection<BeanJob> jobs() {

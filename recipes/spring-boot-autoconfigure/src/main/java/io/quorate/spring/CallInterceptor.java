@@ -3,7 +3,7 @@ package io.quorate.spring;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
-import io.quorate.recipes.internal.work.GrantScope;
+import io.quorate.recipes.lock.internal.work.GrantScope;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.quorate.spring;
 
-import io.quorate.recipes.internal.work.GrantScope;
-import io.quorate.recipes.internal.work.ThreadScopes;
-import io.quorate.recipes.internal.work.ThreadScopes.Use;
+import io.quorate.recipes.lock.internal.work.GrantScope;
+import io.quorate.recipes.lock.internal.work.ThreadScopes;
+import io.quorate.recipes.lock.internal.work.ThreadScopes.Use;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 

@@ -3,10 +3,10 @@ package io.quorate.spring;
 import io.quorate.Quorate;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.Grant;
-import io.quorate.recipes.internal.lock.LockObservation;
-import io.quorate.recipes.internal.work.GrantScope;
-import io.quorate.recipes.internal.work.ThreadScopes;
-import io.quorate.recipes.internal.work.ThreadScopes.Use;
+import io.quorate.recipes.lock.internal.LockObservation;
+import io.quorate.recipes.lock.internal.work.GrantScope;
+import io.quorate.recipes.lock.internal.work.ThreadScopes;
+import io.quorate.recipes.lock.internal.work.ThreadScopes.Use;
 import java.util.List;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +14,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Gives a {@link Locked} or {@link LeaderOnly} method its grant, for example for the fencing token.
- * Inject this bean. Thread-safe.
+ * Gives a {@link Locked}, {@link LeaderOnly}, {@link ScheduledJob} or {@link QueueListener} method
+ * its grant, for example for the fencing token. Inject this bean. Thread-safe.
  */
 public final class CurrentGrant {
   /** Supplies null if the application has no client. */

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a {@link Locked}, {@link LeaderOnly} or {@link ScheduledJob} method in a database
- * transaction that cannot overlap with a transaction of the next lock holder or leader.
+ * Runs a {@link Locked}, {@link LeaderOnly}, {@link ScheduledJob} or {@link QueueListener} method
+ * in a database transaction that cannot overlap with a transaction of the next holder of its grant.
  *
  * <pre>{@code
  * @Locked("/locks/invoice-#{#invoice}")
@@ -19,8 +19,8 @@ import java.lang.annotation.Target;
  * <p>A call of a paused process may still commit, but only before the next holder's method runs.
  * Otherwise it throws an exception and is rolled back.
  *
- * <p>The transaction of a job also records its period. A repeated run then skips the method. Every
- * exception rolls this transaction back.
+ * <p>The transaction of a job also records its period, and that of a listener its item. A repeated
+ * attempt then skips the method. Every exception rolls such a transaction back.
  *
  * <p>A call waits for the transaction of an earlier holder until the timeout of its {@link Locked}
  * ends, but at least one second. Without a lock, it waits 5 s longer than the {@link #idleTimeout}.

@@ -1,11 +1,10 @@
 package io.quorate.spring;
 
-import io.quorate.recipes.internal.work.GrantScope;
 import io.quorate.recipes.jdbc.internal.CleanUp;
 import io.quorate.recipes.jdbc.internal.Fence;
 import io.quorate.recipes.jdbc.internal.IdleLimit;
 import io.quorate.recipes.jdbc.internal.UnusableTableException;
-import io.quorate.recipes.job.JobRun;
+import io.quorate.recipes.lock.internal.work.GrantScope;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +36,11 @@ import org.springframework.util.function.SingletonSupplier;
 final class FencedCall implements MethodInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(FencedCall.class);
 
+  /** A class of spring-jdbc. Reading this constant does not load the present class. */
+  static final String JDBC = "org.springframework.jdbc.datasource.DataSourceUtils";
+
   private final ListableBeanFactory beans;
+  private final boolean isListener;
   private final Class<?> beanType;
   private final IdleLimit idle;
   private final CurrentGrant current;
@@ -55,6 +58,7 @@ final class FencedCall implements MethodInterceptor {
       Environment environment,
       CurrentGrant current) {
     this.beans = beans;
+    this.isListener = advised.has(QueueListener.class);
     this.beanType = advised.beanType();
     String limit = advised.annotation(Fenced.class).synthesize().idleTimeout();
     this.idle =
@@ -97,16 +101,22 @@ final class FencedCall implements MethodInterceptor {
               + " managers with @Transactional(\"name\").",
           e);
     }
-    // The managers for JDBC and JPA have this property, but no common interface for it.
-    BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(manager);
-    if (manager instanceof PlatformTransactionManager blocking
-        && properties.isReadableProperty("dataSource")
-        && properties.getPropertyValue("dataSource") instanceof DataSource source) {
+    DataSource source = dataSourceOf(manager);
+    if (manager instanceof PlatformTransactionManager blocking && source != null) {
       return new Database(blocking, source, new Fence(source, idle, new CleanUp()));
     }
     throw new IllegalArgumentException(
         "Expected a transaction manager for JDBC or JPA, found %s."
             .formatted(manager.getClass().getName()));
+  }
+
+  /** The managers for JDBC and JPA have this property, but no common interface for it. */
+  static @Nullable DataSource dataSourceOf(TransactionManager manager) {
+    BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(manager);
+    return properties.isReadableProperty("dataSource")
+            && properties.getPropertyValue("dataSource") instanceof DataSource source
+        ? source
+        : null;
   }
 
   /** Chooses in the same order as Spring, so that the method joins the fenced transaction. */
@@ -144,17 +154,23 @@ final class FencedCall implements MethodInterceptor {
    */
   void prepare(Set<Object> unready) {
     Fence fence = database.get().fence();
+    String table = isListener ? "quorate_done" : "quorate_fence";
     if (unready.contains(database.get().source())) {
       return;
     }
     try {
-      fence.prepare();
+      if (isListener) {
+        fence.prepareForItems();
+      } else {
+        fence.prepare();
+      }
     } catch (UnusableTableException e) {
-      throw FencedTransaction.translate(e);
+      throw FencedTransaction.translate(table, e);
     } catch (SQLException | RuntimeException e) {
       unready.add(database.get().source());
       LOG.warn(
-          "The table quorate_fence is not ready, so the first fenced call prepares it. {}",
+          "The table {} is not ready, so the first fenced call prepares it. {}",
+          table,
           e.toString());
     }
   }
@@ -175,9 +191,8 @@ final class FencedCall implements MethodInterceptor {
     try {
       result = call.proceed();
     } catch (Throwable e) {
-      // A commit would record the period, and the next attempt would skip the rest of its work.
-      boolean isJob = scope.grant() instanceof JobRun;
-      if (isJob
+      // After a commit, the next attempt of a run or an item would skip the rest of its work.
+      if (transaction.isOnce()
           || attribute.rollbackOn(e)
           || transaction.isRollbackOnly()
           || !scope.grant().isHeld()) {

@@ -6,7 +6,6 @@ import io.quorate.recipes.jdbc.internal.Fence;
 import io.quorate.recipes.jdbc.internal.Passage;
 import io.quorate.recipes.jdbc.internal.TransactionOwner;
 import io.quorate.recipes.job.AlreadyCommittedException;
-import io.quorate.recipes.job.JobRun;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -39,7 +38,7 @@ final class FencedTransaction implements TransactionOwner {
   /** Null until the transaction has passed the fence. */
   private @Nullable Passage passage;
 
-  private @Nullable String path;
+  private @Nullable Grant holder;
 
   FencedTransaction(
       PlatformTransactionManager manager,
@@ -65,7 +64,7 @@ final class FencedTransaction implements TransactionOwner {
     try {
       accept(fence.begin(this, grant, timeout), grant);
     } catch (SQLException e) {
-      throw explain(e);
+      throw explain(e, grant);
     }
   }
 
@@ -73,7 +72,7 @@ final class FencedTransaction implements TransactionOwner {
   void join(Grant grant, Duration timeout) {
     Passage passed;
     try {
-      fence.prepare();
+      fence.prepareFor(grant);
       Connection connection = begin();
       try {
         passed = fence.join(connection, grant, timeout).marked();
@@ -82,19 +81,19 @@ final class FencedTransaction implements TransactionOwner {
         throw e;
       }
     } catch (SQLException e) {
-      throw explain(e);
+      throw explain(e, grant);
     }
     accept(passed, grant);
   }
 
   private void accept(Passage passed, Grant grant) {
     if (passed.isRepeated()) {
-      AlreadyCommittedException repeated = new AlreadyCommittedException((JobRun) grant);
+      AlreadyCommittedException repeated = passed.alreadyCommitted();
       abort(repeated);
       throw repeated;
     }
     passage = passed;
-    path = grant.path();
+    holder = grant;
   }
 
   @Override
@@ -121,6 +120,11 @@ final class FencedTransaction implements TransactionOwner {
   @Override
   public void rollBack() {
     manager.rollback(status());
+  }
+
+  /** Returns whether a commit makes all later attempts skip the method. */
+  boolean isOnce() {
+    return Objects.requireNonNull(passage).isOnce();
   }
 
   boolean isRollbackOnly() {
@@ -161,7 +165,7 @@ final class FencedTransaction implements TransactionOwner {
     try {
       Objects.requireNonNull(passage).verify();
     } catch (SQLException e) {
-      throw translate(e);
+      throw translate(Fence.tableOf(Objects.requireNonNull(holder)), e);
     }
   }
 
@@ -178,7 +182,7 @@ final class FencedTransaction implements TransactionOwner {
     }
 
     boolean holds(DataSource database, Grant grant) {
-      return database.equals(source) && grant.path().equals(path);
+      return database.equals(source) && holder != null && grant.path().equals(holder.path());
     }
 
     @Override
@@ -199,17 +203,17 @@ final class FencedTransaction implements TransactionOwner {
     }
   }
 
-  private static RuntimeException explain(SQLException e) {
+  private static RuntimeException explain(SQLException e, Grant grant) {
     if (!(e instanceof SQLTimeoutException)) {
-      return translate(e);
+      return translate(Fence.tableOf(grant), e);
     }
     WaitTimeoutException timeout = new WaitTimeoutException(String.valueOf(e.getMessage()));
     timeout.addSuppressed(e);
     return timeout;
   }
 
-  static DataAccessException translate(SQLException e) {
-    String task = "Using the table quorate_fence";
+  static DataAccessException translate(String table, SQLException e) {
+    String task = "Using the table " + table;
     DataAccessException known = new SQLExceptionSubclassTranslator().translate(task, null, e);
     return known != null ? known : new UncategorizedSQLException(task, null, e);
   }

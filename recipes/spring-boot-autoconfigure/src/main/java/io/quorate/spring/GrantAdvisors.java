@@ -1,7 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
-import io.quorate.recipes.internal.work.GrantScope;
+import io.quorate.recipes.lock.internal.work.GrantScope;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -71,6 +71,9 @@ final class GrantAdvisors {
           "With AspectJ weaving, @Async would move the work out of the lock. Use proxy mode.");
     }
     List<MethodInterceptor> chain = new ArrayList<>();
+    if (method.has(QueueListener.class)) {
+      chain.add(ListenerMethod.of(method, environment).interceptor(current));
+    }
     if (method.has(ScheduledJob.class)) {
       chain.add(interceptor(method, JobMethod.of(method, environment), null));
     }
@@ -86,11 +89,10 @@ final class GrantAdvisors {
     }
     if (chain.isEmpty()) {
       throw new IllegalArgumentException(
-          "It needs @Locked, @LeaderOnly or @ScheduledJob on the same method.");
+          "It needs @Locked, @LeaderOnly, @ScheduledJob or @QueueListener on the same method.");
     }
     if (method.has(Fenced.class)) {
-      String jdbc = "org.springframework.jdbc.datasource.DataSourceUtils";
-      if (!ClassUtils.isPresent(jdbc, beans.getBeanClassLoader())) {
+      if (!ClassUtils.isPresent(FencedCall.JDBC, beans.getBeanClassLoader())) {
         throw new IllegalArgumentException("It needs spring-jdbc on the class path.");
       }
       chain.add(new FencedCall(method, beans, environment, current));

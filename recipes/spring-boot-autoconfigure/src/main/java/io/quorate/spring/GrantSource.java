@@ -1,7 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.internal.work.GrantScope;
+import io.quorate.recipes.lock.internal.work.GrantScope;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

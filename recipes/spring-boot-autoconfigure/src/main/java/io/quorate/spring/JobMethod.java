@@ -1,41 +1,35 @@
 package io.quorate.spring;
 
 import io.quorate.recipes.internal.Numbers;
-import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.work.GrantScope;
-import io.quorate.recipes.internal.work.ThreadScopes;
+import io.quorate.recipes.internal.attempts.AttemptPolicy;
+import io.quorate.recipes.internal.znodes.RecipePaths;
 import io.quorate.recipes.job.JobRun;
+import io.quorate.recipes.job.RecurringJob;
 import io.quorate.recipes.job.Schedule;
-import java.lang.reflect.InvocationTargetException;
+import io.quorate.recipes.lock.internal.work.GrantScope;
+import io.quorate.recipes.lock.internal.work.ThreadScopes;
+import io.quorate.spring.internal.PlaceholderUser.Text;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.support.CronExpression;
-import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
 /**
  * A {@link ScheduledJob} method with its resolved settings. As a source of grants, it admits only
  * the calls of its job.
- *
- * @param schedule null if the job is turned off
  */
-record JobMethod(
-    AdvisedMethod advised,
-    String path,
-    @Nullable Schedule schedule,
-    int catchUp,
-    int retries,
-    Duration retryDelay)
+record JobMethod(AdvisedMethod advised, String path, ScheduledJob job)
     implements GrantSource, GrantSource.Request {
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
   /**
    * @throws IllegalArgumentException if the method or a setting is invalid
@@ -57,43 +51,90 @@ record JobMethod(
               + " @Scheduled.");
     }
     ScheduledJob job = advised.annotation(ScheduledJob.class).synthesize();
-    UnaryOperator<String> text = environment::resolveRequiredPlaceholders;
-    return new JobMethod(
-        advised,
-        RecipePaths.valid(text.apply(job.path()), "a job"),
-        schedule(text.apply(job.cron()), text.apply(job.zone()), text.apply(job.period())),
-        Numbers.inRange("catchUp", job.catchUp(), 0, Integer.MAX_VALUE),
-        Numbers.inRange("retries", job.retries(), 0, Integer.MAX_VALUE),
-        LockSource.duration("retryDelay", text.apply(job.retryDelay())));
+    String path = environment.resolveRequiredPlaceholders(job.path());
+    JobMethod result = new JobMethod(advised, RecipePaths.valid(path, "a job"), job);
+    Numbers.inRange("catchUp", job.catchUp(), 0, Integer.MAX_VALUE);
+    Numbers.inRange("retries", job.retries(), -1, Integer.MAX_VALUE);
+    var unused = result.timing(environment).schedule();
+    result
+        .texts(environment)
+        .forEach(it -> it.check().accept(environment.resolveRequiredPlaceholders(it.template())));
+    return result;
   }
 
-  private static @Nullable Schedule schedule(String cron, String zone, String period) {
-    if (cron.isEmpty() == period.isEmpty() || (cron.isEmpty() && !zone.isEmpty())) {
-      throw new IllegalArgumentException("Set either period, or cron with an optional zone.");
+  /** The resolved texts of a schedule. */
+  record Timing(String cron, String zone, String period) {
+    Schedule schedule() {
+      if (cron.isEmpty() == period.isEmpty() || (cron.isEmpty() && !zone.isEmpty())) {
+        throw new IllegalArgumentException("Set either period, or cron with an optional zone.");
+      }
+      if (cron.isEmpty()) {
+        return Schedule.every(LockSource.duration("period", period));
+      }
+      TimeZone local =
+          zone.isEmpty() ? TimeZone.getDefault() : StringUtils.parseTimeZoneString(zone);
+      // With a zone, Spring would skip or repeat a day (spring-projects/spring-framework#28245).
+      return cron.equals(Scheduled.CRON_DISABLED)
+          ? Schedule.OFF
+          : Schedule.inZone(local.toZoneId(), CronExpression.parse(cron)::next);
     }
-    if (cron.isEmpty()) {
-      return Schedule.every(LockSource.duration("period", period));
-    }
-    TimeZone local = zone.isEmpty() ? TimeZone.getDefault() : StringUtils.parseTimeZoneString(zone);
-    // With a zone, Spring would skip or repeat a day (spring-projects/spring-framework#28245).
-    return cron.equals(Scheduled.CRON_DISABLED)
+  }
+
+  Timing timing(Environment environment) {
+    UnaryOperator<String> text = environment::resolveRequiredPlaceholders;
+    return new Timing(text.apply(job.cron()), text.apply(job.zone()), text.apply(job.period()));
+  }
+
+  /** Returns the texts of the annotation. Each check takes the other texts as they are now. */
+  List<Text> texts(Environment environment) {
+    Timing now = timing(environment);
+    return List.of(
+        new Text(
+            job.cron(),
+            "a cron expression with six fields, such as '0 0 2 * * *'",
+            cron -> new Timing(cron, now.zone(), now.period()).schedule(),
+            true),
+        new Text(
+            job.zone(),
+            "a time zone, such as Europe/Berlin",
+            zone -> new Timing(now.cron(), zone, now.period()).schedule(),
+            true),
+        new Text(
+            job.period(),
+            "a period, such as 5m",
+            period -> new Timing(now.cron(), now.zone(), period).schedule(),
+            true),
+        new Text(job.path(), "the path of a job", it -> RecipePaths.valid(it, "a job"), false),
+        new Text(job.retryDelay(), "a duration, such as 30s", JobMethod::retryDelay, false),
+        new Text(job.timeout(), "a duration, such as 30m", JobMethod::timeout, false));
+  }
+
+  private static @Nullable Duration retryDelay(String text) {
+    return text.isEmpty() ? null : LockSource.duration("retryDelay", text);
+  }
+
+  private static @Nullable Duration timeout(String text) {
+    return text.isEmpty()
         ? null
-        : Schedule.inZone(local.toZoneId(), CronExpression.parse(cron)::next);
+        : AttemptPolicy.DEFAULT.withTimeout(LockSource.duration("timeout", text)).timeout();
+  }
+
+  /** Gives a job the options of the annotation. */
+  RecurringJob configure(RecurringJob handle, Environment environment) {
+    Duration delay = retryDelay(environment.resolveRequiredPlaceholders(job.retryDelay()));
+    if (job.retries() >= 0 || delay != null) {
+      handle.retries(
+          job.retries() >= 0 ? job.retries() : AttemptPolicy.DEFAULT.maxAttempts() - 1,
+          Objects.requireNonNullElse(delay, RETRY_DELAY));
+    }
+    Duration timeout = timeout(environment.resolveRequiredPlaceholders(job.timeout()));
+    return (timeout == null ? handle : handle.timeout(timeout)).catchUp(job.catchUp());
   }
 
   /** Calls the method on the proxy of its bean. */
   void run(Object bean, JobRun run, ThreadScopes scopes) throws Exception {
-    GrantScope scope = new GrantScope(run, ended -> {});
-    Method method = AopUtils.selectInvocableMethod(advised.method(), bean.getClass());
-    ReflectionUtils.makeAccessible(method);
-    scopes.enter(Thread.currentThread(), ThreadScopes.Use.METHOD, scope);
-    try {
-      method.invoke(bean, method.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
-    } catch (InvocationTargetException e) {
-      ReflectionUtils.rethrowException(e.getTargetException());
-    } finally {
-      scopes.exit(Thread.currentThread(), ThreadScopes.Use.METHOD, scope);
-    }
+    boolean takesRun = advised.method().getParameterCount() > 0;
+    advised.call(bean, run, scopes, takesRun ? new Object[] {run} : new Object[0]);
   }
 
   @Override
@@ -111,7 +152,7 @@ record JobMethod(
     GrantScope scope = GrantScope.share(enclosing, path);
     if (scope == null) {
       throw new IllegalStateException(
-          "Only the job %1$s may call %2$s. To run it now, use 'quorate job run %1$s'."
+          "Only the job %1$s may call %2$s. To run it now, use 'quorate job run %1$s', or TestJobs.run in a test."
               .formatted(path, advised.method().getName()));
     }
     return scope;

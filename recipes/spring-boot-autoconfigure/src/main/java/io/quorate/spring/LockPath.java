@@ -1,7 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.lock.LockKeys;
+import io.quorate.recipes.lock.internal.LockKeys;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;

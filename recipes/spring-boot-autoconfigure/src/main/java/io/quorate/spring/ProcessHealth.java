@@ -1,7 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.recipes.config.internal.protocol.Fault;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.spring.internal.Actuator;
 import java.util.HashMap;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.recipes.config.Secrets;
-import io.quorate.recipes.internal.ThisProcess;
+import io.quorate.recipes.internal.process.ThisProcess;
 import io.quorate.spring.internal.Actuator;
 import io.quorate.spring.internal.ProblemSource;
 import io.quorate.spring.internal.ProcessLabels;
@@ -14,12 +14,15 @@ import io.quorate.spring.internal.SecretsPostProcessor;
 import io.quorate.spring.internal.SupportedVersions;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -28,6 +31,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
@@ -35,6 +39,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * Creates the client, the recipes, the events and the election. A bean of the application replaces
@@ -103,16 +108,34 @@ public class QuorateAutoConfiguration {
   /** Waits for all beans, because a health indicator can depend on the recipes. */
   @Bean
   SmartInitializingSingleton quorateProcessHealth(
-      ObjectProvider<Quorate> recipes, BeanFactory beans) {
-    return () ->
-        Actuator.of(beans)
-            .map(ProcessHealth::new)
-            .ifPresent(
-                health ->
-                    recipes.stream()
-                        .map(each -> ThisProcess.of(each.client()))
-                        .filter(each -> each.health() == null)
-                        .forEach(each -> each.setHealth(health::failures)));
+      ObjectProvider<Quorate> recipes, BeanFactory beans, QuorateProperties properties) {
+    return () -> {
+      String group = properties.leader().healthGroup();
+      Actuator actuator = Actuator.of(beans).orElse(null);
+      if (actuator == null && !group.isEmpty()) {
+        throw WorkHealth.missing(group);
+      } else if (actuator != null) {
+        ProcessHealth whole = new ProcessHealth(actuator);
+        WorkHealth forWork = new WorkHealth(actuator, group, poolsOf(beans));
+        recipes.stream()
+            .map(each -> ThisProcess.of(each.client()))
+            .filter(each -> each.health() == null)
+            .forEach(
+                each -> {
+                  each.setHealth(whole::failures);
+                  each.setWorkHealth(forWork::failures);
+                });
+      }
+    };
+  }
+
+  private static WorkHealth.Pools poolsOf(BeanFactory beans) {
+    boolean hasJdbc =
+        Stream.of(
+                "org.springframework.boot.jdbc.DataSourceBuilder",
+                "org.springframework.jdbc.datasource.SimpleDriverDataSource")
+            .allMatch(name -> ClassUtils.isPresent(name, WorkHealth.class.getClassLoader()));
+    return hasJdbc ? new JdbcPools(beans) : WorkHealth.Pools.NONE;
   }
 
   /** Comes before the drain, during which a chosen process would look unhealthy. */
@@ -146,8 +169,24 @@ public class QuorateAutoConfiguration {
   }
 
   @Bean
-  ScheduledJobs quorateJobs(Quorate quorate, BeanFactory beans, QuorateProperties properties) {
-    return new ScheduledJobs(quorate, beans, properties.leader().handOver());
+  ScheduledJobs quorateJobs(
+      Quorate quorate, BeanFactory beans, Environment environment, QuorateProperties properties) {
+    return new ScheduledJobs(quorate, beans, environment, properties.leader().handOver());
+  }
+
+  @Bean
+  QueueListeners quorateQueueListeners(
+      Quorate quorate, ConfigurableListableBeanFactory beans, QuorateProperties properties) {
+    return new QueueListeners(quorate, beans, properties.leader().handOver());
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "org.springframework.transaction.ConfigurableTransactionManager")
+  static class WithTransactions {
+    @Bean
+    static TransactionalPuts quorateTransactionalPuts(ConfigurableListableBeanFactory beans) {
+      return new TransactionalPuts(beans);
+    }
   }
 
   @Bean

@@ -2,7 +2,7 @@ package io.quorate.spring;
 
 import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
-import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.znodes.RecipePaths;
 import io.quorate.recipes.lock.DistributedLock;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;

@@ -71,12 +71,18 @@ public record QuorateProperties(
    * Settings of the leader election.
    *
    * @param path Path of the election, for example /leaders/shop. Without it there is no election.
-   * @param handOver Time that running methods and jobs get at shutdown before they are interrupted.
+   * @param handOver Time that running methods, jobs and listeners get at shutdown before they are
+   *     interrupted.
    * @param rank Preference for this process at the next change of a leader. Higher ranks come
    *     first.
+   * @param healthGroup Health group of the actuator that a process must pass to lead, or to get
+   *     jobs and partitions. Without a name, the readiness and the databases are checked.
    */
   public record Leader(
-      @Nullable String path, @DefaultValue("10s") Duration handOver, @DefaultValue("0") int rank) {}
+      @Nullable String path,
+      @DefaultValue("10s") Duration handOver,
+      @DefaultValue("0") int rank,
+      @DefaultValue("") String healthGroup) {}
 
   /**
    * Settings of the configuration import. A central document cannot set them.

@@ -2,9 +2,9 @@ package io.quorate.spring;
 
 import io.micrometer.observation.Observation;
 import io.quorate.client.Subscription;
-import io.quorate.recipes.internal.lock.LockObservation;
-import io.quorate.recipes.internal.work.GrantScope;
 import io.quorate.recipes.leader.Term;
+import io.quorate.recipes.lock.internal.LockObservation;
+import io.quorate.recipes.lock.internal.work.GrantScope;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-import io.quorate.recipes.internal.work.GrantScope;
+import io.quorate.recipes.lock.internal.work.GrantScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

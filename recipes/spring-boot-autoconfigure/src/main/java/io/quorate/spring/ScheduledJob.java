@@ -20,7 +20,8 @@ import java.lang.annotation.Target;
  *
  * <p>The method returns void, and has no parameter or a {@link JobRun}. It belongs to a singleton,
  * and only the starter may call it. The process takes part once the application is ready. All texts
- * can have placeholders.
+ * can have placeholders. The schedule follows a change of the central configuration, and an invalid
+ * value is refused.
  *
  * @see RecurringJob
  */
@@ -46,9 +47,15 @@ public @interface ScheduledJob {
   /** {@return how many missed periods still run, see {@link RecurringJob#catchUp}} */
   int catchUp() default 1;
 
-  /** {@return how often a run is repeated after an exception} */
-  int retries() default 0;
+  /**
+   * {@return how often a failed run is tried again, each time after the {@link #retryDelay}} By
+   * default, a run has ten attempts, with a backoff from 1 s to 5 minutes.
+   */
+  int retries() default -1;
 
-  /** {@return the time before each of the {@link #retries}} */
-  String retryDelay() default "10s";
+  /** {@return a fixed time before each retry; 10 s if you set only {@link #retries}} */
+  String retryDelay() default "";
+
+  /** {@return the time after which an attempt has failed; by default there is no limit} */
+  String timeout() default "";
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
+import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
@@ -284,9 +285,11 @@ abstract class FencedContract {
     new Thread(holder).start();
     try {
       inside.join();
-      for (String request : other.children("/locks/7").names()) {
-        other.delete("/locks/7/" + request);
-      }
+      // In one step, because the holder removes the rest as soon as it notices a deletion.
+      other.multi(
+          other.children("/locks/7").names().stream()
+              .map(name -> Op.delete("/locks/7/" + name))
+              .toList());
 
       Throwable failure = catchThrowable(() -> next.charge("7", () -> null));
 

@@ -93,7 +93,7 @@ class FencedTest {
     void workThatCouldEscapeTheFence_failsTheStart(EmbeddedEnsemble ensemble) {
       Map.of(
               WithoutLock.class,
-              "needs @Locked, @LeaderOnly or @ScheduledJob",
+              "needs @Locked, @LeaderOnly, @ScheduledJob or @QueueListener",
               WithoutDatabase.class,
               "needs one transaction manager",
               OwnTransaction.class,

@@ -11,7 +11,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLoss;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.lock.AbstractGrant;
+import io.quorate.recipes.lock.internal.AbstractGrant;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.io.IOException;

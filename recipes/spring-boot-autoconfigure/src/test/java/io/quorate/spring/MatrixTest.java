@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.Quorate;
-import io.quorate.recipes.internal.work.GrantScope;
 import io.quorate.recipes.leader.LeaderLatch;
+import io.quorate.recipes.lock.internal.work.GrantScope;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.io.IOException;

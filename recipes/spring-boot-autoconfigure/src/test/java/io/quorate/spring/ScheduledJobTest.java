@@ -1,11 +1,17 @@
 package io.quorate.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.config.Draft;
+import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import io.quorate.recipes.job.JobRun;
 import io.quorate.recipes.job.Schedule;
+import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.io.IOException;
@@ -13,6 +19,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -163,7 +171,60 @@ class ScheduledJobTest {
     application.stop();
 
     assertThat(other.children("/jobs/nightly").names())
-        .containsExactlyInAnyOrder("job-state", "job-switch");
+        .containsExactlyInAnyOrder("job-state", "job-ledger", "job-switch");
+  }
+
+  static class Central {
+    final AtomicInteger runs = new AtomicInteger();
+
+    @ScheduledJob(path = "/jobs/central", cron = "${report.cron}", zone = "${report.zone}")
+    public void work() {
+      runs.incrementAndGet();
+    }
+
+    int runs() {
+      return runs.get();
+    }
+  }
+
+  @Test
+  void centralSchedule_isRefusedIfInvalid_andElseTakesEffectAtOnce(
+      EmbeddedEnsemble ensemble, QuorateClient operator) throws InterruptedException {
+    Releases releases = Quorate.on(operator).releases("/config");
+    BiFunction<String, String, Draft> draft =
+        (cron, zone) ->
+            releases
+                .draft()
+                .put(
+                    "shop.yml",
+                    "report: {cron: '%s', zone: %s}".formatted(cron, zone).getBytes(UTF_8));
+    draft.apply("-", "UTC").publish();
+    Central job =
+        applications
+            .start(
+                ensemble,
+                Central.class,
+                "spring.application.name=shop",
+                "spring.config.import=quorate:/config")
+            .getBean(Central.class);
+    ensemble.await("the report", () -> !releases.readersAsync().join().isEmpty());
+
+    assertThat(draft.apply("0 2 * * *", "UTC").rollout().start().await().reason())
+        .contains("report.cron", "six fields");
+    assertThat(draft.apply("-", "Europe/Berlim").rollout().start().await().reason())
+        .contains("report.zone", "time zone");
+    assertThat(job.runs()).isZero();
+
+    draft.apply("* * * * * *", "Europe/Berlin").rollout().start().await();
+    ensemble.await("a run", () -> job.runs() > 0);
+    draft.apply("-", "Europe/Berlin").rollout().start().await();
+    ensemble.await(
+        "the job to be off",
+        () ->
+            RemoteTree.read(operator, tree -> JobZnodes.statusAt(tree, "/jobs/central"))
+                .join()
+                .orElseThrow()
+                .isOff());
   }
 
   @Test
@@ -182,6 +243,7 @@ class ScheduledJobTest {
     environment.getPropertySources().addFirst(new MapPropertySource("test", Map.of("cron", cron)));
     Schedule schedule =
         JobMethod.of(new AdvisedMethod(Nightly.class, Nightly.class.getMethod("work")), environment)
+            .timing(environment)
             .schedule();
     return Stream.iterate(Instant.parse(after), schedule::next)
         .skip(1)

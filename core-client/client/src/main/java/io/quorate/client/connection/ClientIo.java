@@ -45,6 +45,8 @@ public class ClientIo implements SessionIo {
   /** Completes when the I/O thread ends. */
   private final CompletableFuture<Void> over = new CompletableFuture<>();
 
+  private final JvmAnchor anchor = new JvmAnchor(over);
+
   // Confined to the I/O thread.
   /** The unfinished lookups by host name. A second attempt waits for the same result. */
   private final Map<String, CompletableFuture<List<InetAddress>>> lookups = new HashMap<>();
@@ -99,11 +101,7 @@ public class ClientIo implements SessionIo {
 
   @Override
   public Runnable keepJvmAlive(String why) {
-    CompletableFuture<Void> released = new CompletableFuture<>();
-    Thread thread = new Thread(() -> CompletableFuture.anyOf(released, over).join(), why);
-    thread.setDaemon(false);
-    thread.start();
-    return () -> released.complete(null);
+    return anchor.hold(why);
   }
 
   @Override

@@ -2,11 +2,13 @@ package io.quorate.client.internal;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import io.quorate.client.ChildrenPage;
 import io.quorate.client.MultiResult;
 import io.quorate.client.OtherEnsembleException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.ResultTooLargeException;
+import io.quorate.client.ServerRefusedException;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.WatchListener;
@@ -56,6 +58,35 @@ public interface ClientSpi {
    * @return a future of the changes that this client may see
    */
   CompletableFuture<OpResult.HistoryPage> historyAsync(String path, String fromKey, int versions);
+
+  /**
+   * Reads one page of the children of a znode, and sets a one-shot watch on all its children.
+   *
+   * @param path the path of the parent
+   * @param afterName the page starts after this name; empty for the first page
+   * @param limit the largest number of names, from 1 to {@link QuorateClient#PAGE_MAX}
+   * @param listener hears of the next change of the children
+   * @return a future of the page
+   */
+  CompletableFuture<ChildrenPage> childrenPageAsync(
+      String path, String afterName, int limit, WatchListener listener);
+
+  /**
+   * Reads the clock of the client's server, which is never behind the log time. This needs no
+   * permission and no write. The clock of the leader can differ from it.
+   *
+   * @return a future of the milliseconds since 1970. It fails with {@link ServerRefusedException}
+   *     if the server knows only version 1 of the state machine
+   */
+  CompletableFuture<Long> timeAsync();
+
+  /**
+   * Checks that a version of the state machine is in force. A success is cached for the session.
+   *
+   * @param version the oldest version that suffices
+   * @return a future that fails with {@link ServerRefusedException} if the version is older
+   */
+  CompletableFuture<Void> requireVersionAsync(int version);
 
   /** Returns the result of one operation of a multi, as the server has sent it. */
   OpResult resultOf(MultiResult multi, int index);

@@ -128,15 +128,15 @@ final class OutgoingRequests {
     return taken;
   }
 
-  /** Removes the next request from the queue; null if there is none or a limit is reached. */
-  @Nullable Pending takeSendable() {
+  /** Returns the next request of the queue; null if there is none or a limit is reached. */
+  @Nullable Pending nextSendable() {
     Pending next = queue.peekFirst();
-    if (next == null || !maySend(next)) {
-      return null;
-    }
-    queue.removeFirst();
-    queuedBytes -= next.bytes;
-    return next;
+    return next != null && maySend(next) ? next : null;
+  }
+
+  /** Removes the next request from the queue. */
+  void removeNext() {
+    queuedBytes -= queue.removeFirst().bytes;
   }
 
   private boolean maySend(Pending pending) {

@@ -29,6 +29,9 @@ final class Pending {
   final long deadlineNanos;
   final long bytes;
 
+  /** The version of the state machine that the request needs. */
+  final int stateVersion;
+
   /** The caller that waits for the outcome. Null if there is none, or if it has its outcome. */
   @Nullable Object handle;
 
@@ -46,6 +49,8 @@ final class Pending {
     this.deadlineNanos = deadlineNanos;
     this.xid = xid;
     this.bytes = request.bytes();
+    this.stateVersion =
+        request instanceof SessionRequest.Write write ? write.op().stateVersion() : 1;
   }
 
   boolean isWrite() {

@@ -35,6 +35,7 @@ final class RequestPipeline {
   private final ServerRotation servers;
   private final SessionWatches watches;
   private final Consumer<SessionOutput> out;
+  private final VersionGate versions = new VersionGate();
 
   /** The accepted credentials without duplicates, in the order in which they are presented. */
   private final List<Credential> credentials;
@@ -186,9 +187,28 @@ final class RequestPipeline {
 
   /** Sends the waiting requests, as far as the limits allow. */
   void sendWaiting(long now) {
-    for (Pending next = queue.takeSendable(); next != null; next = queue.takeSendable()) {
-      send(next, now);
+    for (Pending next = queue.nextSendable(); next != null; next = queue.nextSendable()) {
+      if (versions.admits(next)) {
+        queue.removeNext();
+        send(next, now);
+      } else if (!refuse(next)) {
+        Pending question = versions.ask(queue);
+        if (question != null) {
+          send(question, now);
+        }
+        return;
+      }
     }
+  }
+
+  /** Refuses the next write if its version is not in force, and all earlier requests have ended. */
+  private boolean refuse(Pending next) {
+    OpResult.Failure refusal = queue.inFlight() == 0 ? versions.refusalOf(next) : null;
+    if (refusal != null) {
+      queue.removeNext();
+      finish(next, new SessionOutput.Answered(refusal, 0));
+    }
+    return refusal != null;
   }
 
   /** Sends a request of the client itself at once. */
@@ -208,6 +228,7 @@ final class RequestPipeline {
     Pending pending = queue.takeAnswered();
     OpResult result = response.result();
     boolean hasCaller = pending.handle != null;
+    versions.answered(pending, result);
     if (pending.request instanceof SessionRequest.Read read && read.watchId() != 0) {
       watchSet(read, result, hasCaller);
     } else if (pending.request instanceof SessionRequest.AddWatch add) {
@@ -256,6 +277,7 @@ final class RequestPipeline {
 
   void sessionOpened(ServerMessage.SessionOpened opened, long now) {
     queue.sessionOpened(opened.maxInFlight());
+    versions.sessionOpened();
     watches.sessionOpened(opened.zxid());
     mayLackWatches = true;
     authenticate(now);
@@ -284,6 +306,7 @@ final class RequestPipeline {
     failPeeks();
     queue.connectionLost(watches.table::contains);
     watches.connectionLost();
+    versions.connectionLost();
   }
 
   /** Completes all requests except those that the next session takes over. */

@@ -307,6 +307,56 @@ public sealed interface OpResult {
     }
   }
 
+  /**
+   * The result of {@link WriteOp.Move}.
+   *
+   * @param timeMillis the log time, since 1970
+   * @param blocked whether the marker has prevented the move
+   * @param children in the order in which they were moved
+   * @param remaining the first name that is left under the prefix of each range that has one
+   */
+  record Moved(long timeMillis, boolean blocked, List<Child> children, List<String> remaining)
+      implements OpResult {
+    /** The largest size of a child in a message without its name and data, in bytes. */
+    public static final int CHILD_BYTES = 32;
+
+    /**
+     * One moved child.
+     *
+     * @param name its new name
+     * @param ctimeMillis the time of its first creation
+     * @param data empty unless the move has asked for it
+     */
+    public record Child(String name, long ctimeMillis, byte[] data) {}
+
+    @Override
+    public long bytes() {
+      long bytes = FIXED_BYTES + Utf8Size.of(remaining);
+      for (Child child : children) {
+        bytes += CHILD_BYTES + Utf8Size.of(child.name()) + child.data().length;
+      }
+      return bytes;
+    }
+  }
+
+  /**
+   * The result of {@link ReadOp.EnsembleInfo}.
+   *
+   * @param stateVersion the version of the state machine that is in force
+   * @param timeMillis the present time of the server, since 1970
+   */
+  record EnsembleInfo(int stateVersion, long timeMillis) implements OpResult {
+    /**
+     * {@return the version that an answer shows} A server that knows only version 1 answers with
+     * {@link Identities}.
+     *
+     * @param answer a successful answer to {@link ReadOp.EnsembleInfo}
+     */
+    public static int versionIn(OpResult answer) {
+      return answer instanceof EnsembleInfo info ? info.stateVersion() : 1;
+    }
+  }
+
   /** Success without a result, for example of a sync or of a new watch. */
   record Done() implements OpResult {}
 

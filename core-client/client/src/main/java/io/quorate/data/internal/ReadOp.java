@@ -163,6 +163,14 @@ public sealed interface ReadOp {
     }
   }
 
+  /** Reads the version in force and the time. Needs no permission. Not for a multi. */
+  record EnsembleInfo() implements ReadOp {
+    @Override
+    public String path() {
+      return ZnodePath.ROOT;
+    }
+  }
+
   private static void requireAtLeast(long minimum, long found, String what) {
     if (found < minimum) {
       throw new IllegalArgumentException(

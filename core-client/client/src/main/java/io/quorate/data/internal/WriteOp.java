@@ -3,6 +3,7 @@ package io.quorate.data.internal;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,14 +57,29 @@ public sealed interface WriteOp {
     START_HISTORY(12, "startHistory", Acl.WRITE | Acl.ADMIN, Growth.STATE),
 
     /** The kind of {@link Label}. */
-    LABEL(13, "label", 0, Growth.NOTHING);
+    LABEL(13, "label", 0, Growth.NOTHING),
+
+    /** The kind of {@link CreateStamped}. */
+    CREATE_STAMPED(14, "create", Acl.CREATE, Growth.STATE, 2),
+
+    /** The kind of {@link CheckSize}. */
+    CHECK_SIZE(15, "check", Acl.READ, Growth.NOTHING, 2),
+
+    /** The kind of {@link Move}. */
+    MOVE(16, "move", Acl.DELETE, Growth.NOTHING, 2);
 
     private final int wireNumber;
     private final String title;
     private final int permission;
     private final Growth growth;
+    private final int stateVersion;
 
     Kind(int wireNumber, String title, int permission, Growth growth) {
+      this(wireNumber, title, permission, growth, 1);
+    }
+
+    Kind(int wireNumber, String title, int permission, Growth growth, int stateVersion) {
+      this.stateVersion = stateVersion;
       this.wireNumber = wireNumber;
       this.title = title;
       this.permission = permission;
@@ -86,11 +102,6 @@ public sealed interface WriteOp {
      */
     public int permission() {
       return permission;
-    }
-
-    /** {@return what grows} For a multi, the values of its operations count instead. */
-    public Growth growth() {
-      return growth;
     }
 
     /**
@@ -121,6 +132,16 @@ public sealed interface WriteOp {
   /** {@return the name of the operation in messages} */
   default String title() {
     return kind().title();
+  }
+
+  /** {@return what grows} For a multi, the values of its operations count instead. */
+  default Growth growth() {
+    return kind().growth;
+  }
+
+  /** {@return the version of the state machine that must be in force} */
+  default int stateVersion() {
+    return kind().stateVersion;
   }
 
   /** {@return the data to store; null if there is none} */
@@ -270,6 +291,192 @@ public sealed interface WriteOp {
               ttlMillis,
               expireAfterMillis,
               parents == 0 ? "" : ", parents=" + parents);
+    }
+  }
+
+  /**
+   * Creates a persistent znode with a time and a serial number in its name. It inherits the access
+   * control list of its parent.
+   *
+   * @param path the template, with {@code {time}} and {@code {serial}} in its last name
+   * @param data the data, or null
+   * @param afterMillis the time in the name is at least so much after the log time
+   * @param notBeforeMillis the earliest time in the name, since 1970
+   */
+  record CreateStamped(String path, byte @Nullable [] data, long afterMillis, long notBeforeMillis)
+      implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.CREATE_STAMPED;
+    }
+
+    /** Shows the length of the data instead of its content. */
+    @Override
+    public String toString() {
+      return "CreateStamped[path=%s, data=%s, afterMillis=%d, notBeforeMillis=%d]"
+          .formatted(path, lengthOf(data), afterMillis, notBeforeMillis);
+    }
+  }
+
+  /**
+   * Fails if a subtree exceeds a limit. Changes nothing.
+   *
+   * @param path the root of the subtree
+   * @param descendantsMax the largest number of znodes below the root
+   * @param bytesMax the largest sum of the data, including that of the root
+   */
+  record CheckSize(String path, long descendantsMax, long bytesMax) implements WriteOp {
+    @Override
+    public Kind kind() {
+      return Kind.CHECK_SIZE;
+    }
+  }
+
+  /**
+   * Moves the first children of a znode to another one. The class {@code io.quorate.client.Move}
+   * has the rules.
+   *
+   * @param path the parent of the children
+   * @param to their new parent
+   * @param limit the largest number of children
+   * @param ranges the names to move, in this order
+   * @param onlyDue whether a range ends at the first name whose time is after the log time
+   * @param dropChars how many characters to remove from the start of each name
+   * @param prefix takes the place of these characters
+   * @param dueAfterMillis the time in a new name is at least so much after the log time, or {@link
+   *     #KEEPS_TIME}
+   * @param withData whether the result has the data
+   * @param marker how the move depends on another znode
+   * @param markerPath the path of that znode; empty without a marker
+   */
+  record Move(
+      String path,
+      String to,
+      int limit,
+      List<Range> ranges,
+      boolean onlyDue,
+      int dropChars,
+      String prefix,
+      long dueAfterMillis,
+      boolean withData,
+      Marker marker,
+      String markerPath)
+      implements WriteOp {
+    /** The largest {@link #limit}. */
+    public static final int LIMIT_MAX = 256;
+
+    /** The largest number of ranges. */
+    public static final int RANGES_MAX = 32;
+
+    /** The longest {@link #prefix}. */
+    public static final int PREFIX_CHARS_MAX = 256;
+
+    /** The longest data of a marker that is {@link Marker#ADDRESSED}. */
+    public static final int ADDRESS_BYTES_MAX = 64;
+
+    /** The {@link #dueAfterMillis} that leaves the time in a name as it is. */
+    public static final long KEEPS_TIME = -1;
+
+    /** The size of a range in a message without its texts. */
+    private static final int RANGE_BYTES = 16;
+
+    /** The meanings of a marker. */
+    public enum Marker {
+      /** There is no marker. */
+      NONE(0),
+      /** Nothing moves if the znode exists. */
+      UNLESS(1),
+      /** Nothing moves if the znode exists. It is created if a child has moved. */
+      CLAIMING(2),
+      /** The znode is deleted if nothing has moved. */
+      PASSING(3),
+      /**
+       * Nothing moves unless the znode exists. Its data precedes each new name, and it is deleted
+       * if a child has moved.
+       */
+      ADDRESSED(4);
+
+      private final int wireNumber;
+
+      Marker(int wireNumber) {
+        this.wireNumber = wireNumber;
+      }
+
+      /** {@return the number in messages and in the log} */
+      public int wireNumber() {
+        return wireNumber;
+      }
+
+      /**
+       * {@return the marker with that number}
+       *
+       * @param number the number in a message or in the log
+       * @throws IllegalArgumentException if there is none
+       */
+      public static Marker ofWireNumber(int number) {
+        return WireNumbers.find(values(), Marker::wireNumber, number, "unknown kind of marker");
+      }
+    }
+
+    /**
+     * The names with a common start.
+     *
+     * @param prefix the start of the names
+     * @param before only smaller names; empty for all
+     */
+    public record Range(String prefix, String before) {
+      /** {@return whether the texts have no surrogates, whose order differs in UTF-8} */
+      public boolean isValid() {
+        return hasNoSurrogate(prefix) && hasNoSurrogate(before);
+      }
+
+      private static boolean hasNoSurrogate(String text) {
+        for (int i = 0; i < text.length(); i++) {
+          if (Character.isSurrogate(text.charAt(i))) {
+            return false;
+          }
+        }
+        return true;
+      }
+    }
+
+    /**
+     * {@return the same move with each of its paths replaced}
+     *
+     * @param mapping returns the new path for an old one
+     */
+    public Move withPaths(UnaryOperator<String> mapping) {
+      return new Move(
+          mapping.apply(path),
+          mapping.apply(to),
+          limit,
+          ranges,
+          onlyDue,
+          dropChars,
+          prefix,
+          dueAfterMillis,
+          withData,
+          marker,
+          marker == Marker.NONE ? markerPath : mapping.apply(markerPath));
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.MOVE;
+    }
+
+    @Override
+    public Growth growth() {
+      return marker == Marker.CLAIMING ? Growth.STATE : WriteOp.super.growth();
+    }
+
+    @Override
+    public long bytes() {
+      long bytes = WriteOp.super.bytes() + Utf8Size.of(List.of(to, prefix, markerPath));
+      for (Range range : ranges) {
+        bytes += RANGE_BYTES + Utf8Size.of(range.prefix()) + Utf8Size.of(range.before());
+      }
+      return bytes;
     }
   }
 
@@ -503,6 +710,15 @@ public sealed interface WriteOp {
     @Override
     public Kind kind() {
       return Kind.MULTI;
+    }
+
+    @Override
+    public int stateVersion() {
+      int version = 1;
+      for (WriteOp op : ops) {
+        version = Math.max(version, op.stateVersion());
+      }
+      return version;
     }
 
     @Override

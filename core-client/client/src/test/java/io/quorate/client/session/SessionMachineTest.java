@@ -175,6 +175,69 @@ final class SessionMachineTest {
     return completed;
   }
 
+  // ---- versions of the state machine ------------------------------------------------------------
+
+  private void writeOfVersion2(Object handle) {
+    WriteOp op = new WriteOp.Multi(List.of(new WriteOp.CheckSize("/" + handle, 1, 1)));
+    step(new SessionInput.Submit(handle, new SessionRequest.Write(op), NEVER));
+  }
+
+  /** Expects that the last step has sent only the question for the version, and returns its xid. */
+  private long question() {
+    assertThat(sent(ClientMessage.Write.class)).isEmpty();
+    assertThat(sent(ClientMessage.Read.class))
+        .extracting(ClientMessage.Read::op)
+        .containsExactly(new ReadOp.EnsembleInfo());
+    return sent(ClientMessage.Read.class).get(0).xid();
+  }
+
+  @Test
+  void newOperation_isRefusedWithoutBeingSent_untilItsVersionIsInForce() {
+    open();
+    writeOfVersion2("old server");
+    long xid = question();
+    write("later");
+    assertThat(sentNumbers()).isEmpty();
+    receive(new ServerMessage.Response(xid, zxid, new OpResult.Identities(List.of())));
+    assertThat(sentNumbers()).containsExactly(1L);
+    answer(onlyXid());
+
+    writeOfVersion2("not finalized");
+    receive(new ServerMessage.Response(question(), zxid, new OpResult.EnsembleInfo(1, 0)));
+    assertThat(sentNumbers()).isEmpty();
+
+    writeOfVersion2("finalized");
+    receive(new ServerMessage.Response(question(), zxid, new OpResult.EnsembleInfo(2, 0)));
+    answer(onlyXid());
+    writeOfVersion2("known");
+    assertThat(sentNumbers()).containsExactly(3L);
+
+    assertThat(completed())
+        .containsExactly(
+            Map.entry("old server", ErrorCode.UNIMPLEMENTED),
+            Map.entry("later", "OK"),
+            Map.entry("not finalized", ErrorCode.UNIMPLEMENTED),
+            Map.entry("finalized", "OK"));
+  }
+
+  @Test
+  void questionForTheVersion_isRepeatedOnAnotherServer_andInTheNextSession() {
+    open();
+    writeOfVersion2("first");
+    disconnect();
+    attach();
+    receive(new ServerMessage.Response(question(), zxid, new OpResult.EnsembleInfo(2, 0)));
+    fail(onlyXid(), ErrorCode.SESSION_EXPIRED);
+    waitForConnect();
+    connected();
+    receive(opened());
+
+    writeOfVersion2("second");
+
+    fail(question(), ErrorCode.OVERLOADED);
+    assertThat(completed()).containsEntry("second", ErrorCode.OVERLOADED);
+  }
+
   // ---- lost sessions ----------------------------------------------------------------------------
 
   /** Lets a session become unsafe, opens the next one, and returns the id of the first. */

@@ -19,6 +19,7 @@ import io.quorate.server.cli.recipe.JobCommand;
 import io.quorate.server.cli.recipe.LockCommand;
 import io.quorate.server.cli.recipe.LocksCommand;
 import io.quorate.server.cli.recipe.PartitionCommand;
+import io.quorate.server.cli.recipe.QueueCommand;
 import io.quorate.server.cli.recipe.RecallCommand;
 import io.quorate.server.cli.recipe.RegisterCommand;
 import io.quorate.server.cli.recipe.ServiceCommand;
@@ -66,7 +67,11 @@ final class Commands {
           "remove",
           List.of("rm", "delete"),
           "set",
-          List.of("put"));
+          List.of("put"),
+          "quorate queue add",
+          List.of("put"),
+          "quorate queue retry",
+          List.of("requeue"));
 
   private Commands() {}
 
@@ -80,6 +85,7 @@ final class Commands {
         BreakCommand.class,
         ElectCommand.class,
         JobCommand.class,
+        QueueCommand.class,
         ConfigCommand.class,
         RegisterCommand.class,
         ServiceCommand.class,
@@ -178,10 +184,10 @@ final class Commands {
   }
 
   private static void addAliases(CommandLine command) {
-    if (ALIASES.containsKey(command.getCommandName())) {
-      command
-          .getCommandSpec()
-          .aliases(ALIASES.get(command.getCommandName()).toArray(String[]::new));
+    CommandSpec spec = command.getCommandSpec();
+    List<String> aliases = ALIASES.getOrDefault(spec.name(), ALIASES.get(spec.qualifiedName()));
+    if (aliases != null) {
+      spec.aliases(aliases.toArray(String[]::new));
     }
     for (CommandLine inner : List.copyOf(command.getSubcommands().values())) {
       addAliases(inner);

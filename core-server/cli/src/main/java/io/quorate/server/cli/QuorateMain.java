@@ -29,6 +29,8 @@ public final class QuorateMain {
     StandardOutput stdout = new StandardOutput();
     PrintStream out = utf8(stdout);
     PrintStream err = utf8(new FileOutputStream(FileDescriptor.err));
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, failure) -> onUncaught(thread, failure, err));
     StopSignal stop = new StopSignal();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> onShutdown(stop, out, err), "stop"));
 
@@ -48,6 +50,19 @@ public final class QuorateMain {
     err.flush();
     stop.finished(exitCode);
     System.exit(exitCode);
+  }
+
+  /** The exit codes of the JVM, 1 and 3, would look like a refusal or a difference. */
+  private static void onUncaught(Thread thread, Throwable failure, PrintStream err) {
+    boolean isCrash = failure instanceof OutOfMemoryError || thread.getName().equals("main");
+    try {
+      err.println("quorate: internal error in the thread " + thread.getName());
+      failure.printStackTrace(err);
+    } finally {
+      if (isCrash) {
+        Runtime.getRuntime().halt(ExitCodes.INTERNAL);
+      }
+    }
   }
 
   /**

@@ -2,6 +2,7 @@ package io.quorate.server.console;
 
 import io.quorate.data.Identity;
 import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.job.internal.JobFailures;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.admin.WebConsole;
 import io.quorate.server.audit.Journal;
@@ -91,7 +92,7 @@ final class Api {
   }
 
   static boolean needsQuorum(String method) {
-    return Set.of("releases", "release", "review", "publish").contains(method);
+    return Set.of("releases", "release", "review", "publish", "repair", "order").contains(method);
   }
 
   private Object read(String method, Query query, ReadableTree tree) {
@@ -104,6 +105,8 @@ final class Api {
           new ConfigValues(tree).compare(query.root(), ConfigValues.valid(query.text("with")));
       case "recipes" -> new Recipes(tree, journal).all(query);
       case "recipe" -> new Recipes(tree, journal).at(query);
+      case "failures" -> JobFailures.read(tree, query.path());
+      case "letter" -> new QueuePages(tree).deadLetter(query);
       case "configuration" -> new ConfigValues(tree).all(query.root());
       case "value" -> new ConfigValues(tree).one(query.path());
       case "sources" -> new ConfigValues(tree).sources(query);
@@ -171,6 +174,14 @@ final class Api {
       }
       edits.requirePermit(request, user);
       return releases.publish(proposal);
+    }
+    if (method.equals("repair")) {
+      edits.requirePermit(request, user);
+      return ConsoleJson.parse(request.body(), QueueEdit.class).apply(http, user);
+    }
+    if (method.equals("order")) {
+      edits.requirePermit(request, user);
+      return ConsoleJson.parse(request.body(), JobEdit.class).apply(http, user);
     }
     Supplier<Edits.Edit> edit = () -> ConsoleJson.parse(request.body(), Edits.Edit.class);
     try (ReadableTree tree = node.tree(user, budget)) {

@@ -8,7 +8,9 @@ import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.internal.report.SickCandidate;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.job.internal.JobStatus;
 import io.quorate.recipes.job.internal.JobZnodes;
+import io.quorate.recipes.queue.internal.QueueReader;
 import io.quorate.server.audit.Journal;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.tree.FoundZnode;
@@ -104,7 +106,7 @@ final class Applications {
       String name,
       List<Member> processes,
       List<Recipes.Service> services,
-      List<JobZnodes.Status> jobs,
+      List<JobStatus> jobs,
       Set<String> gaps) {}
 
   Applications(ReadableTree tree, Journal journal, Query query) {
@@ -180,6 +182,10 @@ final class Applications {
         jobs.add(path);
         addOwners(new Role(kind, path, "runs"));
       }
+      case QUEUE ->
+          new QueueReader(tree, path)
+              .consumers(LIST_MAX)
+              .forEach(it -> add(it.sessionId(), new Role(kind, path, "consumes")));
       case PARTITIONER -> addOwners(new Role(kind, path, "is a member of"));
       case CONFIG -> {}
     }

@@ -2,6 +2,11 @@ package io.quorate.server.console;
 
 import io.quorate.server.web.HttpProblem;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The time and the memory that one request may use. Clients decide the shape of the tree, so no
@@ -15,6 +20,24 @@ final class Budget {
 
   private final long endNanos = System.nanoTime() + TIME.toNanos();
   private long bytesLeft = BYTES;
+
+  /**
+   * Waits for the ensemble, or throws an {@link HttpProblem}.
+   *
+   * @param ifLate the message if no answer comes in time
+   */
+  static <T> T await(CompletableFuture<T> answer, String ifLate) {
+    try {
+      return answer.get(TIME.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw HttpProblem.of(Objects.requireNonNull(e.getCause()));
+    } catch (TimeoutException e) {
+      throw HttpProblem.Code.OUTCOME_UNKNOWN.because(ifLate);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw HttpProblem.Code.UNAVAILABLE.because("This server is shutting down.");
+    }
+  }
 
   /** Throws an {@link HttpProblem} if the time is over. */
   void checkTime() {

@@ -4,7 +4,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.lock.internal.RequestNames;
 import io.quorate.server.access.AclText;
 import io.quorate.server.audit.Actor;
 import io.quorate.server.audit.Journal;

@@ -15,7 +15,7 @@ import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.ValueChange;
 import io.quorate.recipes.config.internal.protocol.AppliedValues;
 import io.quorate.recipes.config.internal.protocol.Policies;
-import io.quorate.recipes.internal.ReleaseLabel;
+import io.quorate.recipes.config.internal.protocol.ReleaseLabel;
 import io.quorate.server.http.HttpApi;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.web.HttpProblem;
@@ -28,9 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -282,17 +279,8 @@ record ConfigReleases(HttpApi http, LocalNode node, User user, Budget budget) {
   }
 
   private static <T> T await(CompletableFuture<T> answer) {
-    try {
-      return answer.get(Budget.TIME.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException e) {
-      throw HttpProblem.of(Objects.requireNonNull(e.getCause()));
-    } catch (TimeoutException e) {
-      throw HttpProblem.Code.OUTCOME_UNKNOWN.because(
-          "The ensemble does not answer. If you were publishing, check the list of releases"
-              + " later.");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw HttpProblem.Code.UNAVAILABLE.because("This server is shutting down.");
-    }
+    return Budget.await(
+        answer,
+        "The ensemble does not answer. If you were publishing, check the list of releases later.");
   }
 }

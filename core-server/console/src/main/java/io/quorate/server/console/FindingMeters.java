@@ -4,7 +4,9 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.job.internal.JobStatus;
 import io.quorate.recipes.job.internal.JobZnodes;
+import io.quorate.recipes.queue.internal.QueueReader;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.UserRole;
 import io.quorate.server.metrics.ServerMeters;
@@ -20,11 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 
 /**
- * Counts the services whose calls are at risk, the overdue and failed jobs, and the processes that
- * do not use their stored configuration. The meters have no names as tags, because their readers
- * need no permission. One thread calls {@link #update}.
+ * Counts the services whose calls are at risk, the overdue and failed jobs, the backlogs and dead
+ * letters of queues, and the processes that do not use their stored configuration. The meters have
+ * no names as tags, because their readers need no permission. One thread calls {@link #update}.
  */
 final class FindingMeters {
   static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -43,6 +47,10 @@ final class FindingMeters {
   private volatile List<Long> overdueMillis = List.of();
 
   private volatile int failedJobs;
+
+  /** A backlog ages, and a delayed item becomes due, without a change of the tree. */
+  private volatile List<QueueReader.Glance> queues = List.of();
+
   private long lastCostNanos;
   private long nodeStartedNanos;
   private long zxid = -1;
@@ -69,7 +77,26 @@ final class FindingMeters {
         "quorate.server.jobs.overdue",
         "Jobs that should have begun a run more than a minute ago.",
         () -> overdueMillis.stream().filter(it -> it < System.currentTimeMillis()).count());
-    meters.gauge("quorate.server.jobs.failed", "Jobs whose last run has failed.", () -> failedJobs);
+    meters.gauge(
+        "quorate.server.jobs.failed",
+        "Jobs with a failure that nobody has repeated or dismissed.",
+        () -> failedJobs);
+    meters.gauge(
+        "quorate.server.queues.backlog.age.seconds",
+        "Longest time for which an item has been due. Paused queues do not count.",
+        () -> ofQueues(it -> it.backlogMillis(System.currentTimeMillis())).max().orElse(0) / 1e3);
+    meters.gauge(
+        "quorate.server.queues.waiting",
+        "Items that wait in all queues, also delayed ones.",
+        () -> ofQueues(QueueReader.Glance::waiting).sum());
+    meters.gauge(
+        "quorate.server.queues.dead.letters",
+        "Dead letters in all queues.",
+        () -> ofQueues(QueueReader.Glance::dead).sum());
+    meters.gauge(
+        "quorate.server.queues.blocked.keys",
+        "Keys that a dead letter blocks.",
+        () -> ofQueues(QueueReader.Glance::blockedKeys).sum());
     meters.gauge(
         "quorate.server.config.rejecting",
         "Processes that reject their stored configuration.",
@@ -78,6 +105,10 @@ final class FindingMeters {
         "quorate.server.config.needing.restart",
         "Processes that are still unhealthy after a rollback.",
         () -> needingRestart);
+  }
+
+  private LongStream ofQueues(ToLongFunction<QueueReader.Glance> number) {
+    return queues.stream().mapToLong(number);
   }
 
   void update() {
@@ -95,7 +126,7 @@ final class FindingMeters {
         return;
       }
       try {
-        countServicesAndJobs(tree);
+        countRecipes(tree);
       } finally {
         // A large tree must not use up the time for the reports.
         countProcesses(new ReadableTree(tree.state(), tree.user(), new Budget()));
@@ -125,14 +156,15 @@ final class FindingMeters {
   }
 
   /** A search that ends early still publishes what it has found. */
-  private void countServicesAndJobs(ReadableTree tree) {
+  private void countRecipes(ReadableTree tree) {
     List<Long> jobs = new ArrayList<>();
     Set<String> failed = new HashSet<>();
-    Consumer<JobZnodes.Status> checkJob =
+    Consumer<JobStatus> checkJob =
         job -> {
           jobs.add(job.overdueMillis());
           job.failure().ifPresent(last -> failed.add(job.path()));
         };
+    List<QueueReader.Glance> glances = new ArrayList<>();
     Set<String> down = new HashSet<>();
     Set<String> atRisk = new HashSet<>();
     Consumer<String> check =
@@ -150,13 +182,18 @@ final class FindingMeters {
       tree.walk(
           ZnodePath.ROOT,
           (path, znode) -> {
-            if (znode.childCount() == 0 || path.length() > ReadableTree.PATH_CHARS_MAX) {
+            if (znode.childCount() == 0
+                || path.length() > ReadableTree.PATH_CHARS_MAX
+                || QueueReader.isFolder(tree, path)) {
               return false;
             }
             if (path.endsWith("/" + ZnodePath.MISSING) && path.lastIndexOf('/') > 0) {
               check.accept(ZnodePath.parent(path));
             }
             JobZnodes.statusAt(tree, path).ifPresent(checkJob);
+            if (QueueReader.isAt(tree, path)) {
+              glances.add(new QueueReader(tree, path).glance(System.currentTimeMillis()));
+            }
             return znode.descendants() > znode.childCount() && !ZnodePath.isHidden(path);
           });
     } finally {
@@ -164,6 +201,7 @@ final class FindingMeters {
       onMissing = atRisk.size();
       overdueMillis = jobs;
       failedJobs = failed.size();
+      queues = glances;
     }
   }
 }

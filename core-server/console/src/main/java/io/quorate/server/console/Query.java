@@ -2,7 +2,7 @@ package io.quorate.server.console;
 
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.ConfigZnodes;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import io.quorate.server.web.HttpProblem;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.internal.znodes.ZnodeReader;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.tree.FoundZnode;

@@ -7,9 +7,10 @@ import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.group.internal.Division;
-import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.job.internal.JobZnodes;
+import io.quorate.recipes.lock.internal.LockQueue;
+import io.quorate.recipes.queue.internal.QueueReader;
 import io.quorate.server.tree.SystemPaths;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -52,7 +53,7 @@ record RecipeFinder(ReadableTree tree) {
             gaps.add("Very long paths were skipped.");
             return false;
           }
-          if (ZnodePath.isHidden(path)) {
+          if (ZnodePath.isHidden(path) || QueueReader.isFolder(tree, path)) {
             return false;
           }
           if (configs.mayBeIn(path)) {
@@ -109,7 +110,7 @@ record RecipeFinder(ReadableTree tree) {
 
   /** Returns null if the znode is no recipe. */
   @Nullable RecipeKind kindAt(String path) {
-    if (ZnodePath.isHidden(path)) {
+    if (ZnodePath.isHidden(path) || QueueReader.isFolder(tree, path)) {
       return null;
     }
     RecipeKind kind = isCalled(path) || isEmptyService(path) ? RecipeKind.SERVICE : ofFolder(path);
@@ -123,6 +124,9 @@ record RecipeFinder(ReadableTree tree) {
   private @Nullable RecipeKind ofFolder(String path) {
     if (JobZnodes.isAt(tree, path)) {
       return RecipeKind.JOB;
+    }
+    if (QueueReader.isAt(tree, path)) {
+      return RecipeKind.QUEUE;
     }
     if (Division.isAt(tree, path)) {
       return RecipeKind.PARTITIONER;

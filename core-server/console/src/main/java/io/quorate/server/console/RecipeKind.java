@@ -5,6 +5,7 @@ enum RecipeKind {
   LOCK,
   ELECTION,
   JOB,
+  QUEUE,
   PARTITIONER,
   SERVICE,
   CONFIG

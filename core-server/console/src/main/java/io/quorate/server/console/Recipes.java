@@ -13,13 +13,15 @@ import io.quorate.recipes.discovery.internal.InstanceStatus;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.group.internal.Division;
 import io.quorate.recipes.group.internal.ItemList;
-import io.quorate.recipes.internal.lock.LockQueue;
-import io.quorate.recipes.internal.lock.QueueEntry;
-import io.quorate.recipes.internal.lock.QueueInspector;
-import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.report.SickCandidate;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.job.internal.JobStatus;
 import io.quorate.recipes.job.internal.JobZnodes;
+import io.quorate.recipes.lock.internal.LockQueue;
+import io.quorate.recipes.lock.internal.QueueEntry;
+import io.quorate.recipes.lock.internal.QueueInspector;
+import io.quorate.recipes.lock.internal.RequestNames;
+import io.quorate.recipes.queue.internal.QueueReader;
 import io.quorate.server.audit.Journal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Describes locks, elections, jobs, partitioners and services. */
+/** Describes locks, elections, jobs, queues, partitioners and services. */
 record Recipes(ReadableTree tree, Journal journal) {
   /** The longest list of recipes of one kind, and of the parts of one recipe. */
   private static final int LIST_MAX = 100;
@@ -113,7 +115,8 @@ record Recipes(ReadableTree tree, Journal journal) {
    */
   record Listing(
       List<Lock> locks,
-      List<JobZnodes.Status> jobs,
+      List<JobStatus> jobs,
+      List<QueuePages.WorkQueueView> queues,
       List<Partitioner> partitioners,
       List<Service> services,
       Timeline.Chart timeline,
@@ -178,6 +181,7 @@ record Recipes(ReadableTree tree, Journal journal) {
             .apply(RecipeKind.JOB)
             .flatMap(path -> JobZnodes.statusAt(tree, path).stream())
             .toList(),
+        first.apply(RecipeKind.QUEUE).map(path -> new QueuePages(tree).at(path, inDetail)).toList(),
         first.apply(RecipeKind.PARTITIONER).map(path -> partitioner(path, inDetail)).toList(),
         first
             .apply(RecipeKind.SERVICE)
@@ -191,14 +195,16 @@ record Recipes(ReadableTree tree, Journal journal) {
         gaps);
   }
 
-  /** Whether a znode is a request for a lock or its alias, or a part of a run. */
+  /** Whether a znode is a request for a lock or its alias, a part of a run, or an item. */
   static boolean isTraffic(String path) {
     int slash = path.lastIndexOf('/');
     String name = path.substring(slash + 1);
     return LockQueue.isEntry(name)
         || RequestNames.isAlias(name)
         || name.equals(JobZnodes.RUN)
-        || name.equals(JobZnodes.STATE);
+        || name.equals(JobZnodes.STATE)
+        || name.equals(JobZnodes.LEDGER)
+        || QueueReader.isTraffic(path);
   }
 
   // ---- locks and elections

@@ -2,7 +2,8 @@ package io.quorate.server.console;
 
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.lock.internal.RequestNames;
+import io.quorate.recipes.queue.internal.QueueReader;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
@@ -113,7 +114,7 @@ final class Search {
               && hasRoom(znodes, path)) {
             znodes.put(path, new TreeBrowser(tree).row(path, znode));
           }
-          return true;
+          return znode.childCount() > 0 && !QueueReader.isFolder(tree, path);
         });
     if (tree.refusals().get() > 0) {
       gaps.add(RecipeFinder.UNREADABLE);

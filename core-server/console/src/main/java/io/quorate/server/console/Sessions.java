@@ -3,7 +3,7 @@ package io.quorate.server.console;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.lock.internal.RequestNames;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;

@@ -4,18 +4,20 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.group.internal.ItemList;
-import io.quorate.recipes.internal.ConfigZnodes;
-import io.quorate.recipes.internal.lock.LockQueue;
-import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.report.SickCandidate;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.job.internal.JobState;
+import io.quorate.recipes.job.internal.JobStatus;
 import io.quorate.recipes.job.internal.JobZnodes;
+import io.quorate.recipes.lock.internal.LockQueue;
+import io.quorate.recipes.lock.internal.QueueInspector;
+import io.quorate.recipes.queue.internal.QueueReader;
 import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -122,6 +124,7 @@ final class Summary {
     switch (kind) {
       case LOCK, ELECTION -> checkLock(kind, path);
       case JOB -> JobZnodes.statusAt(tree, path).ifPresent(this::checkJob);
+      case QUEUE -> checkQueue(path);
       case PARTITIONER -> checkItems(path);
       case SERVICE -> checkService(path);
       case CONFIG -> checkConfig(path);
@@ -162,8 +165,7 @@ final class Summary {
     }
   }
 
-  private void checkJob(JobZnodes.Status job) {
-    JobState.Entry last = job.failure().orElse(null);
+  private void checkJob(JobStatus job) {
     if (!job.problem().isEmpty()) {
       String text = job.isDamaged() ? "has a damaged state" : "needs a newer build";
       add(
@@ -175,9 +177,38 @@ final class Summary {
               ? "No process runs it. Start one, or delete the job if it is retired."
               : "Check whether a run hangs or fails.";
       add(new Finding(RecipeKind.JOB, job.path(), true, "is overdue", next, job.overdueMillis()));
-    } else if (last != null) {
-      String next = "Read the log of " + Value.shortened(last.runner()) + ".";
-      add(new Finding(RecipeKind.JOB, job.path(), false, "has failed", next, last.startMillis()));
+    } else if (job.failure().isPresent()) {
+      long planned = job.failure().get();
+      long since = job.lastAttemptAt(planned).map(JobState.Entry::startMillis).orElse(planned);
+      String next = "Read the cause on its page. Then repeat the run, or dismiss the failure.";
+      add(new Finding(RecipeKind.JOB, job.path(), false, "has failed", next, since));
+    }
+  }
+
+  private void checkQueue(String path) {
+    QueueReader reader = new QueueReader(tree, path);
+    String problem = reader.problem();
+    if (!problem.isEmpty()) {
+      add(new Finding(RecipeKind.QUEUE, path, false, "is unreadable", problem, 0));
+      return;
+    }
+    QueueReader.Glance queue = reader.glance(nowMillis);
+    if (queue.backlogMillis(nowMillis) > QueueReader.OLD_BACKLOG.toMillis()) {
+      String next =
+          queue.consumers() == 0
+              ? "It has no consumer. Start one, or delete the queue if it is retired."
+              : "Check whether its handlers hang or are too slow.";
+      add(
+          new Finding(
+              RecipeKind.QUEUE, path, true, "keeps items waiting", next, queue.dueMillis()));
+    }
+    if (queue.dead() > 0) {
+      String text = "has " + count(queue.dead(), "dead letter");
+      String next =
+          queue.blockedKeys() == 0
+              ? "Read the cause, and then retry or delete each one."
+              : "A dead letter blocks its key until you retry or delete it.";
+      add(new Finding(RecipeKind.QUEUE, path, queue.blockedKeys() > 0, text, next, 0));
     }
   }
 

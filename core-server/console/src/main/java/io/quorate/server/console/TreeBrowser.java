@@ -4,7 +4,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.lock.internal.RequestNames;
 import io.quorate.server.access.Access;
 import io.quorate.server.access.AclText;
 import io.quorate.server.session.SessionInfo;

@@ -120,6 +120,7 @@ class SummaryTest extends ConsoleFixture {
                 run -> {
                   throw new IOException("planned");
                 })
+            .maxAttempts(1)
             .start()) {
       Await.until("the job", () -> get("recipes").path("jobs").size() == 1);
 

@@ -1,5 +1,6 @@
 package io.quorate.server.embedded;
 
+import io.quorate.client.Drainable;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.Subscription;
@@ -464,6 +465,32 @@ public final class EmbeddedEnsemble implements AutoCloseable {
       }
       LockSupport.parkNanos(POLL_NANOS);
     }
+  }
+
+  /**
+   * Waits until the consumers of a work queue have finished all its items, at most {@link
+   * #WAIT_TIMEOUT}. See {@link #drain(Drainable, Duration)}.
+   *
+   * @param queue a {@code WorkQueue}
+   */
+  public void drain(Drainable queue) {
+    drain(queue, WAIT_TIMEOUT);
+  }
+
+  /**
+   * Waits until each item of a work queue is acknowledged or a dead letter.
+   *
+   * <p>If only delays and backoffs are left, this {@linkplain #advance advances} the clocks over
+   * them, by at most seven days. That needs a queue and consumers whose clients this ensemble has
+   * created. With other clients, it waits in real time.
+   *
+   * @param queue a {@code WorkQueue}
+   * @param atMost the longest time to wait, without the time that advancing the clocks takes
+   * @throws IllegalStateException if items are left. The message names the reason: no consumer, a
+   *     pause, a key that a dead letter blocks, or the time
+   */
+  public void drain(Drainable queue, Duration atMost) {
+    new QueueDrain(this, queue.spi(), atMost).run();
   }
 
   /** {@return the state of each server, in one line} */

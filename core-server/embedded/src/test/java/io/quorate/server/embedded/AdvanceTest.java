@@ -67,6 +67,15 @@ class AdvanceTest {
   }
 
   @Test
+  void timeOfTheServers_advancesWithoutAWrite(QuorateClient client) throws Exception {
+    long before = client.spi().timeAsync().get();
+
+    ensemble.advance(Duration.ofMinutes(2));
+
+    assertThat(client.spi().timeAsync().get() - before).isGreaterThanOrEqualTo(120_000);
+  }
+
+  @Test
   void timersAndTheClock_goAlong(QuorateClient client) throws InterruptedException {
     CountDownLatch rang = new CountDownLatch(1);
     Instant before = ensemble.clock().instant();

@@ -10,19 +10,27 @@ import io.quorate.client.BadVersionException;
 import io.quorate.client.ChildrenPage;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.InvalidAclException;
+import io.quorate.client.Move;
+import io.quorate.client.Moved;
 import io.quorate.client.MultiResult;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuotaExceededException;
+import io.quorate.client.ServerRefusedException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
+import io.quorate.client.ZnodeEvent;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,6 +68,71 @@ class ClientOperationsTest {
     assertThat(client.get("/as-of").zxid()).isGreaterThanOrEqualTo(later);
     MultiResult multi = client.multi(Op.get("/as-of"), Op.get("/as-of-2"));
     assertThat(multi.znode(0).zxid()).isEqualTo(multi.zxid()).isGreaterThan(later);
+  }
+
+  @Test
+  void stampedChildren_moveInTheirOrder_insideANamespace() throws InterruptedException {
+    try (QuorateClient shop =
+        QuorateClient.builder(ensemble.connectString()).namespace("/moves").build()) {
+      shop.multi(Op.create("/ready", null), Op.create("/taken", null));
+      MultiResult put =
+          shop.multi(
+              Op.createStamped(
+                  "/ready/@{time}-{serial}", new byte[] {1}, Duration.ofDays(1), Instant.EPOCH),
+              Op.createStamped(
+                  "/ready/@{time}-{serial}", new byte[] {2}, Duration.ZERO, Instant.MIN),
+              Op.checkSize("/ready", 2, Long.MAX_VALUE));
+      long ctime = put.stat(1).ctimeMillis();
+      String name = "@%013d-%016x001".formatted(ctime, put.zxid());
+      Move take = Move.first("/ready", "/taken").limit(9).onlyDue().rename(0, "me").withData();
+
+      MultiResult taken =
+          shop.multi(Op.move(take.claiming("/busy")), Op.move(take.unless("/busy")));
+
+      assertThat(put.created(1).path()).isEqualTo("/ready/" + name);
+      assertThat(taken.moved(0).children())
+          .usingRecursiveFieldByFieldElementComparator()
+          .containsExactly(new Moved.Child("me" + name, ctime, new byte[] {2}));
+      assertThat(taken.moved(0).remaining()).containsExactly(put.created(0).path().substring(7));
+      assertThat(taken.moved(1).blocked()).isTrue();
+      client.sync();
+      assertThat(client.exists("/moves/busy")).isPresent();
+      assertThatThrownBy(() -> shop.multi(Op.move(take), Op.checkSize("/ready", 0, 9)))
+          .isInstanceOfSatisfying(
+              QuotaExceededException.class,
+              e ->
+                  assertThat(List.of((long) e.opIndex(), e.limit(), e.found()))
+                      .containsExactly(1L, 0L, 1L));
+      assertThatThrownBy(() -> take.claiming("/busy").passing("/busy"))
+          .hasMessageContaining("one marker");
+    }
+  }
+
+  @Test
+  void newEnsemble_hasVersion2_andTellsItsTime() throws Exception {
+    long created = client.create("/timed", null).stat().ctimeMillis();
+
+    client.spi().requireVersionAsync(2).get();
+
+    assertThat(client.spi().requireVersionAsync(2)).isDone();
+    assertThat(client.spi().timeAsync().get()).isGreaterThanOrEqualTo(created);
+    assertThatThrownBy(() -> client.spi().requireVersionAsync(99).get())
+        .hasCauseInstanceOf(ServerRefusedException.class)
+        .hasMessageContaining("quorate upgrade finalize");
+  }
+
+  @Test
+  void pageWithAWatch_hearsOfChildrenOutsideThePage() throws Exception {
+    client.multi(
+        Op.create("/paged", null), Op.create("/paged/a", null), Op.create("/paged/b", null));
+    CompletableFuture<ZnodeEvent> event = new CompletableFuture<>();
+
+    ChildrenPage page = client.spi().childrenPageAsync("/paged", "", 1, event::complete).get();
+    client.create("/paged/z", null);
+
+    assertThat(page.names()).containsExactly("a");
+    assertThat(page.stat().numChildren()).isEqualTo(2);
+    assertThat(event.get().path()).isEqualTo("/paged");
   }
 
   @Test

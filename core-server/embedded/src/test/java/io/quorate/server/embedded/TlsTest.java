@@ -418,6 +418,7 @@ class TlsTest extends SecurityFixture {
         .containsExactly("client", "admin");
     assertThat(
             open.with(tls(directory, "peer.bind", "0.0.0.0"))
+                .with("auth.required", "on")
                 .requireConsistent()
                 .unencryptedPorts())
         .isEmpty();

@@ -40,16 +40,53 @@ class ChartTest {
     for (JsonNode each :
         YAML.readerFor(JsonNode.class)
             .<JsonNode>readValues(
-                shell.run("helm template " + arguments + " 2>errors || { cat errors; false; }"))
+                shell.run(
+                    "helm template "
+                        + arguments
+                        + insecure(arguments)
+                        + " 2>errors || { cat errors; false; }"))
             .readAll()) {
       resources.put(each.path("kind").asText() + "/" + each.at("/metadata/name").asText(), each);
     }
     return resources;
   }
 
+  private static String insecure(String arguments) {
+    return arguments.contains(" parent")
+        ? " --set zookeeper.insecure=true"
+        : " --set insecure=true";
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          replicaCount=3                           | TLS (tls.existingSecret), logins (auth.required), a decision
+          auth.required=true,backup.enabled=true   | lack TLS (tls.existingSecret).
+          tls.existingSecret=s,backup.enabled=true | lack logins (auth.required).
+          tls.existingSecret=s,auth.required=true  | lack a decision about backups
+          """)
+  void valuesWithoutAProtection_areRefused(String values, String message) {
+    assertThat(shell.fail("helm template q chart --set " + values))
+        .contains(message, "insecure=true");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void valuesWithAllProtections_needNoInsecure(boolean backsUp) {
+    assertThat(
+            shell.run(
+                "helm template q chart --set"
+                    + " tls.existingSecret=s,auth.required=true,backup.enabled="
+                    + backsUp))
+        .contains("auth.required = on")
+        .doesNotContain("insecure = ");
+  }
+
   @Test
   void chart_passesLint_andHasTheVersionOfTheServer() {
-    shell.run("helm lint --strict chart");
+    shell.run("helm lint --strict chart --set insecure=true");
     String version =
         shell.run("quorate --version").replaceAll("quorate |-SNAPSHOT| \\(commit .*", "");
     assertThat(shell.run("helm show chart chart").lines())

@@ -153,7 +153,7 @@ class ImageTest {
         "echo 127.0.0.1 localhost >hosts; "
             + RUN
             + "-d -v $PWD/hosts:/etc/hosts -e 'ZOO_SERVERS=server.1=late:2888:3888;2181'"
-            + " quorate:local");
+            + " -e QUORATE_PEER_SECRET=only-for-this-test quorate:local");
     shell.await("podman logs server 2>&1 | grep 'an address of the name late'");
     shell.run("echo 127.0.0.1 late >>hosts");
     shell.await("podman healthcheck run server");
@@ -230,6 +230,7 @@ class ImageTest {
               environment:
                 ZOO_MY_ID: %1$d
                 ZOO_SERVERS: %2$s
+                QUORATE_PEER_SECRET: only for this test
                 ZOO_4LW_COMMANDS_WHITELIST: ruok, mntr
               healthcheck: { test: "echo ruok | nc -w 2 localhost 2181 | grep imok" }
           """

@@ -155,7 +155,7 @@ class KubernetesTest {
     // Only one of the three pods finds a node, so it cannot found the ensemble.
     shell.run(
         "helm install quorate chart --set"
-            + " image.repository=localhost/quorate,podAntiAffinityPreset=hard");
+            + " insecure=true,image.repository=localhost/quorate,podAntiAffinityPreset=hard");
     shell.await("kubectl logs -l app.kubernetes.io/component=server | grep 'server . of 3'");
     shell.run(UPGRADE + "replicaCount=1");
     shell.run(UPGRADE + "replicaCount=0,podAntiAffinityPreset=soft");
@@ -212,7 +212,7 @@ class KubernetesTest {
     // The volume of one server contains data of ZooKeeper, where Bitnami's image keeps it.
     shell.run(
         "mkdir parent/charts; cp -r chart parent/charts; helm install solr parent --wait --set"
-            + " zookeeper.diagnosticMode.enabled=true");
+            + " zookeeper.insecure=true,zookeeper.diagnosticMode.enabled=true");
     shell.run(
         "tar -c -C %s/core-server/zookeeper/src/test/resources zookeeper | kubectl exec -i solr-zookeeper-0 -- tar -x -C /data --transform s/^zookeeper/data/"
             .formatted(Shell.REPOSITORY));

@@ -64,7 +64,7 @@ class ReleaseTest {
     assertThat(shell.run("quorate-%s/bin/quorate --version".formatted(version)))
         .matches("quorate \\Q" + version + "\\E \\(commit [0-9a-f]{9}\\)");
     assertThat(shell.run("dpkg-deb --field first/*.deb Version")).isEqualTo(version);
-    assertThat(shell.run("helm template q first/quorate-chart-*.tgz"))
+    assertThat(shell.run("helm template q first/quorate-chart-*.tgz --set insecure=true"))
         .contains("quorate:" + version);
     assertThat(
             shell

@@ -234,12 +234,17 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     LastReaders lastReaders = new LastReaders();
     Iterator<WriteOp> rest = ops.iterator();
     boolean isParent = false;
+    AppliedChange previous = null;
     for (AppliedChange applied : result.changes()) {
       WriteOp op = applied.op();
       if (op == null) {
         continue;
       }
-      if (!isParent) { // otherwise the previous change belongs to the same operation
+      boolean isMove = op instanceof WriteOp.Move;
+      AppliedChange ofSameMove =
+          isMove && previous != null && previous.op() == op ? previous : null;
+      previous = applied;
+      if (!isParent && ofSameMove == null) { // otherwise it continues an operation
         recordReadsBefore(op, rest, source);
       }
       isParent = applied.createsParent();
@@ -255,12 +260,27 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
                     applied.type(),
                     readers,
                     copyOf(applied.oldData()),
-                    kept(isParent ? null : op.data()),
+                    isMove ? movedData(applied, ofSameMove) : kept(isParent ? null : op.data()),
                     isEphemeral);
       }
-      record(source, op.title(), applied.path(), isParent ? List.of() : op.acl(), OK, "", change);
+      if (isMove) {
+        boolean deletes = applied.type() == WatchEvent.Type.NODE_DELETED;
+        String title = (deletes ? WriteOp.Kind.DELETE : WriteOp.Kind.CREATE).title();
+        record(source, title, applied.path(), List.of(), OK, "part of a move", change);
+      } else {
+        record(source, op.title(), applied.path(), isParent ? List.of() : op.acl(), OK, "", change);
+      }
     }
     recordReadsBefore(null, rest, source);
+  }
+
+  /** Returns the data after a change of a move. A moved znode has that of the deletion before. */
+  private static byte @Nullable [] movedData(AppliedChange change, @Nullable AppliedChange before) {
+    return before != null
+            && before.type() == WatchEvent.Type.NODE_DELETED
+            && change.type() == WatchEvent.Type.NODE_CREATED
+        ? copyOf(before.oldData())
+        : new byte[0];
   }
 
   /**
@@ -285,7 +305,9 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   }
 
   private void recordUnchanged(Source source, WriteOp op, String result) {
-    boolean reads = op instanceof WriteOp.Read || op.kind().permission() == Acl.READ;
+    boolean movedNothing = op instanceof WriteOp.Move && result.equals(OK);
+    boolean reads =
+        op instanceof WriteOp.Read || op.kind().permission() == Acl.READ || movedNothing;
     if (!reads || config.reads()) {
       String detail = "";
       if (op instanceof WriteOp.Label label) {

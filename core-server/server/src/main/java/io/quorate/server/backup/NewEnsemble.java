@@ -1,10 +1,10 @@
 package io.quorate.server.backup;
 
+import io.quorate.data.internal.ClusterId;
 import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.Progress;
 import io.quorate.server.base.XxHash64;
 import io.quorate.server.codec.SnapshotCodec;
-import io.quorate.server.replication.ClusterId;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.EpochClock;
 import io.quorate.server.replication.Membership;

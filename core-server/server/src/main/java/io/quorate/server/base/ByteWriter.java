@@ -150,10 +150,14 @@ public final class ByteWriter {
   /** Grows once for {@code count} more bytes, if there is no room for them. */
   public void reserve(int count) {
     if (bytes.length - length < count) {
-      long wanted = Math.max((long) bytes.length * 2, (long) length + count);
-      Invariant.check(
-          (long) length + count <= Integer.MAX_VALUE - 8, "a layout beyond 2 GiB: %d", wanted);
-      bytes = Arrays.copyOf(bytes, (int) Math.min(wanted, Integer.MAX_VALUE - 8));
+      grow(count);
     }
+  }
+
+  private void grow(int count) {
+    long wanted = Math.max((long) bytes.length * 2, (long) length + count);
+    Invariant.check(
+        (long) length + count <= Integer.MAX_VALUE - 8, "a layout beyond 2 GiB: %d", wanted);
+    bytes = Arrays.copyOf(bytes, (int) Math.min(wanted, Integer.MAX_VALUE - 8));
   }
 }

@@ -283,6 +283,15 @@ public abstract class OrderedPages<S> {
 
   /** A cursor before the first slot whose key is greater than {@code key[from, to)}. */
   public Cursor<S> after(@Nullable Page<S> root, byte[] key, int from, int to) {
+    return seek(root, key, from, to, 1);
+  }
+
+  /** Returns a cursor before the first slot whose key is equal to this one or greater. */
+  public Cursor<S> atOrAfter(@Nullable Page<S> root, byte[] key) {
+    return seek(root, key, 0, key.length, 0);
+  }
+
+  private Cursor<S> seek(@Nullable Page<S> root, byte[] key, int from, int to, int equalSkipped) {
     if (root == null) {
       return new Cursor<>(null);
     }
@@ -294,7 +303,7 @@ public abstract class OrderedPages<S> {
       page = page.below(at);
     }
     int at = position(page, key, from, to);
-    return new Cursor<>(new Level<>(page, at >= 0 ? at + 1 : -at - 1, above));
+    return new Cursor<>(new Level<>(page, at >= 0 ? at + equalSkipped : -at - 1, above));
   }
 
   /** The position of a cursor in a page, and in the pages above it. */

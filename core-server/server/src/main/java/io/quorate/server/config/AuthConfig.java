@@ -8,7 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /** How clients prove their identities, and what each identity may do. */
 public record AuthConfig(
-    @Setting(name = "auth.required", value = "off", doc = "Rejects clients without an identity.")
+    @Setting(
+            name = "auth.required",
+            value = "off",
+            doc =
+                "Rejects clients without an identity. Must be on beyond loopback, unless"
+                    + " client.tls.auth = required or insecure = yes.")
         boolean required,
     @Setting(
             name = "auth.required.schemes",

@@ -1,5 +1,6 @@
 package io.quorate.server.config;
 
+import io.quorate.text.SavedText;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -27,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigParser {
   /** A larger file is not a configuration. */
   private static final int FILE_BYTES_MAX = 1 << 20;
-
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
 
   /** Appended to the name of a secret setting, it names a file whose first line is the secret. */
   private static final String FILE = ".file";
@@ -98,7 +97,7 @@ public final class ConfigParser {
       if (size > FILE_BYTES_MAX) {
         throw ConfigException.ofFile(file, "at most " + FILE_BYTES_MAX + " bytes", size + " bytes");
       }
-      return Files.readString(file);
+      return SavedText.decodeUnicode(Files.readAllBytes(file));
     } catch (CharacterCodingException e) {
       throw ConfigException.ofFile(file, "a text in UTF-8", "bytes that are not");
     } catch (NoSuchFileException e) {
@@ -115,8 +114,7 @@ public final class ConfigParser {
 
   private ServerConfig parse(String text, Map<String, String> defaults) {
     environment.settings().forEach(this::add);
-    // Some editors begin a text in UTF-8 with a byte order mark, which belongs to no line.
-    String[] lines = text.replaceFirst("^" + BYTE_ORDER_MARK, "").split("\n", -1);
+    String[] lines = text.split("\n", -1);
     for (int i = 0; i < lines.length; i++) {
       String line = lines[i].strip();
       if (!line.isEmpty() && !line.startsWith("#")) {
@@ -283,10 +281,23 @@ public final class ConfigParser {
   private void readSecret(ConfigKey key, Given setting) {
     Path path = resolve(Path.of(setting.text()), setting);
     try {
+      if (Files.size(path) > FILE_BYTES_MAX) {
+        report(
+            setting, "a file with the secret", "more than " + FILE_BYTES_MAX + " bytes in " + path);
+        return;
+      }
       values.put(
-          key.name(), key.parse(Files.readString(path).lines().findFirst().orElse("").strip()));
+          key.name(),
+          key.parse(
+              SavedText.decodeUnicode(Files.readAllBytes(path))
+                  .lines()
+                  .findFirst()
+                  .orElse("")
+                  .strip()));
     } catch (NoSuchFileException e) {
       report(setting, "a file with the secret", "no file " + path);
+    } catch (CharacterCodingException e) {
+      report(setting, "a text in UTF-8 in " + path, "bytes that are not");
     } catch (IOException e) {
       report(setting, "a file with the secret", e.toString());
     } catch (IllegalArgumentException e) {

@@ -98,14 +98,27 @@ final class Contradictions {
     if (config.authenticatesPeers()) {
       return;
     }
-    String expected =
-        "loopback only, unless peer.tls is required or there is a peer.secret or peer.secret.file";
-    refuse(!HostPort.isLoopback(ensemble.bind()), expected, "peer.bind", "peer.secret", "peer.tls");
     List<String> beyond =
         ensemble.servers().stream()
             .filter(server -> !server.address().isLoopback())
             .map(PeerAddress::toString)
             .toList();
+    boolean bindsBeyond = !HostPort.isLoopback(ensemble.bind());
+    // Only a zoo.cfg has the known secret in place of a missing one.
+    if (ensemble.secret() != null && (bindsBeyond || !beyond.isEmpty())) {
+      add(
+          "a secret for servers beyond loopback (quorate.peer.secret.file=FILE or"
+              + " QUORATE_PEER_SECRET, the same on each server, with"
+              + " quorate.peer.secret.optional=on while others still run without it)",
+          "none, so any host could replace all data",
+          "ensemble.servers",
+          "peer.secret",
+          "peer.tls");
+      return;
+    }
+    String expected =
+        "loopback only, unless peer.tls is required or there is a peer.secret or peer.secret.file";
+    refuse(bindsBeyond, expected, "peer.bind", "peer.secret", "peer.tls");
     if (!beyond.isEmpty()) {
       add(expected, String.join(", ", beyond), "ensemble.servers", "peer.secret", "peer.tls");
     }
@@ -150,6 +163,17 @@ final class Contradictions {
   }
 
   private void findInAuth() {
+    // A port with plain text has its own message.
+    refuse(
+        config.admitsStrangers()
+            && !config.tls().insecure()
+            && !config.unencryptedPorts().contains("client"),
+        "on beyond loopback, with an admin in auth.admins, unless client.tls.auth = required or"
+            + " insecure = yes",
+        "auth.required",
+        "client.bind",
+        "client.tls.auth",
+        "insecure");
     refuse(
         config.zooKeeper().skipsAcl() && config.auth().required(),
         "off, because auth.required is on and every user would be an admin",

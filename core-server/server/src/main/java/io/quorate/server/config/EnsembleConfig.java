@@ -4,6 +4,7 @@ import io.quorate.server.config.Setting.Form;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,13 @@ public record EnsembleConfig(
                     + " with their own CA, or plain text on loopback.")
         @Nullable Secret secret,
     @Setting(
+            name = "peer.secret.optional",
+            value = "off",
+            doc =
+                "Also accepts servers without a secret. Use it only while a running ensemble adopts"
+                    + " one.")
+        boolean isSecretOptional,
+    @Setting(
             name = "election.timeout",
             value = "1s",
             min = "50ms",
@@ -77,7 +85,7 @@ public record EnsembleConfig(
     @Setting(name = "peer.handshake.timeout", value = "2s") Duration handshakeTimeout,
     @Setting(name = "peer.silence.timeout", value = "5s") Duration silenceTimeout) {
 
-  /** The publicly known secret of servers whose {@code zoo.cfg} has none. */
+  /** The publicly known secret of servers whose {@code zoo.cfg} has none, and needs none. */
   public static final String NO_SECRET = "this ensemble has no secret";
 
   /** Sorts the servers by id. */
@@ -88,5 +96,13 @@ public record EnsembleConfig(
   /** Returns whether the servers share a secret that strangers do not know. */
   public boolean hasSecret() {
     return secret != null && !secret.equals(Secret.of(NO_SECRET));
+  }
+
+  /** Returns the keys that another server may prove, the best first. No secret is an empty key. */
+  public List<Secret> acceptedSecrets() {
+    Secret own = secret == null ? Secret.of("") : secret;
+    return isSecretOptional
+        ? Stream.of(own, Secret.of(NO_SECRET), Secret.of("")).distinct().toList()
+        : List.of(own);
   }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,7 +134,7 @@ public record ServerConfig(
 
   /** Returns whether the servers prove to each other who they are. */
   public boolean authenticatesPeers() {
-    return ensemble.secret() != null || tls.peerMode() == Need.REQUIRED;
+    return ensemble.hasSecret() || tls.peerMode() == Need.REQUIRED;
   }
 
   /** Returns {@code ensemble.founding.delay}. Peers on loopback call more often than others. */
@@ -161,6 +162,16 @@ public record ServerConfig(
   /** Returns whether every client may read {@code /metrics} and {@code /status}. */
   public boolean opensMetrics() {
     return tls.insecure() && !auth.required() && auth.viewers().isEmpty();
+  }
+
+  /** Returns whether a client on another machine needs neither a login nor a certificate. */
+  public boolean admitsStrangers() {
+    boolean tlsAdmits = tls.clientCertificates() != Need.REQUIRED;
+    String tlsBind = Objects.requireNonNullElse(tls.clientBind(), client.bind());
+    return !auth.required()
+        && ((!HostPort.isLoopback(client.bind())
+                && (tlsAdmits || tls.clientMode() != Need.REQUIRED))
+            || (tls.clientPort() >= 0 && !HostPort.isLoopback(tlsBind) && tlsAdmits));
   }
 
   /** Returns the ports that accept plain text from other machines: client, peer and admin. */

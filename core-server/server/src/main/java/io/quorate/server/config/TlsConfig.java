@@ -91,8 +91,9 @@ public record TlsConfig(
             name = "insecure",
             value = "no",
             doc =
-                "Allows plain text beyond loopback. Also lets every client read the status on the"
-                    + " client port, and the metrics unless auth.viewers or auth.required is set.")
+                "Allows plain text and clients without a login beyond loopback. Also lets every"
+                    + " client read the status on the client port, and the metrics unless"
+                    + " auth.viewers or auth.required is set.")
         boolean insecure) {
 
   /** Returns the TLS mode of the client port. */

@@ -1,5 +1,6 @@
 package io.quorate.server.replication;
 
+import io.quorate.data.internal.ClusterId;
 import io.quorate.data.internal.Zxid;
 
 /**
@@ -13,9 +14,6 @@ public final class EpochClock {
   /** The highest first epoch. It leaves room for a million elections. */
   public static final long FIRST_EPOCH_MAX = Zxid.EPOCH_LIMIT - 1_000_000;
 
-  /** 2020-01-01T00:00:00Z. */
-  static final long ORIGIN_MILLIS = 1_577_836_800_000L;
-
   /**
    * A founder waits for a clock that is up to so many epochs behind. A leader warns about a clock
    * that is further behind.
@@ -26,6 +24,6 @@ public final class EpochClock {
 
   /** Returns the epoch of a time in milliseconds since 1970; negative before 2020. */
   public static long epochAt(long wallMillis) {
-    return Math.floorDiv(wallMillis - ORIGIN_MILLIS, 1_000);
+    return Math.floorDiv(wallMillis - ClusterId.ORIGIN_MILLIS, 1_000);
   }
 }

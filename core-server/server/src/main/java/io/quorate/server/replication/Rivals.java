@@ -1,5 +1,6 @@
 package io.quorate.server.replication;
 
+import io.quorate.data.internal.ClusterId;
 import org.jspecify.annotations.Nullable;
 
 /**

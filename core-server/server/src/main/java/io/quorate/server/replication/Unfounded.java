@@ -1,5 +1,6 @@
 package io.quorate.server.replication;
 
+import io.quorate.data.internal.ClusterId;
 import io.quorate.server.base.Invariant;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -10,6 +10,7 @@ import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.base.NodeClock;
 import io.quorate.server.members.MembersZnode;
 import io.quorate.server.serving.AppliedState;
 import io.quorate.server.statemachine.Requester;
@@ -29,6 +30,10 @@ final class ReadPath {
   /** Large answers in one turn to reads whose znodes were smaller when they arrived. */
   private static final long GROWN_BYTES_MAX = 64 << 20;
 
+  /** A multi with more moves that return data counts as large, which saves their searches. */
+  private static final int MOVES_MAX = 32;
+
+  private final NodeClock clock;
   private final AppliedState applied;
   private final Resources resources;
   private final Connections connections;
@@ -38,6 +43,7 @@ final class ReadPath {
   private long grownBytes;
 
   ReadPath(RequestPath path) {
+    clock = path.clock;
     applied = path.server.applied();
     resources = path.resources;
     connections = path.connections;
@@ -119,10 +125,13 @@ final class ReadPath {
       return applied.machine().answerBytes(read.op());
     }
     long bytes = 0;
-    if (request instanceof ClientMessage.Write write && write.op() instanceof WriteOp.Multi multi) {
-      for (WriteOp op : multi.ops()) {
+    if (request instanceof ClientMessage.Write write) {
+      int moves = 0;
+      for (WriteOp op : write.op().ops()) {
         if (op instanceof WriteOp.Read read && bytes < MULTI_BYTES_MAX) {
           bytes += applied.machine().answerBytes(read.op());
+        } else if (op instanceof WriteOp.Move move && move.withData() && bytes < MULTI_BYTES_MAX) {
+          bytes += ++moves > MOVES_MAX ? MULTI_BYTES_MAX : applied.machine().answerBytes(move);
         }
       }
     }
@@ -160,6 +169,9 @@ final class ReadPath {
       return OpResult.Failure.of(ErrorCode.CLOSING); // nobody would get the copy of the data
     }
     Requester caller = new Requester(connection.sessionId(), identities);
+    if (read.op() instanceof ReadOp.EnsembleInfo) {
+      return applied.machine().info(clock.wallMillis());
+    }
     OpResult found = find(connection, read.op(), caller);
     OpResult result = membersZnode.shown(connection.client().speaksZooKeeper(), read.op(), found);
     WatchKind kind = read.watchId() == 0 ? null : WatchKind.setBy(read.op(), result);

@@ -182,12 +182,14 @@ public final class Resources {
    */
   int firstThatGrows(WriteOp op, Shortage shortage) {
     List<WriteOp> ops = op.ops();
-    boolean deletes = ops.stream().anyMatch(one -> one.kind() == WriteOp.Kind.DELETE);
+    boolean deletes =
+        ops.stream()
+            .anyMatch(one -> one.kind() == WriteOp.Kind.DELETE || one.kind() == WriteOp.Kind.MOVE);
     for (int i = 0; i < ops.size(); i++) {
       WriteOp one = ops.get(i);
       boolean grows =
           shortage.code() == ErrorCode.INSUFFICIENT_SPACE
-              ? one.kind().growth() != WriteOp.Growth.NOTHING
+              ? one.growth() != WriteOp.Growth.NOTHING
               : growsInMemory(one, deletes);
       if (grows) {
         return i;
@@ -198,7 +200,7 @@ public final class Resources {
 
   /**
    * Whether an operation may need memory. The result of a read is kept until the client confirms
-   * it, so a read counts, unless its transaction also deletes a znode.
+   * it, so a read counts, unless its transaction also deletes or moves a znode.
    */
   private boolean growsInMemory(WriteOp op, boolean deletes) {
     if (op instanceof WriteOp.SetData set) {
@@ -207,7 +209,6 @@ public final class Resources {
       return (data == null ? 0 : data.length) > (present == null ? 0 : present.dataLength())
           || (present != null && applied.machine().keepsHistoryOf(set.path()));
     }
-    return op.kind().growth() == WriteOp.Growth.STATE
-        || (op.kind() == WriteOp.Kind.READ && !deletes);
+    return op.growth() == WriteOp.Growth.STATE || (op.kind() == WriteOp.Kind.READ && !deletes);
   }
 }

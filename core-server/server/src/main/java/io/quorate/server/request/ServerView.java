@@ -1,6 +1,8 @@
 package io.quorate.server.request;
 
 import io.quorate.data.Identity;
+import io.quorate.data.internal.OpResult;
+import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.ServerStatus;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerList;
@@ -96,6 +98,11 @@ public final class ServerView {
   /** The replicated state. Only if {@link #hasState}, which any {@link #service} implies. */
   public StateMachine state() {
     return applied.machine();
+  }
+
+  /** Answers a read with all permissions. Only if {@link #state} is available. */
+  public OpResult read(ReadOp op) {
+    return op instanceof ReadOp.EnsembleInfo ? state().info(clock.wallMillis()) : state().read(op);
   }
 
   /** The members as in {@code /zookeeper/config}. Only if {@link #state} is available. */

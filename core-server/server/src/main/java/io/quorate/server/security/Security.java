@@ -104,6 +104,12 @@ public final class Security implements AutoCloseable {
       throw new IllegalArgumentException(peerHazard());
     }
     startedWithHazard = !peerHazard().isEmpty();
+    if (config.ensemble().isSecretOptional()) {
+      LOG.warn(
+          "The peer port accepts servers without the secret. Remove peer.secret.optional as soon as"
+              + " all servers have it. server={}",
+          config.serverId());
+    }
     reloader = new Worker(thread + "-certificates");
     if (files().findAny().isPresent() || config.zooKeeper().jaas() != null) {
       reloader.every(Duration.ofSeconds(1), this::reload);
@@ -138,7 +144,8 @@ public final class Security implements AutoCloseable {
     TlsConfig tls = config.tls();
     Reloadable<Certificates> clients = certificates.get(tls.files());
     Reloadable<Certificates> peers = certificates.get(tls.peerFiles());
-    if (config.ensemble().hasSecret() || tls.peerMode() == Need.OFF || peers == null) {
+    boolean needsSecret = config.ensemble().hasSecret() && !config.ensemble().isSecretOptional();
+    if (needsSecret || tls.peerMode() == Need.OFF || peers == null) {
       return "";
     }
     if (tls.peerFiles().trust() == null) {

@@ -1,7 +1,5 @@
 package io.quorate.server.security;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.jwk.JWK;
@@ -18,6 +16,7 @@ import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.quorate.data.Identity;
 import io.quorate.server.config.AuthConfig;
+import io.quorate.text.SavedText;
 import io.quorate.tls.Reloadable;
 import java.nio.file.Path;
 import java.text.ParseException;
@@ -58,7 +57,7 @@ final class SignedTokens {
 
   private static List<JWK> allKeys(Path file) {
     try {
-      return JWKSet.parse(new String(Reloadable.read(file), UTF_8)).getKeys();
+      return JWKSet.parse(SavedText.decode(Reloadable.read(file))).getKeys();
     } catch (ParseException | NullPointerException e) { // the library throws the second for "null"
       throw new IllegalArgumentException(
           file + ": expected public keys as a JSON Web Key Set, found something else");
@@ -68,7 +67,7 @@ final class SignedTokens {
   private static List<JWK> validKeys(Path file) {
     List<Map<String, Object>> entries;
     try {
-      Map<String, Object> set = JSONObjectUtils.parse(new String(Reloadable.read(file), UTF_8));
+      Map<String, Object> set = JSONObjectUtils.parse(SavedText.decode(Reloadable.read(file)));
       entries = List.of(JSONObjectUtils.getJSONObjectArray(set, "keys"));
     } catch (ParseException | IllegalArgumentException | NullPointerException e) {
       return List.of();

@@ -3,6 +3,7 @@ package io.quorate.server.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Identity;
+import io.quorate.text.SavedText;
 import io.quorate.tls.Reloadable;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -60,7 +61,7 @@ public final class Users {
     private final List<Integer> invalid = new ArrayList<>();
 
     Lines(byte[] file) {
-      List<String> lines = new String(file, UTF_8).lines().map(String::strip).toList();
+      List<String> lines = SavedText.decode(file).lines().map(String::strip).toList();
       for (int i = 0; i < lines.size(); i++) {
         if (!add(lines.get(i))) {
           invalid.add(i + 1);
@@ -225,6 +226,18 @@ public final class Users {
   public static String tokenLine(String name, String token) {
     requireName(name);
     return name + " token-sha256:" + tokenHash(token);
+  }
+
+  /** Returns whether a line of the file has a password or a token of this user. */
+  public static boolean isLineOf(String name, String line) {
+    return line.strip().split("\\s+", 2)[0].equals(name);
+  }
+
+  /**
+   * @throws IllegalArgumentException if a line of the file is none of a user
+   */
+  public static void requireValid(Path path) {
+    var unused = allLines(path);
   }
 
   private static void requireName(String name) {

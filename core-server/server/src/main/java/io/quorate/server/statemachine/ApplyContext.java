@@ -28,6 +28,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +80,13 @@ final class ApplyContext {
 
   private WriteOp.@Nullable Label label;
 
+  /** See {@link Command.Write#memoryCeiling}. */
+  private long stateBytesMax = Long.MAX_VALUE;
+
+  private int operationIndex;
+  private long answerBytes;
+  private long movedBytes;
+
   ApplyContext(StateMachine state, long zxid, long timeMillis, Requester requester) {
     tree = state.tree;
     sessions = state.sessions;
@@ -117,6 +125,10 @@ final class ApplyContext {
 
   Requester requester() {
     return requester;
+  }
+
+  long zxid() {
+    return zxid;
   }
 
   /** Log time of the entry. */
@@ -196,9 +208,19 @@ final class ApplyContext {
 
   /** Refuses the operation if the growth at a path would exceed the limit of a subtree. */
   void requireQuota(String path, int moreZnodes, long moreBytes) {
-    if (!quotas.isEmpty()) {
-      quotas.check(tree, path, moreZnodes, moreBytes, requester.isLimited(), warnings);
+    if (hasQuotas() && (moreZnodes > 0 || moreBytes > 0)) {
+      QuotaIndex.More more = new QuotaIndex.More(moreZnodes, moreBytes);
+      requireQuota(path, depth -> more);
     }
+  }
+
+  /** As above, for a growth that depends on the depth of the subtree's root. */
+  void requireQuota(String path, IntFunction<QuotaIndex.More> growthAtDepth) {
+    quotas.check(tree, path, growthAtDepth, requester.isLimited(), warnings);
+  }
+
+  boolean hasQuotas() {
+    return !quotas.isEmpty();
   }
 
   /** What the path and the list of a znode count for a quota of bytes. */
@@ -295,6 +317,18 @@ final class ApplyContext {
       FoundZnode parentFound,
       ZnodeTerms terms) {
     long owner = isEphemeral ? requester.sessionId() : 0;
+    return create(cause, path, data, owner, parentFound, terms, timeMillis);
+  }
+
+  /** As above, with an owner and a creation time. */
+  ZnodeStat create(
+      @Nullable WriteOp cause,
+      String path,
+      byte @Nullable [] data,
+      long owner,
+      FoundZnode parentFound,
+      ZnodeTerms terms,
+      long ctimeMillis) {
     if (owner == 0 && cause != null) {
       recorder.creating(path, data == null);
     }
@@ -303,7 +337,7 @@ final class ApplyContext {
     leaveLifetimes(parent, parentFound);
     ZnodeTerms packed = packed(terms);
     List<Acl> acl = aclOfEvent(path, packed.acl());
-    ZnodeStat stat = tree.create(path, data, owner, packed, zxid, timeMillis);
+    ZnodeStat stat = tree.create(path, data, owner, packed, zxid, ctimeMillis, timeMillis);
     if (owner != 0) {
       sessions.ephemerals().add(owner, path);
       undoWith(() -> sessions.ephemerals().remove(owner, path));
@@ -519,9 +553,41 @@ final class ApplyContext {
   }
 
   /** Begins a multi: all further changes can be undone. */
-  void begin() {
+  void begin(long memoryCeiling) {
     Invariant.check(savepoint == null, "multis do not nest");
     savepoint = tree.savepoint();
+    stateBytesMax = memoryCeiling;
+  }
+
+  /** Begins an operation of a multi, after results of so many bytes. */
+  void beginOperation(int index, long answerBytesSoFar) {
+    operationIndex = index;
+    answerBytes = answerBytesSoFar;
+  }
+
+  /** The position of the present operation in its multi; 0 for a single one. */
+  int operationIndex() {
+    return operationIndex;
+  }
+
+  /** The size of the results of the earlier operations. */
+  long answerBytes() {
+    return answerBytes;
+  }
+
+  /** Refuses the operation if the state is above the memory ceiling of its multi. */
+  void requireMemory() {
+    long bytes = stateBytes();
+    Refusal.unless(bytes <= stateBytesMax, ErrorCode.OVERLOADED, stateBytesMax, bytes);
+  }
+
+  /** The growth by moved children and their results, which the memory ceiling does not limit. */
+  long movedBytes() {
+    return movedBytes;
+  }
+
+  void addMovedBytes(long more) {
+    movedBytes += more;
   }
 
   /** Keeps the changes since {@link #begin}. */

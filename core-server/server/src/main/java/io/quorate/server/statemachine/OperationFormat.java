@@ -38,6 +38,11 @@ import org.jspecify.annotations.Nullable;
  *    11 PurgeHistory  path string
  *    12 StartHistory  path string
  *    13 Label         path, kind, text: string each
+ *    14 CreateStamped template string, data bytes or null, after long, not before long
+ *    15 CheckSize     path string, descendants long, bytes long
+ *    16 Move          from string, to string, limit int, list of (prefix string, before string),
+ *                     only due boolean, dropped characters int, prefix string, due after long,
+ *                     with data boolean, marker byte, marker path string
  *
  *   result: kind byte, then
  *     1 Created  path string, stat     2 Deleted      3 Changed    stat        4 Checked
@@ -47,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  *    10 Existence  boolean, stat if true            11 ChildNames  list of names, more boolean, stat
  *    12 AclRead  acl, stat            13 Count  long              14 Paths  list of paths, more boolean
  *    15 Identities  identities        16 Recorded  number long, time long, author string
+ *    17 Moved  time long, blocked boolean, list of (name string, ctime long, data bytes), names
  *
  *   identities: list of (scheme string, id string)
  *   acl:        list of (permissions int, scheme string, id string)
@@ -104,6 +110,13 @@ public final class OperationFormat {
       out.putString(keep.path()).putInt(keep.levels()).putLongs(keep.after(), keep.restores());
     } else if (op instanceof WriteOp.Label label) {
       out.putString(label.path()).putString(label.name()).putString(label.text());
+    } else if (op instanceof WriteOp.CreateStamped create) {
+      out.putString(create.path()).putBytes(create.data());
+      out.putLong(create.afterMillis()).putLong(create.notBeforeMillis());
+    } else if (op instanceof WriteOp.CheckSize check) {
+      out.putString(check.path()).putLong(check.descendantsMax()).putLong(check.bytesMax());
+    } else if (op instanceof WriteOp.Move move) {
+      putMove(out, move);
     } else if (op instanceof WriteOp.StartHistory || op instanceof WriteOp.PurgeHistory) {
       out.putString(op.path());
     } else {
@@ -138,7 +151,37 @@ public final class OperationFormat {
       case LABEL -> new WriteOp.Label(in.readString(), in.readString(), in.readString());
       case PURGE_HISTORY -> new WriteOp.PurgeHistory(in.readString());
       case READ -> new WriteOp.Read(readReadOperation(in));
+      case CREATE_STAMPED ->
+          new WriteOp.CreateStamped(
+              in.readString(), in.readBytesOrNull(), in.readLong(), in.readLong());
+      case CHECK_SIZE -> new WriteOp.CheckSize(in.readString(), in.readLong(), in.readLong());
+      case MOVE -> readMove(in);
     };
+  }
+
+  private static void putMove(ByteWriter out, WriteOp.Move move) {
+    out.putString(move.path()).putString(move.to()).putInt(move.limit());
+    out.putList(move.ranges(), range -> out.putString(range.prefix()).putString(range.before()));
+    out.putBoolean(move.onlyDue()).putInt(move.dropChars()).putString(move.prefix());
+    out.putLong(move.dueAfterMillis()).putBoolean(move.withData());
+    out.putByte(move.marker().wireNumber()).putString(move.markerPath());
+  }
+
+  private static WriteOp readMove(ByteReader in) {
+    return new WriteOp.Move(
+        in.readString(),
+        in.readString(),
+        in.readInt(),
+        in.readList(
+            2 * STRING_BYTES_MIN,
+            range -> new WriteOp.Move.Range(range.readString(), range.readString())),
+        in.readBoolean(),
+        in.readInt(),
+        in.readString(),
+        in.readLong(),
+        in.readBoolean(),
+        WriteOp.Move.Marker.ofWireNumber(in.readByte()),
+        in.readString());
   }
 
   private static WriteOp readCreate(ByteReader in) {
@@ -251,6 +294,12 @@ public final class OperationFormat {
       out.putByte(16)
           .putLongs(recorded.number(), recorded.timeMillis())
           .putString(recorded.author());
+    } else if (result instanceof OpResult.Moved moved) {
+      out.putByte(17).putLong(moved.timeMillis()).putBoolean(moved.blocked());
+      out.putList(
+          moved.children(),
+          child -> out.putString(child.name()).putLong(child.ctimeMillis()).putBytes(child.data()));
+      putStrings(out, moved.remaining());
     } else {
       throw new InvariantViolation("not an answer to a write: " + result);
     }
@@ -281,6 +330,15 @@ public final class OperationFormat {
       case 14 -> new OpResult.Paths(readStrings(in), in.readBoolean());
       case 15 -> new OpResult.Identities(readIdentities(in));
       case 16 -> new OpResult.Recorded(in.readLong(), in.readLong(), in.readString());
+      case 17 ->
+          new OpResult.Moved(
+              in.readLong(),
+              in.readBoolean(),
+              in.readList(
+                  2 * STRING_BYTES_MIN + Long.BYTES,
+                  one ->
+                      new OpResult.Moved.Child(one.readString(), one.readLong(), one.readBytes())),
+              readStrings(in));
       default -> throw in.malformed("kind of a result expected, found " + kind);
     };
   }

@@ -17,6 +17,7 @@ import io.quorate.server.session.Refusal;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.SystemPaths;
 import io.quorate.server.tree.TreeLimits;
+import io.quorate.server.tree.TreeView;
 import io.quorate.server.tree.ZnodeTerms;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,9 +43,10 @@ final class Operations {
   /** How many bytes the answer to an operation takes, at most. */
   static long answerBytesMax(WriteOp op) {
     return switch (op.kind()) {
-      case CREATE -> OpResult.FIXED_BYTES + (long) CHAR_BYTES_MAX * op.path().length();
+      case CREATE, CREATE_STAMPED ->
+          OpResult.FIXED_BYTES + (long) CHAR_BYTES_MAX * op.path().length();
       case KEEP_HISTORY -> OpResult.FIXED_BYTES + (long) CHAR_BYTES_MAX * Identity.AUTHOR_CHARS_MAX;
-      case READ -> ANSWER_BYTES_MAX;
+      case READ, MOVE -> ANSWER_BYTES_MAX;
       case MULTI -> {
         long bytes = OpResult.FIXED_BYTES;
         for (WriteOp each : ((WriteOp.Multi) op).ops()) {
@@ -66,10 +68,11 @@ final class Operations {
       return multi(context, multi, stateBytesMax);
     }
     boolean hasRoom = context.stateBytes() < stateBytesMax - AclRules.BYTES_MAX;
-    if (op instanceof WriteOp.Read || (hasRoom && op.parents() == 0)) {
+    boolean isOneStep = op.parents() == 0 && !(op instanceof WriteOp.Move);
+    if (op instanceof WriteOp.Read || (hasRoom && isOneStep)) {
       return apply(context, op);
     }
-    // Near the ceiling, or after it has created parents, the operation may have to be undone.
+    // Near the ceiling, or after its first change, the operation may have to be undone.
     OpResult result = multi(context, new WriteOp.Multi(List.of(op)), stateBytesMax);
     return result instanceof OpResult.MultiDone done ? done.results().get(0) : result;
   }
@@ -78,7 +81,7 @@ final class Operations {
     try {
       return switch (op.kind()) {
         case CREATE -> create(context, (WriteOp.Create) op, op);
-        case DELETE -> delete(context, (WriteOp.Delete) op);
+        case DELETE -> delete(context, (WriteOp.Delete) op, op);
         case SET_DATA -> setData(context, (WriteOp.SetData) op);
         case CHECK_VERSION -> checkVersion(context, (WriteOp.CheckVersion) op);
         case CHECK_CZXID -> checkCzxid(context, (WriteOp.CheckCzxid) op);
@@ -89,6 +92,9 @@ final class Operations {
         case START_HISTORY -> context.recorder().start((WriteOp.StartHistory) op);
         case KEEP_HISTORY -> context.recorder().begin((WriteOp.KeepHistory) op);
         case LABEL -> context.setLabel((WriteOp.Label) op);
+        case CREATE_STAMPED -> createStamped(context, (WriteOp.CreateStamped) op);
+        case CHECK_SIZE -> checkSize(context, (WriteOp.CheckSize) op);
+        case MOVE -> Moves.apply(context, (WriteOp.Move) op);
         case READ -> OpResult.Failure.of(ErrorCode.BAD_ARGUMENTS); // legal in a multi only
       };
     } catch (Refusal refusal) {
@@ -108,11 +114,12 @@ final class Operations {
     List<WriteOp> ops = multi.ops();
     // Only ZooKeeper's clients send more operations, and the size of their answers is not limited.
     long bytesMax = ops.size() > DataLimits.MULTI_OPS_MAX ? Integer.MAX_VALUE : ANSWER_BYTES_MAX;
-    context.begin();
+    context.begin(stateBytesMax);
 
     List<OpResult> results = new ArrayList<>(ops.size());
     long bytes = 0;
     for (int i = 0; i < ops.size(); i++) {
+      context.beginOperation(i, bytes);
       OpResult result =
           ops.get(i) instanceof WriteOp.Read read
               ? context.read(read.op())
@@ -132,7 +139,8 @@ final class Operations {
       results.add(result);
     }
     long bytesAfter = context.stateBytes() + bytes;
-    if (bytesAfter > stateBytesMax && bytesAfter - bytesBefore > WriteCost.usualGrowth(multi)) {
+    if (bytesAfter > stateBytesMax
+        && bytesAfter - bytesBefore - context.movedBytes() > WriteCost.usualGrowth(multi)) {
       context.takeBack();
       return new OpResult.Failure(ErrorCode.OVERLOADED, 0, stateBytesMax, bytesAfter);
     }
@@ -146,7 +154,7 @@ final class Operations {
    * Refuses a change of data that a protection does not accept, or that a history cannot record. A
    * deletion needs no record, or else a value that is older than its history could stay for ever.
    */
-  private static void checkChange(ApplyContext context, String path) {
+  static void checkChange(ApplyContext context, String path) {
     Protections.check(context, path);
     unless(
         !context.recorder().isOn(path) || HistoryReads.isPossible(path), ErrorCode.BAD_ARGUMENTS);
@@ -160,7 +168,7 @@ final class Operations {
    *
    * @param cause the client's operation, which differs from {@code op} for a parent
    */
-  private static OpResult create(ApplyContext context, WriteOp.Create op, WriteOp cause) {
+  static OpResult create(ApplyContext context, WriteOp.Create op, WriteOp cause) {
     String given = op.path();
     int slash = given.lastIndexOf('/');
     unless(
@@ -207,6 +215,19 @@ final class Operations {
       MissingZnodes.arrived(context, path);
     }
     return new OpResult.Created(path, stat);
+  }
+
+  /** The znodes below {@code /zookeeper} have rules that depend on their exact names. */
+  private static OpResult createStamped(ApplyContext context, WriteOp.CreateStamped op) {
+    unless(
+        op.afterMillis() >= 0
+            && op.notBeforeMillis() >= 0
+            && op.path().length() <= TreeLimits.PATH_CHARS_MAX
+            && !SystemPaths.isSystem(op.path()),
+        ErrorCode.BAD_ARGUMENTS);
+    long time = NameStamps.timeAfter(context.timeMillis(), op.afterMillis(), op.notBeforeMillis());
+    String path = NameStamps.fill(op.path(), time, context.zxid(), context.operationIndex());
+    return create(context, new WriteOp.Create(path, op.data(), CreateMode.PERSISTENT), op);
   }
 
   /** If the parent is refused, the answer says how far it is above the client's path. */
@@ -260,7 +281,10 @@ final class Operations {
     return new ZnodeTerms(acl, 0, op.ttlMillis(), expiresAt, op.expireAfterMillis(), container);
   }
 
-  private static OpResult delete(ApplyContext context, WriteOp.Delete op) {
+  /**
+   * @param cause the client's operation, which differs from {@code op} for the marker of a move
+   */
+  static OpResult delete(ApplyContext context, WriteOp.Delete op, WriteOp cause) {
     String path = op.path();
     int slash = path.lastIndexOf('/');
     unless(
@@ -271,18 +295,23 @@ final class Operations {
     FoundZnode found = context.require(path);
     unless(context.mayLimit(path, null), ErrorCode.NO_AUTH);
     requireVersion(op.expectedVersion(), found.stat().version());
+    checkDeletion(context, path, found);
+    if (found.childCount() > 0) {
+      HiddenFolders.deleteBelow(context, path, found);
+      found = context.existing(path);
+    }
+    MissingZnodes.leave(context, cause, path, found);
+    return new OpResult.Deleted();
+  }
+
+  /** Refuses a deletion that a protection does not accept. */
+  static void checkDeletion(ApplyContext context, String path, FoundZnode found) {
     // A folder would take hidden data or a history along.
     if (HistoryReads.isValue(found)
         || found.childCount() > 0
         || context.recorder().beginsAt(path)) {
       Protections.check(context, path);
     }
-    if (found.childCount() > 0) {
-      HiddenFolders.deleteBelow(context, path, found);
-      found = context.existing(path);
-    }
-    MissingZnodes.leave(context, op, path, found);
-    return new OpResult.Deleted();
   }
 
   private static OpResult setData(ApplyContext context, WriteOp.SetData op) {
@@ -313,6 +342,18 @@ final class Operations {
     unless(ZnodePath.isValid(op.path()), ErrorCode.BAD_ARGUMENTS);
     long czxid = context.require(op.path(), op).stat().czxid();
     unless(czxid == op.expectedCzxid(), ErrorCode.CZXID_MISMATCH, op.expectedCzxid(), czxid);
+    return new OpResult.Checked();
+  }
+
+  private static OpResult checkSize(ApplyContext context, WriteOp.CheckSize op) {
+    unless(
+        ZnodePath.isValid(op.path()) && !Attachments.contains(op.path()), ErrorCode.BAD_ARGUMENTS);
+    FoundZnode found = context.require(op.path(), op);
+    TreeView.Size attachments = AttachmentRules.sizeBelow(context.tree(), op.path());
+    long znodes = found.descendants() - attachments.znodes();
+    long bytes = found.subtreeBytes() - attachments.dataBytes();
+    unless(znodes <= op.descendantsMax(), ErrorCode.QUOTA_EXCEEDED, op.descendantsMax(), znodes);
+    unless(bytes <= op.bytesMax(), ErrorCode.QUOTA_EXCEEDED, op.bytesMax(), bytes);
     return new OpResult.Checked();
   }
 

@@ -7,6 +7,7 @@ import io.quorate.server.tree.PathTrie;
 import io.quorate.server.tree.SystemPaths;
 import io.quorate.server.tree.TreeView;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,21 +72,24 @@ final class QuotaIndex {
     return present != null && present.isHard();
   }
 
+  /** What an operation adds to a subtree. */
+  record More(int znodes, long bytes) {}
+
   /**
    * Refuses an operation that would exceed a hard limit between the root and a path. An operation
    * that does not grow a subtree is always allowed.
    *
+   * @param growthAtDepth the growth of the subtree whose root has so many names of the path
    * @param enforced whether hard limits refuse; otherwise they only warn, as soft ones do
    * @param warnings gets a line for each limit that this change exceeds without being refused
    */
   void check(
       TreeView tree,
       String path,
-      int moreZnodes,
-      long moreBytes,
+      IntFunction<More> growthAtDepth,
       boolean enforced,
       List<String> warnings) {
-    if ((moreZnodes <= 0 && moreBytes <= 0) || SystemPaths.isSystem(path)) {
+    if (SystemPaths.isSystem(path)) {
       return;
     }
     List<@Nullable QuotaLimits> above = limits.along(path);
@@ -101,8 +105,9 @@ final class QuotaIndex {
           znodes -= attachments.znodes();
           bytes -= attachments.dataBytes() + attachments.excessBytes();
         }
-        Growth count = new Growth(path, depth, "znodes", znodes, moreZnodes);
-        Growth data = new Growth(path, depth, "bytes", bytes, moreBytes);
+        More more = growthAtDepth.apply(depth);
+        Growth count = new Growth(path, depth, "znodes", znodes, more.znodes());
+        Growth data = new Growth(path, depth, "bytes", bytes, more.bytes());
         if (enforced) {
           count.requireWithin(found.countHard());
           data.requireWithin(found.bytesHard());

@@ -4,6 +4,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
+import io.quorate.data.internal.WriteOp;
 import io.quorate.server.base.Generations;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.OpenViews;
@@ -33,7 +34,7 @@ public final class StateMachine {
    * The newest version that this code knows. Each change of a result needs a new version. The log
    * decides which version applies, see {@link #version()}.
    */
-  public static final int VERSION = 1;
+  public static final int VERSION = 2;
 
   /** What a version adds to the digest. It is odd, so that all versions add different values. */
   private static final long VERSION_FACTOR = 0x9E37_79B9_7F4A_7C15L;
@@ -195,11 +196,19 @@ public final class StateMachine {
    * or paths before its limit; {@code more} is set then.
    */
   public OpResult read(ReadOp op, Requester requester) {
+    if (op instanceof ReadOp.EnsembleInfo) {
+      return info(logTimeMillis);
+    }
     if (op instanceof ReadOp.Get && op.path().startsWith(Attachments.USAGE)) {
       return rooms.answer(op.path(), requester);
     }
     return Reads.answer(
         tree, history.tree, sessions, sessions.ephemerals(), op, requester, requester::may);
+  }
+
+  /** Answers {@link ReadOp.EnsembleInfo} for a server with this clock. */
+  public OpResult info(long wallMillis) {
+    return new OpResult.EnsembleInfo(version, Math.max(wallMillis, logTimeMillis));
   }
 
   /** Answers a read of the server itself, which has all permissions. */
@@ -384,6 +393,11 @@ public final class StateMachine {
   /** Estimates the size of the result of a read in bytes, with much less work than the read. */
   public long answerBytes(ReadOp op) {
     return Reads.answerBytes(tree, history.tree, op);
+  }
+
+  /** Estimates the size of the znodes that a move would take now, in bytes. */
+  public long answerBytes(WriteOp.Move op) {
+    return MovableChildren.preview(this, op).bytes();
   }
 
   /** A view of the current state, which must be closed. It costs O(1). */

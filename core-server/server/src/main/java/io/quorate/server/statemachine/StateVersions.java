@@ -12,25 +12,5 @@ import java.util.function.ToIntFunction;
  */
 public record StateVersions(int newest, ToIntFunction<WriteOp> needed) {
   public static final StateVersions OF_THIS_BUILD =
-      new StateVersions(StateMachine.VERSION, StateVersions::introducedIn);
-
-  /** Returns the version that has introduced an operation, with all fields that it uses. */
-  private static int introducedIn(WriteOp op) {
-    return switch (op.kind()) {
-      case CREATE,
-          DELETE,
-          SET_DATA,
-          CHECK_VERSION,
-          CHECK_CZXID,
-          MULTI,
-          SET_ACL,
-          SET_EXPIRY,
-          READ,
-          KEEP_HISTORY,
-          PURGE_HISTORY,
-          START_HISTORY,
-          LABEL ->
-          StateMachine.FIRST_VERSION;
-    };
-  }
+      new StateVersions(StateMachine.VERSION, WriteOp::stateVersion);
 }

@@ -1,8 +1,10 @@
 package io.quorate.server.statemachine;
 
+import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.DataLimits;
+import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.access.AclRules;
@@ -10,6 +12,9 @@ import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.PackedAcl;
 import io.quorate.server.tree.TreeLimits;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The limits for writes that cost much more than their size, see ADR 0024. A small write can copy a
@@ -26,6 +31,8 @@ public final class WriteCost {
   private static final int SMALL_WORK_MAX = 4 << 20;
 
   private static final int USUAL_COPY_BYTES = 64 << 10;
+
+  private static final int SMALL_RECORD_BYTES = 1 << 10;
 
   /**
    * Large copies keep the garbage collector busy, so each further byte is expected to cost more.
@@ -70,7 +77,27 @@ public final class WriteCost {
   /** The work to check the permissions in a subtree, which is enough for about 10,000 znodes. */
   static final int WALK_WORK_MAX = WORK_MAX / 2;
 
+  /** The work to delete and create a znode, without its record and its paths. */
+  private static final int MOVE_WORK = 1 << 10;
+
+  /**
+   * The moves of a write are expensive beyond this work, which suffices for 256 small znodes. Their
+   * data is limited by {@link #USUAL_MOVED_BYTES}.
+   */
+  private static final int USUAL_MOVES_WORK = 1 << 20;
+
+  private static final int USUAL_MOVED_BYTES = 128 << 10;
+
   private WriteCost() {}
+
+  /** Returns the work to move one znode. */
+  static long ofMove(String oldPath, String newPath, int recordBytes) {
+    int depths = TreeLimits.depth(oldPath) + TreeLimits.depth(newPath);
+    return MOVE_WORK
+        + recordBytes
+        + 2L * (oldPath.length() + newPath.length())
+        + 2L * HistoryRecorder.STEP_WORK * depths;
+  }
 
   /** Returns the work to check one znode of a subtree. */
   static long ofVisit(int pathBytes, int aclBytes) {
@@ -136,17 +163,23 @@ public final class WriteCost {
     if (walksSubtree(op)) {
       return WORK_MAX;
     }
-    if (op.path().length() > USUAL_PATH_CHARS) {
-      return Math.min(
-          WORK_MAX, DataLimits.DATA_BYTES_MAX + (long) PATH_WORK_PER_CHAR * op.path().length());
+    long pathChars =
+        op instanceof WriteOp.Move move
+            ? (long) move.path().length() + move.to().length() + move.markerPath().length()
+            : op.path().length();
+    if (pathChars > USUAL_PATH_CHARS) {
+      return Math.min(WORK_MAX, DataLimits.DATA_BYTES_MAX + PATH_WORK_PER_CHAR * pathChars);
     }
     if (op.acl().size() > USUAL_ACL_ENTRIES) {
       return DataLimits.DATA_BYTES_MAX + (long) ACL_WORK_PER_ENTRY * op.acl().size();
     }
     return switch (op.kind()) {
-      case SET_ACL, SET_EXPIRY, READ, PURGE_HISTORY -> DataLimits.DATA_BYTES_MAX;
+      case SET_ACL, SET_EXPIRY, PURGE_HISTORY -> DataLimits.DATA_BYTES_MAX;
+      case READ ->
+          ((WriteOp.Read) op).op() instanceof ReadOp.Exists ? 0 : DataLimits.DATA_BYTES_MAX;
+      case MOVE -> MovableChildren.BYTES_MAX;
       case CREATE, DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, MULTI -> 0;
-      case KEEP_HISTORY, START_HISTORY, LABEL -> 0;
+      case KEEP_HISTORY, START_HISTORY, LABEL, CREATE_STAMPED, CHECK_SIZE -> 0;
     };
   }
 
@@ -156,8 +189,8 @@ public final class WriteCost {
    */
   public static long workExpected(StateMachine state, WriteOp op, List<Identity> identities) {
     long worst = workAtWorst(op);
-    boolean isSmall = worst <= SMALL_WORK_MAX;
-    long work = isSmall ? 0 : worst;
+    boolean isSmall = worst <= SMALL_WORK_MAX || isSmallWithSmallZnodes(state, op);
+    long work = isSmall ? movedNow(state, op) : worst;
     work += ofIdentities(identities);
     long writtenBytes = 0;
     for (WriteOp each : op.ops()) {
@@ -172,9 +205,52 @@ public final class WriteCost {
       if (work >= EXPECTED_WORK_MAX) {
         return EXPECTED_WORK_MAX;
       }
-      writtenBytes = Math.max(writtenBytes, each.bytes());
+      writtenBytes = Math.max(writtenBytes, each instanceof WriteOp.Move ? 0 : each.bytes());
     }
     return work;
+  }
+
+  /** Whether a write has a small worst case, apart from moves and the expiries of small znodes. */
+  private static boolean isSmallWithSmallZnodes(StateMachine state, WriteOp op) {
+    long work = 0;
+    for (WriteOp each : op.ops()) {
+      long worst = workAtWorst(each);
+      boolean onlyCopies =
+          worst <= DataLimits.DATA_BYTES_MAX
+              && (each instanceof WriteOp.Move
+                  || (each instanceof WriteOp.SetExpiry
+                      && copiedNow(state, each, 0) <= SMALL_RECORD_BYTES));
+      work += Math.max(AclRules.BYTES_MAX, onlyCopies ? 0 : worst);
+      if (work > SMALL_WORK_MAX) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Estimates the unusual work of all moves of a write from the present children. A move may also
+   * take the children that the earlier ones have brought.
+   */
+  private static long movedNow(StateMachine state, WriteOp op) {
+    long work = 0;
+    long bytes = 0;
+    Map<String, MovableChildren.Preview> brought = new TreeMap<>();
+    for (WriteOp each : op.ops()) {
+      if (each instanceof WriteOp.Move move) {
+        MovableChildren.Preview taken = MovableChildren.preview(state, move);
+        if (taken.searchWork() > MovableChildren.PREVIEW_WORK_MAX || work > SMALL_WORK_MAX) {
+          return WORK_MAX;
+        }
+        MovableChildren.Preview earlier = brought.get(move.path());
+        taken = earlier == null ? taken : taken.plus(earlier).atMost(move.limit());
+        brought.merge(move.to(), taken, MovableChildren.Preview::plus);
+        work += taken.searchWork() + taken.children() * ofMove(move.path(), move.to(), 0);
+        bytes += taken.bytes();
+      }
+    }
+    return Math.max(0, work - USUAL_MOVES_WORK)
+        + (1 + LARGE_COPY_SURCHARGE) * Math.max(0, bytes - USUAL_MOVED_BYTES);
   }
 
   /**
@@ -193,7 +269,12 @@ public final class WriteCost {
 
   /** Estimates the work of a single operation with the access control lists of the present tree. */
   private static long checkedNow(StateMachine state, WriteOp op, List<Identity> identities) {
-    boolean checksParent = op instanceof WriteOp.Create || op instanceof WriteOp.Delete;
+    if (op instanceof WriteOp.Move move) {
+      return aclWork(state.tree.at(move.path()))
+          + aclWork(state.tree.at(move.to()))
+          + aclWork(state.tree.at(above(move.markerPath())));
+    }
+    boolean checksParent = (op.kind().permission() & (Acl.CREATE | Acl.DELETE)) != 0;
     String path = checksParent ? above(op.path()) : op.path();
     FoundZnode checked = state.tree.at(path);
     long work = namesCreator(op) ? (long) ACL_WORK_PER_ENTRY * identities.size() : 0;
@@ -214,6 +295,10 @@ public final class WriteCost {
         : work;
   }
 
+  private static long aclWork(@Nullable FoundZnode znode) {
+    return znode == null ? 0 : ofAcl(ApplyContext.bytes(znode.acl()));
+  }
+
   /** Returns the parent of a path that may be invalid. */
   private static String above(String path) {
     return path.substring(0, Math.max(Math.min(1, path.length()), path.lastIndexOf('/')));
@@ -223,10 +308,11 @@ public final class WriteCost {
   public static boolean mayAmplify(WriteOp op) {
     return switch (op.kind()) {
       case MULTI -> ((WriteOp.Multi) op).ops().stream().anyMatch(WriteCost::mayAmplify);
-      case READ, KEEP_HISTORY, START_HISTORY, LABEL -> true;
+      case READ, KEEP_HISTORY, START_HISTORY, LABEL, CREATE_STAMPED, MOVE -> true;
       case CREATE -> ((WriteOp.Create) op).inheritsAcl() || op.parents() > 0 || namesCreator(op);
       case SET_ACL -> namesCreator(op);
-      case DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, SET_EXPIRY, PURGE_HISTORY -> false;
+      case DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, CHECK_SIZE, SET_EXPIRY, PURGE_HISTORY ->
+          false;
     };
   }
 

@@ -38,7 +38,7 @@ public record AppliedChange(
 
   /** Whether the operation has created this znode as a missing parent of its own znode. */
   public boolean createsParent() {
-    return op != null && path.length() < op.path().length();
+    return op instanceof WriteOp.Create && path.length() < op.path().length();
   }
 
   /** Returns the changes that have an event for watches. */

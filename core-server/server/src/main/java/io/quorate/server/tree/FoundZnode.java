@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.OpResult;
-import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.base.OrderedPages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -171,9 +170,15 @@ public final class FoundZnode {
   /** Returns the children after a name, in name order. See {@link #children}. */
   public Iterator<FoundZnode> childrenAfter(String afterName) {
     byte[] after = afterName.getBytes(UTF_8);
-    OrderedPages.Cursor<Object> cursor =
-        pages.after(inner == null ? null : inner.children, after, 0, after.length);
-    String own = new String(path, UTF_8);
+    return children(pages.after(inner == null ? null : inner.children, after, 0, after.length));
+  }
+
+  /** Returns the children whose names are equal to a text or greater, in name order. */
+  public Iterator<FoundZnode> childrenFrom(String name) {
+    return children(pages.atOrAfter(inner == null ? null : inner.children, name.getBytes(UTF_8)));
+  }
+
+  private Iterator<FoundZnode> children(OrderedPages.Cursor<Object> cursor) {
     return new Iterator<>() {
       @Override
       public boolean hasNext() {
@@ -183,8 +188,8 @@ public final class FoundZnode {
       @Override
       public FoundZnode next() {
         Object slot = cursor.next();
-        String name = ZnodeRecord.name(ZnodePages.record(slot));
-        return new FoundZnode(pages, ZnodePath.child(own, name).getBytes(UTF_8), slot);
+        return new FoundZnode(
+            pages, ZnodeRecord.path(path, path.length, ZnodePages.record(slot)), slot);
       }
     };
   }

@@ -120,9 +120,21 @@ public final class ZnodeTree extends TreeView {
       ZnodeTerms terms,
       long zxid,
       long timeMillis) {
+    return create(path, data, owner, terms, zxid, timeMillis, timeMillis);
+  }
+
+  /** As above, for a znode that keeps an earlier creation time. */
+  public ZnodeStat create(
+      String path,
+      byte @Nullable [] data,
+      long owner,
+      ZnodeTerms terms,
+      long zxid,
+      long ctimeMillis,
+      long timeMillis) {
     byte[] bytes = path.getBytes(UTF_8);
     ZnodeStat stat =
-        new ZnodeStat(zxid, zxid, zxid, timeMillis, timeMillis, 0, 0, 0, owner, 0, 0, 0);
+        new ZnodeStat(zxid, zxid, zxid, ctimeMillis, timeMillis, 0, 0, 0, owner, 0, 0, 0);
     byte[] record = ZnodeRecord.pack(name(bytes), stat, terms, data);
     int slash = lastSlash(bytes);
     long parentHash = pathHash(bytes, slash);

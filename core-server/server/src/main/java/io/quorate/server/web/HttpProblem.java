@@ -39,6 +39,7 @@ public final class HttpProblem extends RuntimeException {
     TOO_LARGE(413),
     OTHER_SERVER(421),
     LIMIT_REACHED(429),
+    QUEUE_FULL(429),
     INTERNAL_ERROR(500),
     UNAVAILABLE(503),
     OUTCOME_UNKNOWN(504),

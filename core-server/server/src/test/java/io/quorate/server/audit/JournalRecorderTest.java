@@ -7,10 +7,12 @@ import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.WriteOp.Move.Marker;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.node.RealClock;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.TestMove;
 import io.quorate.server.statemachine.UsualWrite;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -129,6 +131,28 @@ class JournalRecorderTest {
             tuple("create", "/a/b", List.of(), new byte[0]),
             tuple("create", "/a/b/c", Acl.OPEN, new byte[] {1}),
             tuple("delete", "/a/b/c", List.of(), new byte[0]));
+  }
+
+  @Test
+  void move_isADeleteAndACreate_andHasNoLineIfItMovesNothing() {
+    WriteOp multi =
+        new WriteOp.Multi(
+            List.of(
+                new WriteOp.Create("/a", null, CreateMode.PERSISTENT),
+                new WriteOp.CreateStamped("/a/{time}", new byte[] {1}, 0, 0),
+                TestMove.of("/a", "/").rename(12, "x").marker(Marker.CLAIMING, "/m").build(),
+                TestMove.of("/a", "/").build(),
+                TestMove.of("/a", "/").marker(Marker.PASSING, "/m").build()));
+
+    assertThat(recordedOf(multi, "admin.port", 0, "audit.file", directory.resolve("audit.log")))
+        .extracting(JournalEntry::operation, JournalEntry::path, entry -> entry.change().after())
+        .containsExactly(
+            tuple("create", "/a", new byte[0]),
+            tuple("create", "/a/0000000000002", new byte[] {1}),
+            tuple("delete", "/a/0000000000002", new byte[0]),
+            tuple("create", "/x2", new byte[] {1}),
+            tuple("create", "/m", new byte[0]),
+            tuple("delete", "/m", new byte[0]));
   }
 
   @Test

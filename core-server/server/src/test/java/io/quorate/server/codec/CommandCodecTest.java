@@ -14,6 +14,7 @@ import io.quorate.data.internal.WriteOp;
 import io.quorate.seeds.SeededTest;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.TestMove;
 import io.quorate.server.statemachine.UsualWrite;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -135,6 +136,36 @@ class CommandCodecTest {
                 + IDS
                 + NOBODY
                 + "0a 00000002 2f61 00000002 0000000000000001 ffffffffffffffff"
+                + USUAL_LIMITS),
+        arguments(
+            write(new WriteOp.CreateStamped("/a", new byte[] {7}, 1, 2)),
+            "01 05 "
+                + IDS
+                + NOBODY
+                + "0e 00000002 2f61 00000001 07 0000000000000001 0000000000000002"
+                + USUAL_LIMITS),
+        arguments(
+            write(new WriteOp.CheckSize("/a", 1, Long.MAX_VALUE)),
+            "01 05 "
+                + IDS
+                + NOBODY
+                + "0f 00000002 2f61 0000000000000001 7fffffffffffffff"
+                + USUAL_LIMITS),
+        arguments(
+            write(
+                TestMove.of("/a", "/b")
+                    .limit(3)
+                    .ranges(new WriteOp.Move.Range("c", "d"))
+                    .onlyDue()
+                    .rename(4, "e")
+                    .dueAfter(5)
+                    .marker(WriteOp.Move.Marker.CLAIMING, "/f")
+                    .build()),
+            "01 05 "
+                + IDS
+                + NOBODY
+                + "10 00000002 2f61 00000002 2f62 00000003 00000001 00000001 63 00000001 64"
+                + " 01 00000004 00000001 65 0000000000000005 00 02 00000002 2f66"
                 + USUAL_LIMITS),
         arguments(
             write(new WriteOp.PurgeHistory("/a")),

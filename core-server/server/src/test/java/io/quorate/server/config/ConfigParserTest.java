@@ -167,6 +167,22 @@ class ConfigParserTest {
   }
 
   @Test
+  void tlsBeyondLoopback_needsLogins_unlessTheOperatorSaysInsecure() {
+    String tls = MINIMAL + "tls.certificate = tls.crt\ntls.trust = ca.crt\n";
+    for (String port :
+        List.of(
+            "client.bind = 0.0.0.0\n",
+            "client.bind = 0.0.0.0\nauth.required = off\n",
+            "client.tls.port = 2281\nclient.tls.bind = 0.0.0.0\n")) {
+      assertThat(problems(tls + port).toString()).contains("auth.required", "insecure = yes");
+    }
+    for (String way :
+        List.of("auth.required = on", "client.tls.auth = required", "insecure = yes")) {
+      ConfigParser.parse(Path.of("quorate.conf"), tls + "client.bind = 0.0.0.0\n" + way);
+    }
+  }
+
+  @Test
   void insecurePeerPort_stillNeedsASecret() {
     assertThat(problems(MINIMAL + "peer.bind = 0.0.0.0\ninsecure = yes\n"))
         .singleElement()
@@ -246,8 +262,22 @@ class ConfigParserTest {
   }
 
   @Test
-  void byteOrderMark_isNoPartOfTheFirstLine() {
-    assertThat(problems("\uFEFFno.such.key = 1")).isEqualTo(problems("no.such.key = 1"));
+  void byteOrderMark_isNoPartOfTheFirstLine(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(directory.resolve("q.conf"), "\uFEFFclient.port = 7\r\n" + MINIMAL);
+
+    assertThat(ConfigParser.read(file).client().port()).isEqualTo(7);
+  }
+
+  @Test
+  void secretFileThatIsTooLargeOrNoText_isRefused(@TempDir Path directory) throws IOException {
+    Path large = Files.write(directory.resolve("large"), new byte[(1 << 20) + 1]);
+    Path latin = Files.write(directory.resolve("latin"), new byte[] {'K', (byte) 0xF6, 'l', 'n'});
+
+    assertThat(problems(MINIMAL + "peer.secret.file = " + large).toString())
+        .contains("more than 1048576 bytes");
+    assertThat(problems(MINIMAL + "peer.secret.file = " + latin).toString())
+        .contains("a text in UTF-8");
   }
 
   @Test

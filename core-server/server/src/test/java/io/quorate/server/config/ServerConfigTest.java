@@ -26,6 +26,7 @@ class ServerConfigTest {
         peer.bind = 10.0.0.2
         peer.port = 12888
         peer.secret = correct horse # battery
+        peer.secret.optional = on
         election.timeout = 1500ms
         heartbeat.interval = 200ms
         ensemble.founding.delay = 5s

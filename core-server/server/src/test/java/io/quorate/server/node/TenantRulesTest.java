@@ -10,6 +10,7 @@ import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.statemachine.TestMove;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -166,7 +167,10 @@ class TenantRulesTest {
               path ->
                   new WriteOp.Multi(
                       List.of(new WriteOp.Label(path, "a", ""), TestClient.set(path, "x"))));
-      case CHECK_VERSION, CHECK_CZXID, READ -> Stream.of();
+      case CREATE_STAMPED ->
+          existing.map(path -> new WriteOp.CreateStamped(path + "/{serial}", null, 0, 0));
+      case MOVE -> existing.map(path -> TestMove.of(path, "/").build());
+      case CHECK_VERSION, CHECK_CZXID, CHECK_SIZE, READ -> Stream.of();
       case MULTI ->
           Stream.of(new WriteOp.Multi(List.of(create("/t/a", ""), new WriteOp.Delete(LIMITS, -1))));
     };
@@ -176,7 +180,7 @@ class TenantRulesTest {
   @EnumSource(
       value = WriteOp.Kind.class,
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"CHECK_VERSION", "CHECK_CZXID", "READ"})
+      names = {"CHECK_VERSION", "CHECK_CZXID", "CHECK_SIZE", "READ"})
   void tenantsAndViewers_changeNothingBelowZookeeper(WriteOp.Kind kind) {
     start(1, "auth.viewers", "user:viewer");
     addTenant(open("admin"), "countHardLimit=10");

@@ -2,6 +2,7 @@ package io.quorate.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.data.internal.ClusterId;
 import io.quorate.data.internal.Zxid;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -101,7 +102,7 @@ class ImportedStateTest {
       ensemble.crash(id);
       ensemble.wipe(id);
     }
-    long clusterId = ClusterId.create(EpochClock.ORIGIN_MILLIS + 4_000, 0, true);
+    long clusterId = ClusterId.create(ClusterId.ORIGIN_MILLIS + 4_000, 0, true);
     ensemble.node(1).disk().importState(imported(clusterId, 5));
     startAll(ensemble);
     ensemble.run(6_000); // the founder waits until the clock has passed the imported epoch

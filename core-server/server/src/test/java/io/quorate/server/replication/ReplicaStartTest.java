@@ -2,6 +2,7 @@ package io.quorate.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.data.internal.ClusterId;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,7 +35,7 @@ class ReplicaStartTest {
               new EnsembleMember(3, false, 0, "elsewhere", 3)));
 
   /** The time of epoch 1. */
-  private static final long NOW = EpochClock.ORIGIN_MILLIS + 1_000;
+  private static final long NOW = ClusterId.ORIGIN_MILLIS + 1_000;
 
   private static Replica replica(int id, Membership configured) {
     return new Replica(

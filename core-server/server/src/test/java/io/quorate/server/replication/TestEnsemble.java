@@ -1,5 +1,6 @@
 package io.quorate.server.replication;
 
+import io.quorate.data.internal.ClusterId;
 import io.quorate.data.internal.Zxid;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.codec.PeerMessageCodec;
@@ -62,7 +63,7 @@ final class TestEnsemble {
 
   private final TreeMap<SyncPlan.Kind, Integer> plans = new TreeMap<>();
   private long nowNanos = 1;
-  private long wallMillis = EpochClock.ORIGIN_MILLIS + 1_000; // the first epoch is 1
+  private long wallMillis = ClusterId.ORIGIN_MILLIS + 1_000; // the first epoch is 1
   private long epochMax;
   private int resumed;
   private boolean verbose;

@@ -38,6 +38,9 @@ class EffectNeedsPermissionTest {
       case SET_DATA -> Stream.of(new WriteOp.SetData(ZNODE, new byte[3], -1));
       case CHECK_VERSION -> Stream.of(new WriteOp.CheckVersion(ZNODE, 1));
       case CHECK_CZXID -> Stream.of(new WriteOp.CheckCzxid(ZNODE, 3));
+      case CREATE_STAMPED -> Stream.of(new WriteOp.CreateStamped("/p/new", new byte[3], 0, 0));
+      case CHECK_SIZE -> Stream.of(new WriteOp.CheckSize(ZNODE, 9, 9));
+      case MOVE -> Stream.of(TestMove.of(PARENT, "/").build());
       case SET_ACL -> Stream.of(new WriteOp.SetAcl(ZNODE, Acl.OPEN, -1));
       case SET_EXPIRY ->
           Stream.of(0L, SOON, 2 * LATER).map(after -> new WriteOp.SetExpiry(ZNODE, after));

@@ -23,6 +23,8 @@ import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.WriteOp.Move.Marker;
+import io.quorate.data.internal.WriteOp.Move.Range;
 import io.quorate.server.tree.TreeLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -181,6 +183,61 @@ class OrderOfChecksTest {
         row(NO_AUTH, new WriteOp.SetExpiry("/shut", 1)));
   }
 
+  static Stream<Arguments> ofVersion2() {
+    return Stream.of(
+        row(BAD_ARGUMENTS, new WriteOp.CreateStamped("/none/x", null, -1, 0)),
+        row(BAD_ARGUMENTS, new WriteOp.CreateStamped("/none/x", null, 0, -1)),
+        row(BAD_ARGUMENTS, new WriteOp.CreateStamped("/none/x", TOO_MUCH, 0, 0)),
+        row(BAD_ARGUMENTS, new WriteOp.CreateStamped("/zookeeper/none/x", null, 0, 0)),
+        row(NO_NODE, new WriteOp.CreateStamped("/{time}/.", null, 0, 0)),
+        row(NO_AUTH, new WriteOp.CreateStamped("/shut/.", null, 0, 0)),
+        row(BAD_ARGUMENTS, new WriteOp.CreateStamped("/e/" + "{time}".repeat(6_000), null, 0, 0)),
+        row(NODE_EXISTS, new WriteOp.CreateStamped("/full/kid", null, 0, 0)),
+        row(NO_CHILDREN_FOR_EPHEMERALS, new WriteOp.CreateStamped("/e/{serial}", null, 0, 0)),
+        row(QUOTA_EXCEEDED, new WriteOp.CreateStamped("/full/{serial}", null, 0, 0)),
+        row(BAD_ARGUMENTS, new WriteOp.CheckSize("none", 0, 0)),
+        row(NO_NODE, new WriteOp.CheckSize("/none", 0, 0)),
+        row(NO_AUTH, new WriteOp.CheckSize("/shut", 0, 0)),
+        row(QUOTA_EXCEEDED, new WriteOp.CheckSize("/open", 0, 2)),
+        row(QUOTA_EXCEEDED, new WriteOp.CheckSize("/open", 1, 1)),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "/none")),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "none")),
+        move(BAD_ARGUMENTS, TestMove.of("/zookeeper/quota", "/none")),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "/zookeeper")),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "/").marker(Marker.PASSING, "/zookeeper/x")),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "/").marker(Marker.NONE, "/x")),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "/").limit(-1)),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "/").limit(257)),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "/").ranges()),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "/").ranges(new Range("\ud83d\ude00", ""))),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "/").rename(-1, "")),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "/").rename(0, "open/")),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "/").rename(0, "x".repeat(257))),
+        move(BAD_ARGUMENTS, TestMove.of("/none", "/").dueAfter(-2)),
+        move(NO_NODE, TestMove.of("/none", "/shut")),
+        move(NO_AUTH, TestMove.of("/shut", "/none")),
+        move(NO_NODE, TestMove.of("/open", "/none")),
+        move(NO_AUTH, TestMove.of("/open", "/shut/e")),
+        move(NO_CHILDREN_FOR_EPHEMERALS, TestMove.of("/open", "/e").marker(Marker.UNLESS, "/shut")),
+        move(NO_AUTH, TestMove.of("/open", "/full").marker(Marker.UNLESS, "/shut")),
+        move(NO_AUTH, TestMove.of("/open", "/full").marker(Marker.ADDRESSED, "/shut")),
+        move(NO_AUTH, TestMove.of("/full", "/").ranges(new Range("shut", "")).withData()),
+        move(BAD_ARGUMENTS, TestMove.of("/open", "/full").rename(9, "")),
+        move(BAD_ARGUMENTS, TestMove.of("/open", "/full").rename(9, "..")),
+        move(NODE_EXISTS, TestMove.of("/open", "/full")),
+        move(
+            QUOTA_EXCEEDED,
+            TestMove.of("/open", "/full").rename(0, "x").marker(Marker.CLAIMING, "/none/x")),
+        move(NO_NODE, TestMove.of("/open", "/").marker(Marker.CLAIMING, "/none/x")),
+        move(NO_AUTH, TestMove.of("/open", "/").marker(Marker.CLAIMING, "/shut/x")),
+        move(NO_AUTH, TestMove.of("/open", "/").limit(0).marker(Marker.PASSING, "/shut/kid")),
+        move(NOT_EMPTY, TestMove.of("/open", "/").limit(0).marker(Marker.PASSING, "/full")));
+  }
+
+  private static Arguments move(ErrorCode wins, TestMove move) {
+    return row(wins, move.build());
+  }
+
   static Stream<Arguments> reads() {
     return Stream.of(
         row(NO_NODE, new ReadOp.Get("/none")),
@@ -196,7 +253,7 @@ class OrderOfChecksTest {
   }
 
   @ParameterizedTest
-  @MethodSource({"creates", "others"})
+  @MethodSource({"creates", "others", "ofVersion2"})
   void firstFailingCheck_givesTheError_aloneAndInAMulti(WriteOp op, ErrorCode wins) {
     assertThat(code(subject.write(op))).isEqualTo(wins);
     assertThat(subject.last.changes()).isEmpty();
@@ -249,6 +306,9 @@ class OrderOfChecksTest {
     SET_EXPIRY(Acl.WRITE),
     CHECK_VERSION(Acl.READ),
     CHECK_CZXID(Acl.READ),
+    CREATE_STAMPED(Acl.CREATE),
+    CHECK_SIZE(Acl.READ),
+    MOVE_INTO(Acl.CREATE),
     GET(Acl.READ),
     EXISTS(Acl.READ),
     CHILDREN(Acl.READ),
@@ -270,6 +330,9 @@ class OrderOfChecksTest {
         case SET_EXPIRY -> new WriteOp.SetExpiry(path, 1);
         case CHECK_VERSION -> new WriteOp.CheckVersion(path, -1);
         case CHECK_CZXID -> new WriteOp.CheckCzxid(path, czxid);
+        case CREATE_STAMPED -> new WriteOp.CreateStamped(path + "/{serial}", null, 0, 0);
+        case CHECK_SIZE -> new WriteOp.CheckSize(path, 9, 9);
+        case MOVE_INTO -> TestMove.of("/open", path).rename(0, "x").build();
         case GET -> new WriteOp.Read(new ReadOp.Get(path));
         case EXISTS -> new WriteOp.Read(new ReadOp.Exists(path));
         case CHILDREN -> new WriteOp.Read(new ReadOp.Children(path, "", 1));

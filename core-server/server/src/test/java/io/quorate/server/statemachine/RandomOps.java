@@ -5,10 +5,14 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.WriteOp.Move.Marker;
+import io.quorate.data.internal.WriteOp.Move.Range;
+import io.quorate.data.internal.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /**
  * Generates operations from one seed. They use few paths, so that they conflict, and some are
@@ -34,6 +38,11 @@ public final class RandomOps {
     "/zookeeper/quotas",
     "/zookeeper/quotas/zookeeper_stats",
   };
+  private static final String[] FOLDERS = {"/", "/", "/a", "/a", "/b", "/b", "/a/b"};
+  private static final String[] TEMPLATES = {
+    "a@{time}{serial}", "b@{time}-{serial}", "@{time}", "{serial}{{time}{serial}", "a@1{x}"
+  };
+  private static final String[] STARTS = {"", "", "a", "a@", "a-", "b", "b@", "@", "c", "\u00e9"};
   private static final String[] LIMITS = {
     "count=2,bytes=9=;byteHardLimit=12;countHardLimit=4",
     "countHardLimit=3",
@@ -119,7 +128,10 @@ public final class RandomOps {
 
   private WriteOp single(long zxidNow) {
     String path = path();
-    return switch (random.nextInt(13)) {
+    return switch (random.nextInt(20)) {
+      case 13, 14, 15 -> stamped();
+      case 16 -> new WriteOp.CheckSize(folder(), random.nextInt(6) - 1, random.nextInt(12));
+      case 17, 18, 19 -> move();
       case 0, 1, 2, 3 -> create(path);
       case 4, 5, 6 -> new WriteOp.Delete(path, version());
       case 7, 8 -> new WriteOp.SetData(path, data(path), version());
@@ -142,6 +154,44 @@ public final class RandomOps {
     List<Acl> acl = inherits ? List.of() : acl();
     int parents = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : 0;
     return new WriteOp.Create(given, data(path), mode, acl, ttl, after(), inherits, parents);
+  }
+
+  private String folder() {
+    return random.nextInt(8) == 0 ? path() : oneOf(FOLDERS);
+  }
+
+  private WriteOp stamped() {
+    String name = random.nextInt(3) == 0 ? oneOf(NAMES) : oneOf(TEMPLATES);
+    long notBefore = random.nextInt(20) == 0 ? Long.MAX_VALUE : random.nextInt(1_500);
+    return new WriteOp.CreateStamped(ZnodePath.child(folder(), name), data(""), after(), notBefore);
+  }
+
+  private WriteOp move() {
+    TestMove move = TestMove.of(folder(), folder()).limit(random.nextInt(4));
+    if (random.nextBoolean()) {
+      move.ranges(
+          Stream.generate(
+                  () -> new Range(oneOf(STARTS), random.nextInt(3) == 0 ? oneOf(STARTS) : ""))
+              .limit(1 + random.nextInt(5))
+              .toArray(Range[]::new));
+    }
+    if (random.nextInt(3) == 0) {
+      move.rename(random.nextInt(3), oneOf(STARTS));
+    }
+    if (random.nextInt(3) == 0) {
+      move.dueAfter(after());
+    }
+    if (random.nextInt(3) == 0) {
+      move.marker(Marker.values()[1 + random.nextInt(4)], ZnodePath.child(folder(), oneOf(NAMES)));
+    }
+    if (random.nextBoolean()) {
+      move.onlyDue();
+    }
+    return (random.nextBoolean() ? move.withData() : move).build();
+  }
+
+  private String oneOf(String[] texts) {
+    return texts[random.nextInt(texts.length)];
   }
 
   private long after() {

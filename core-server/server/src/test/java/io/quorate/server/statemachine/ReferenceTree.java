@@ -9,6 +9,7 @@ import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.WriteOp.Move.Marker;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
@@ -17,9 +18,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A model of the tree that is written to be obviously correct. It is one sorted map of all paths.
@@ -89,7 +92,7 @@ final class ReferenceTree {
     nodes.forEach((path, node) -> before.put(path, node.copy()));
     List<OpResult> results = new ArrayList<>();
     for (WriteOp each : op.ops()) {
-      OpResult result = one(each, session, zxid, time);
+      OpResult result = one(each, results.size(), session, zxid, time);
       if (result instanceof OpResult.Failure failure) {
         nodes = before;
         events = new ArrayList<>();
@@ -306,6 +309,11 @@ final class ReferenceTree {
    * null.
    */
   private OpResult quota(String path, int moreNodes, int moreBytes) {
+    return quota(path, moreNodes, moreBytes, null);
+  }
+
+  /** As above, but ignores the subtrees that contain the old path of a moved znode. */
+  private OpResult quota(String path, int moreNodes, int moreBytes, String oldPath) {
     if (isWithin(path, "/zookeeper")) {
       return null;
     }
@@ -316,7 +324,7 @@ final class ReferenceTree {
       }
       String middle = at.substring(16, at.length() - 17);
       String subtree = middle.isEmpty() ? "/" : middle;
-      if (!isWithin(path, subtree)) {
+      if (!isWithin(path, subtree) || (oldPath != null && isWithin(oldPath, subtree))) {
         continue;
       }
       long[] hard = hardLimits(entry.getValue().data);
@@ -391,7 +399,7 @@ final class ReferenceTree {
     return hard;
   }
 
-  private OpResult one(WriteOp op, long session, long zxid, long time) {
+  private OpResult one(WriteOp op, int index, long session, long zxid, long time) {
     if (op instanceof WriteOp.Create create) {
       return create(create, session, zxid, time);
     } else if (op instanceof WriteOp.Delete delete) {
@@ -405,6 +413,15 @@ final class ReferenceTree {
       return setAcl(set);
     } else if (op instanceof WriteOp.SetExpiry set) {
       return setExpiry(set, time);
+    } else if (op instanceof WriteOp.CreateStamped create) {
+      String path = ReferenceNames.stamped(create, zxid, index, time);
+      return isWithin(path, "/zookeeper")
+          ? fail(ErrorCode.BAD_ARGUMENTS)
+          : create(new WriteOp.Create(path, op.data(), CreateMode.PERSISTENT), session, zxid, time);
+    } else if (op instanceof WriteOp.CheckSize check) {
+      return checkSize(check);
+    } else if (op instanceof WriteOp.Move move) {
+      return move(move, zxid, time);
     } else if (op instanceof WriteOp.Read read) {
       return read(read.op(), session);
     }
@@ -417,6 +434,109 @@ final class ReferenceTree {
     return found == guard.expectedCzxid()
         ? new OpResult.Checked()
         : new OpResult.Failure(ErrorCode.CZXID_MISMATCH, 0, guard.expectedCzxid(), found);
+  }
+
+  private OpResult checkSize(WriteOp.CheckSize op) {
+    OpResult refused = lookup(op.path(), Acl.READ);
+    if (refused != null) {
+      return refused;
+    }
+    long znodes = count(op.path()) - 1;
+    if (znodes > op.descendantsMax()) {
+      return new OpResult.Failure(ErrorCode.QUOTA_EXCEEDED, 0, op.descendantsMax(), znodes);
+    }
+    return bytes(op.path()) > op.bytesMax()
+        ? new OpResult.Failure(ErrorCode.QUOTA_EXCEEDED, 0, op.bytesMax(), bytes(op.path()))
+        : new OpResult.Checked();
+  }
+
+  private OpResult move(WriteOp.Move op, long zxid, long time) {
+    String marker = op.markerPath();
+    if (op.path().equals(op.to())
+        || Stream.of(op.path(), op.to(), op.marker() == Marker.NONE ? "/" : marker)
+            .anyMatch(path -> !ZnodePath.isValid(path) || isWithin(path, "/zookeeper"))) {
+      return fail(ErrorCode.BAD_ARGUMENTS);
+    }
+    OpResult outcome =
+        Stream.of(
+                lookup(op.path(), Acl.DELETE),
+                lookup(op.path(), Acl.READ),
+                lookup(op.to(), Acl.CREATE))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
+    if (outcome != null) {
+      return outcome;
+    }
+    if (nodes.get(op.to()).owner != 0) {
+      return fail(ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
+    }
+    Node found = op.marker() == Marker.PASSING ? null : nodes.get(marker);
+    if (found != null && !may(Acl.READ, found)) {
+      return fail(ErrorCode.NO_AUTH);
+    }
+    String address = found == null ? null : ReferenceNames.address(found.data);
+    if (op.marker() == Marker.ADDRESSED ? address == null : found != null) {
+      return new OpResult.Moved(time, true, List.of(), List.of());
+    }
+    List<OpResult.Moved.Child> moved = new ArrayList<>();
+    for (String old : ReferenceNames.chosen(op, movable(op), time)) {
+      Node was = nodes.get(ZnodePath.child(op.path(), old));
+      String name = Objects.toString(address, "") + ReferenceNames.moved(op, old, time);
+      OpResult refused = moveOne(op, ZnodePath.child(op.path(), old), name, zxid, time);
+      if (refused != null) {
+        return refused;
+      }
+      byte[] data = op.withData() && was.data != null ? was.data : new byte[0];
+      moved.add(new OpResult.Moved.Child(name, was.ctime, data));
+    }
+    if (op.marker() == Marker.CLAIMING && !moved.isEmpty()) {
+      outcome =
+          create(new WriteOp.Create(marker, new byte[0], CreateMode.PERSISTENT), 0, zxid, time);
+    } else if (op.marker() == (moved.isEmpty() ? Marker.PASSING : Marker.ADDRESSED)
+        && nodes.containsKey(marker)) {
+      outcome = delete(marker, -1, zxid);
+    }
+    return outcome instanceof OpResult.Failure
+        ? outcome
+        : new OpResult.Moved(time, false, moved, ReferenceNames.remaining(op, movable(op)));
+  }
+
+  private List<String> movable(WriteOp.Move op) {
+    List<String> names = children(op.path());
+    names.removeIf(
+        name -> {
+          String path = ZnodePath.child(op.path(), name);
+          Node node = nodes.get(path);
+          return node.owner != 0
+              || node.due() != 0
+              || node.container
+              || path.equals(op.to())
+              || !children(path).isEmpty();
+        });
+    return names;
+  }
+
+  /** Returns null if the child has moved. */
+  private OpResult moveOne(WriteOp.Move op, String oldPath, String name, long zxid, long time) {
+    Node was = nodes.get(oldPath);
+    String path = ZnodePath.child(op.to(), name);
+    if (op.withData() && !may(Acl.READ, was)) {
+      return fail(ErrorCode.NO_AUTH);
+    }
+    if (name.isEmpty() || nodes.containsKey(path)) {
+      return fail(name.isEmpty() ? ErrorCode.BAD_ARGUMENTS : ErrorCode.NODE_EXISTS);
+    }
+    OpResult exceeded = quota(path, 1, was.data == null ? 0 : was.data.length, oldPath);
+    if (exceeded == null) {
+      remove(oldPath, zxid);
+      Node node = new Node();
+      node.ctime = was.ctime;
+      node.data = was.data;
+      node.acl = was.acl;
+      add(path, node, zxid, time);
+    }
+    return exceeded;
   }
 
   OpResult read(ReadOp op, List<Identity> who, long session) {
@@ -539,23 +659,29 @@ final class ReferenceTree {
       return exceeded;
     }
     Node node = new Node();
-    node.czxid = zxid;
-    node.mzxid = zxid;
-    node.pzxid = zxid;
     node.ctime = time;
-    node.mtime = time;
     node.owner = mode.isEphemeral() ? session : 0;
     node.data = op.data();
     node.acl = op.inheritsAcl() ? parent.acl : acl;
     node.ttl = op.ttlMillis();
     node.expiresAt = op.expireAfterMillis() == 0 ? 0 : time + op.expireAfterMillis();
     node.container = mode.isContainer();
+    add(path, node, zxid, time);
+    return new OpResult.Created(path, stat(path));
+  }
+
+  private void add(String path, Node node, long zxid, long time) {
+    String parentPath = ZnodePath.parent(path);
+    Node parent = nodes.get(parentPath);
+    node.czxid = zxid;
+    node.mzxid = zxid;
+    node.pzxid = zxid;
+    node.mtime = time;
     nodes.put(path, node);
     parent.creations++;
     parent.pzxid = zxid;
     event(WatchEvent.Type.NODE_CREATED, path, zxid, node.acl);
     event(WatchEvent.Type.NODE_CHILDREN_CHANGED, parentPath, zxid, parent.acl);
-    return new OpResult.Created(path, stat(path));
   }
 
   private OpResult delete(String path, int version, long zxid) {
@@ -716,6 +842,8 @@ final class ReferenceTree {
       return read.acl().stream().map(acl -> acl + acl.identity().text()).toList()
           + ""
           + read.stat();
+    } else if (result instanceof OpResult.Moved moved) {
+      return ReferenceNames.text(moved);
     } else if (result instanceof OpResult.Identities who) {
       return who.identities().stream().map(Identity::text).toList().toString();
     }

@@ -12,7 +12,7 @@ import io.quorate.client.UnavailableException;
 import io.quorate.client.connection.ClientPlatform;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.server.sim.SimEnvironment;
 import java.time.Duration;
 import java.util.List;

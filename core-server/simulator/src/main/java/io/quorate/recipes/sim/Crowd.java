@@ -3,7 +3,7 @@ package io.quorate.recipes.sim;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.history.GrantWeight;
-import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.async.Waits;
 import io.quorate.recipes.lock.Acquirable;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -18,7 +18,7 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.quorate");
 
   /** Its only error is the exception of a task, which the workload throws on purpose. */
-  private final Logger jobs = (Logger) LoggerFactory.getLogger(RecurringJob.class);
+  private final Logger jobs = (Logger) LoggerFactory.getLogger(RecurringJob.class.getPackageName());
 
   /** Starts listening to the log. */
   LoggedErrors() {

@@ -32,7 +32,21 @@ enum Mark {
   // ---- scheduled jobs
   COMMITTED_BY_AN_EARLIER_ATTEMPT,
   LATE_COMMIT_REFUSED,
+  PERIOD_REPEATED,
+  BACK_FILL,
+  RUN_CANCELLED,
+  SCHEDULE_MOVED,
   MANUAL_RUN,
+
+  // ---- work queues
+  /** An earlier delivery had committed the work. */
+  WORK_OF_AN_ITEM_SKIPPED,
+  /** The servers told a consumer, inside its transaction, that it had lost its item. */
+  LOST_ITEM_REFUSED,
+  PUT_REPEATED_WITH_ITS_ID,
+  QUEUE_FULL,
+  DEAD_LETTER_REQUEUED,
+  ROW_SWEPT,
 
   // ---- rollouts. "During a stage" means that a process uses a candidate.
   RELEASED_IN_STAGES,

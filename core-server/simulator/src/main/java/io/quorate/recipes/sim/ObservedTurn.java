@@ -1,6 +1,6 @@
 package io.quorate.recipes.sim;
 
-import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.lock.internal.RequestNames;
 
 /**
  * Checks the consecutive grants that share a znode. See docs/adr/0040-turns-and-tokens.md.

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   --seeds N         N seeds, from --from (0) on
  *   --from S          the first of them
  *   --preset P        of faults, see samples/bin/dev sim; all: in turn (default)
- *   --job NAME        partition, cached-lock, semaphore, turns, schedule or rollout, instead of the default
+ *   --job NAME        partition, cached-lock, semaphore, turns, schedule, queue or rollout, instead of the default
  *   --threads T       seeds at a time; 1 (default) or more
  *   --mutant M        a deliberate mistake, see SimMutant
  *   --log full        one line per event

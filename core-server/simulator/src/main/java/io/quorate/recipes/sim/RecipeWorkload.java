@@ -31,6 +31,9 @@ final class RecipeWorkload implements Application {
   /** This job runs alone, because it keeps a queue full while the limit changes. */
   static final String SEMAPHORE = "semaphore";
 
+  /** This job runs alone, because it kills its processes. */
+  static final String QUEUE = "queue";
+
   private static final int PROGRAMS_MIN = 2;
   private static final int PROGRAMS_MAX = 4;
 
@@ -44,6 +47,7 @@ final class RecipeWorkload implements Application {
   private final List<Program> programs = new ArrayList<>();
   private @Nullable RolloutChecker rollouts;
   private @Nullable PeriodLedger ledger;
+  private @Nullable ItemLedger items;
   private boolean settling;
 
   /** A machine and the process that runs on it. */
@@ -129,6 +133,14 @@ final class RecipeWorkload implements Application {
       RecipeWorkload workload =
           new RecipeWorkload(environment, List.of(one -> new ScheduleJob(one, periods)));
       workload.ledger = periods;
+      return workload;
+    }
+    if (job.equals(QUEUE)) {
+      ItemLedger items = new ItemLedger(environment);
+      DoneRows database = new DoneRows(environment, items);
+      RecipeWorkload workload =
+          new RecipeWorkload(environment, List.of(one -> new QueueJob(one, items, database)));
+      workload.items = items;
       return workload;
     }
     throw new IllegalArgumentException("unknown job " + job);
@@ -249,6 +261,8 @@ final class RecipeWorkload implements Application {
     monitor.throwIfViolated();
     if (ledger != null) {
       ledger.ended();
+    } else if (items != null) {
+      items.ended();
     } else if (rollouts == null && monitor.count(Kind.GRANTED) == 0) {
       throw environment.violation("L1 SomethingIsGranted", 0, "nothing was: " + monitor);
     }

@@ -7,10 +7,10 @@ import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.history.Entry;
 import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.lock.AbstractGrant;
-import io.quorate.recipes.internal.lock.Ephemeral;
-import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.lock.internal.AbstractGrant;
+import io.quorate.recipes.lock.internal.Ephemeral;
+import io.quorate.recipes.lock.internal.LockQueue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

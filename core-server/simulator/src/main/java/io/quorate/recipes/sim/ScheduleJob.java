@@ -5,14 +5,19 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.recipes.job.JobRun;
 import io.quorate.recipes.job.RecurringJob;
+import io.quorate.recipes.job.Schedule;
+import io.quorate.recipes.job.internal.JobControl;
 import io.quorate.recipes.job.internal.JobZnodes;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes part in a scheduled job whose task fails, freezes and crashes before and after its commit.
- * It also falls ill, leaves, and acts as an operator. At the end, further periods must succeed.
+ * It also falls ill, leaves, moves its schedule, and acts as an operator. At the end, further
+ * periods must succeed, and a repetition must give the last unfinished ones their effects.
  */
 final class ScheduleJob implements Job {
   private static final String SWITCH = PeriodLedger.PATH + "/" + JobZnodes.SWITCH;
@@ -23,6 +28,8 @@ final class ScheduleJob implements Job {
   private @Nullable RecurringJob job;
   private boolean isSick;
   private int successesNeeded = Integer.MAX_VALUE;
+  private long repairMillis;
+  private CompletableFuture<?> repair = completedFuture(true);
   private boolean settled;
 
   ScheduleJob(ClientContext context, PeriodLedger ledger) {
@@ -40,15 +47,17 @@ final class ScheduleJob implements Job {
   private RecurringJob join() {
     return context
         .recipes()
-        .job(
-            PeriodLedger.PATH,
-            Duration.ofMillis(PeriodLedger.PERIOD_MILLIS),
-            this::runSoon,
-            this::run)
+        .job(PeriodLedger.PATH, schedule(), this::runSoon, this::run)
         .catchUp(ledger.catchUp)
         .retries(PeriodLedger.RETRIES, Duration.ofMillis(100))
         .handOver(random.millis(0, 200))
         .start();
+  }
+
+  private Schedule schedule() {
+    Schedule plain = Schedule.every(Duration.ofMillis(PeriodLedger.PERIOD_MILLIS));
+    long shift = random.oneIn(3) ? random.between(1, PeriodLedger.SHIFT_MILLIS_MAX) : 0;
+    return after -> Objects.requireNonNull(plain.next(after.minusMillis(shift))).plusMillis(shift);
   }
 
   private void runSoon(Runnable run) {
@@ -89,7 +98,7 @@ final class ScheduleJob implements Job {
     if (context.isSettling()) {
       isSick = false;
       successesNeeded = Math.min(successesNeeded, ledger.successes() + 3);
-      if (ledger.successes() >= successesNeeded) {
+      if (ledger.successes() >= successesNeeded && isRepaired()) {
         context.afterwards(present.closeAsync(), () -> settled = true);
         return;
       }
@@ -103,8 +112,49 @@ final class ScheduleJob implements Job {
       turn(random.oneIn(5) ? JobZnodes.PAUSED : "");
     } else if (random.oneIn(20)) {
       var unused = context.client().createAsync(PeriodLedger.PATH + "/" + JobZnodes.REQUEST, null);
+    } else if (random.oneIn(20)) {
+      context.monitor().mark(Mark.SCHEDULE_MOVED);
+      present.reschedule(schedule());
+    } else if (random.oneIn(6) && ledger.latestMillis() > 0) {
+      operate();
     }
     context.after(random.between(100, 600) * RandomStream.MILLI, this::step);
+  }
+
+  private void operate() {
+    long first =
+        (ledger.latestMillis() / PeriodLedger.PERIOD_MILLIS - random.between(0, 30))
+            * PeriodLedger.PERIOD_MILLIS;
+    long last = first + random.between(1, 6) * PeriodLedger.PERIOD_MILLIS - 1;
+    if (random.oneIn(3)) {
+      context.then(
+          control().cancel(null, Duration.ofSeconds(2)),
+          reply -> context.monitor().markIf(reply.isDone(), Mark.RUN_CANCELLED),
+          refusal -> {});
+    } else if (random.oneIn(5)) {
+      var unused = control().dismiss(0, last);
+    } else {
+      var unused = control().repeat(first, last, false);
+    }
+  }
+
+  /** Repeats the last periods that were unfinished when the faults ended. */
+  private boolean isRepaired() {
+    if (repairMillis == 0) {
+      repairMillis = ledger.latestMillis();
+    }
+    if (ledger.isRepaired(repairMillis)) {
+      ledger.repaired(repairMillis);
+      return true;
+    }
+    if (repair.isDone() && !ledger.hasRequests()) {
+      repair = control().repeat(ledger.repairFromMillis(repairMillis), repairMillis, false);
+    }
+    return false;
+  }
+
+  private JobControl control() {
+    return new JobControl(context.client(), PeriodLedger.PATH);
   }
 
   private void turn(String position) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
   private static final String RECIPES = "recipes/recipes/src/main/java/io/quorate/recipes/";
-  private static final String KERNEL = RECIPES + "internal/lock/";
+  private static final String KERNEL = RECIPES + "lock/internal/";
 
   private static final String WRITER = "internal/writer/RolloutMachine.java";
   private static final String READER = "internal/reader/ReaderMachine.java";
@@ -129,21 +129,18 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "Turn.java",
               "grant.reportLoss(loss.cause(), loss.reason());",
               ""),
-          ofRollouts(
-              "stored-early",
-              WRITER,
-              "        stage = 1;\n        beginStage();\n",
-              "        store();\n"),
+          ofRollouts("stored-early", WRITER, "stages.beginNext();", "conclusion.store();"),
           ofRollouts(
               "start-takes-the-candidate",
               "internal/reader/ConfigReader.java",
-              "trial.standing().usesCandidate() ? trial",
-              "trial.standing().usesCandidate() || delivery == null ? trial"),
+              "trial.state().usesCandidate() ? trial",
+              "trial.state().usesCandidate() || delivery == null ? trial"),
           ofRollouts(
               "candidate-in-the-local-copy",
-              "ConfigTree.java",
+              "ConfigTexts.java",
               "Optional.ofNullable(lastComplete)",
-              "Optional.ofNullable(overlay == null ? lastComplete : overlay.values())"),
+              "Optional.ofNullable(followed.overlay == null ? lastComplete :"
+                  + " followed.overlay.values())"),
           ofRollouts(
               "candidate-outlives-its-driver",
               READER,
@@ -157,13 +154,13 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
           ofRollouts(
               "crash-counts-as-a-stop",
               "internal/writer/ReaderProcesses.java",
-              "farewells.containsAll(old.reports())",
+              "stoppedInOrder.containsAll(old.reports())",
               "true"),
           ofRollouts(
               "stage-without-a-fresh-answer",
               WRITER,
-              "  void checked() {\n    ask(Phase.CONFIRMING);",
-              "  void checked() {\n    enter(Phase.CONFIRMING);"),
+              "  void checked() {\n    rounds.askAll(Phase.CONFIRMING);",
+              "  void checked() {\n    rounds.enter(Phase.CONFIRMING);"),
           ofRollouts("health-is-ignored", READER, "failure = Texts.of(worse);", ""),
           ofRollouts(
               "all-check-at-once",
@@ -172,10 +169,10 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "          case FIRST -> true;"),
           ofRollouts(
               "silence-is-consent",
-              WRITER,
+              "internal/writer/Asking.java",
               "  private void refuseSilence() {\n",
               "  private void refuseSilence() {\n"
-                  + "if (options.mode() == Mode.ASKED) { store(); return; }\n"),
+                  + "if (options.mode() == Mode.ASKED) { conclusion.store(); return; }\n"),
           ofRollouts(
               "applied-counts-as-used",
               "internal/writer/Evidence.java",
@@ -183,23 +180,44 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "true"),
           ofRollouts(
               "key-without-a-reader-passes",
-              WRITER,
+              "internal/writer/Judgement.java",
               "evidence.unread().stream().filter(it -> !options.excuses(it))",
               "Stream.<Key>empty()"),
           ofRollouts(
                   "ticket-is-given-again",
-                  WRITER,
-                  "        if (bearer == null ||",
-                  "if (bearer == null) { start.ticket = 0; hasGranted = true; continue; }\n"
-                      + "if (bearer == null ||")
+                  "internal/writer/RestartTrials.java",
+                  "        if (process == null ||",
+                  "if (process == null) { start.ticket = 0; hasGranted = true; continue; }\n"
+                      + "if (process == null ||")
               .from("calm", 1),
           ofRollouts(
               "ready-before-healthy", READER, "last != null && last.failures().isEmpty()", "true"),
           ofRollouts(
               "failed-start-keeps-running",
-              WRITER,
+              "internal/writer/Conclusion.java",
               "restarts.run(process);",
               "start.replacedAbove = 0;"),
+          ofQueues(
+              "item-ends-with-its-consumer",
+              "Keeper.java",
+              "core.layout.suspect(name, ticket, used, cause)",
+              "core.layout.acknowledge(name, ticket, core.limits())"),
+          ofQueues(
+              "identity-changes-with-each-delivery",
+              "HeldItem.java",
+              "Long.toString(putMillis, ",
+              "Long.toString(token, "),
+          ofQueues(
+              "returned-item-counts-as-finished",
+              "QueueLayout.java",
+              "String path = returnOf(ticket.serial());",
+              "String path = returnOf(ticket.serial()); if (true) { return List.of(); }"),
+          ofQueues(
+              "key-is-sorted-by-priority",
+              "QueueLayout.java",
+              "prefix(\"{serial}\")",
+              "prefix(\"0\".repeat(Ticket.SERIAL_CHARS))"),
+          ofQueues("key-is-never-freed", "QueueLayout.java", ".passing(keys + \"/\" + key)", ""),
           ofJobs("lost-run-is-forgotten", "internal/JobState.java", "losses < LOSSES_MAX", "false"),
           ofJobs(
               "repetition-is-a-new-period",
@@ -214,16 +232,31 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
                   + " !textOf(STATE).contains(\"\\\"retryMillis\\\":0\")"),
           ofJobs(
               "own-clock-skips-periods",
-              "RecurringJob.java",
-              "} else if (wasProven) {\n"
-                  + "      skip(state, dueMillis, statOf(JobZnodes.STATE).mtimeMillis());",
-              "} else if (true) {\n      skip(state, dueMillis, nowMillis);"),
+              "JobPlanner.java",
+              "return hasAskedTime\n"
+                  + "        ? skip(progress, view.statOf(JobZnodes.STATE).mtimeMillis())",
+              "return true\n        ? skip(progress, nowMillis)"),
+          ofJobs(
+              "failed-period-is-not-listed",
+              "internal/JobProgress.java",
+              "ledger.with(ledger.periods().fail(run.afterMillis(), run.plannedMillis()))",
+              "ledger"),
+          ofJobs(
+              "moved-period-runs-twice",
+              "Timetable.java",
+              "return isReplaced ? next(next) : next;",
+              "return next;"),
+          ofJobs(
+              "back-fill-repeats-a-success",
+              "RequestedPeriods.java",
+              "while (planned <= lastMillis && finished.contains(planned)) {",
+              "while (lastMillis < 0) {"),
           new SimMutant(
               new Mutant(
                   "item-without-a-common-name",
-                  RECIPES + "group/SetPartitioner.java",
-                  "ZnodePath.child(path(), Division.ITEM + name)",
-                  "ZnodePath.child(path(), Division.ITEM + name + '-' + id)"),
+                  RECIPES + "group/PartitionZnodes.java",
+                  "ZnodePath.child(path, Division.ITEM + item)",
+                  "ZnodePath.child(path, Division.ITEM + item + '-' + id)"),
               RecipeWorkload.PARTITION,
               "calm",
               0),
@@ -231,7 +264,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               new Mutant(
                   "rest-of-the-division-forgotten",
                   RECIPES + "group/internal/Division.java",
-                  "(place < items.size() % members.size() ? 1 : 0)",
+                  "(place < count % members.size() ? 1 : 0)",
                   "0"),
               RecipeWorkload.PARTITION,
               "calm",
@@ -259,6 +292,14 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
         new Mutant(name, RECIPES + "job/" + file, right, wrong),
         RecipeWorkload.SCHEDULE,
         "clock",
+        0);
+  }
+
+  private static SimMutant ofQueues(String name, String file, String right, String wrong) {
+    return new SimMutant(
+        new Mutant(name, RECIPES + "queue/internal/" + file, right, wrong),
+        RecipeWorkload.QUEUE,
+        "session",
         0);
   }
 

@@ -32,6 +32,22 @@
  * <p>{@code PermitsFitTheLimit}: While processes change the limit, each grant fits into it at some
  * instant of its wait, beside all held permits.
  *
+ * <h2>Rules of the job {@code queue}</h2>
+ *
+ * <p>Each process puts items with keys, ids, priorities and delays. Its consumers commit each item
+ * to a model of the database of ADR 0059. In every preset, they also fail, freeze and crash.
+ *
+ * <ul>
+ *   <li>{@code NoItemIsLost}, {@code OneEffect}: Each confirmed item has exactly one effect, even
+ *       if its put is repeated with its id.
+ *   <li>{@code RefusalIsTrue}: An item whose puts were all refused has no effect.
+ *   <li>{@code KeysKeepTheirOrder}: The items of a key take effect in the order of their puts.
+ *   <li>{@code OneAtATime}, {@code TokensGrow}: An item or a key has one holder, and each delivery
+ *       of an item has a higher token.
+ *   <li>{@code NotEarly}: No item is taken before its delay has passed in log time.
+ *   <li>{@code NoItemIsStuck}: After the faults, the queue drains, and keeps no record of a key.
+ * </ul>
+ *
  * <h2>Rules of the job {@code rollout}</h2>
  *
  * <p>Four to six processes read two keys. Their writes are plain, forced, asked or staged. A value

@@ -18,14 +18,14 @@ public record RaceMutant(String race, Mutant mutant) {
               "handOverAgainstCancellation",
               new Mutant(
                   "late-grant-is-kept",
-                  RECIPES + "internal/lock/Waiter.java",
+                  RECIPES + "lock/internal/Waiter.java",
                   "if (!result.complete(grant)) {",
                   "if (!result.complete(grant) && false) {")),
           new RaceMutant(
               "guardAgainstRelease",
               new Mutant(
                       "guard-before-end",
-                      RECIPES + "internal/lock/TurnGrant.java",
+                      RECIPES + "lock/internal/TurnGrant.java",
                       "turn.endWith(this);",
                       "Op early = super.guard(); turn.endWith(this);")
                   .and("return super.guard();", "return early;")),

@@ -204,6 +204,10 @@ enum CoveragePoint {
   QUOTA_EXCEEDED,
   /** A protection refused a write. */
   PROTECTED,
+  /** A move took a child. */
+  CHILD_MOVED,
+  /** A marker prevented a move. */
+  MOVE_BLOCKED,
   /** The ensemble deleted an expired znode. */
   SWEPT,
   /** A sweep skipped a znode that had changed since the leader saw it, or was no longer due. */

@@ -61,7 +61,8 @@ final class MemoryCeilingHolds extends Checker {
     OpResult.Failure refusal = refusal(zxid, command, result);
     if (refusal == null) {
       require(
-          stateBytes <= ceiling || stateBytes - before <= usualGrowth,
+          stateBytes <= ceiling
+              || stateBytes - before <= usualGrowth + movedBytesMax(result.answer()),
           leader,
           "%s has grown the state from %d to %d bytes",
           write,
@@ -80,7 +81,10 @@ final class MemoryCeilingHolds extends Checker {
                             + op.parents()
                             + (oracle.model().hasHistory(op.path()) ? HIDDEN_OPERATIONS : 0))
             .sum();
-    long growthMax = oracle.model().withheld().bytes() + OPERATION_BYTES_MAX * operations;
+    long growthMax =
+        oracle.model().withheld().bytes()
+            + OPERATION_BYTES_MAX * operations
+            + movedBytesMax(oracle.model().withheld());
     require(
         refusal.expected() == ceiling
             && refusal.found() > ceiling
@@ -92,5 +96,15 @@ final class MemoryCeilingHolds extends Checker {
         refusal,
         growthMax,
         before);
+  }
+
+  /** A move may always store its answer, its new names and the history of both paths. */
+  private static long movedBytesMax(OpResult result) {
+    if (result instanceof OpResult.MultiDone done) {
+      return done.results().stream().mapToLong(MemoryCeilingHolds::movedBytesMax).sum();
+    }
+    return result instanceof OpResult.Moved moved
+        ? moved.bytes() + moved.children().size() * 2 * HIDDEN_OPERATIONS * OPERATION_BYTES_MAX
+        : 0;
   }
 }

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 
 /**
  * Upgrades the servers to the {@link NextBuild}, tries its new operation, and finalizes at a random
- * time. The version must rise only on request, or in an ensemble that the next build has founded.
- * Until then, servers also return to this build, and the new operation must stay out of the log.
+ * time. The version must rise only on request, or before the first session of a new ensemble. Until
+ * then, servers also return to this build, and the new operation must stay out of the log.
  */
 final class OnlyOperatorsFinalize extends Checker {
   private static final int ID = SimConfig.CLIENT_ID_BASE + 97;
@@ -30,7 +30,8 @@ final class OnlyOperatorsFinalize extends Checker {
 
   private boolean hasBegun;
   private boolean hasAsked;
-  private int inForce = StateMachine.VERSION;
+  private boolean hasSessions;
+  private int inForce = StateMachine.FIRST_VERSION;
 
   OnlyOperatorsFinalize(Simulation simulation, SimConfig config) {
     super("R37");
@@ -86,9 +87,15 @@ final class OnlyOperatorsFinalize extends Checker {
   @Override
   void committed(int leader, long zxid, Command command, ApplyResult result) {
     if (command instanceof Command.RaiseVersion raise) {
-      require(hasAsked || isFoundedByNextBuild, leader, "nobody has asked for %s", raise);
-      simulation.scheduler().coverage().hit(CoveragePoint.VERSION_RAISED);
-      inForce = raise.version();
+      boolean founds =
+          !hasSessions && (raise.version() == StateMachine.VERSION || isFoundedByNextBuild);
+      require(hasAsked || founds, leader, "nobody has asked for %s", raise);
+      if (raise.version() == NextBuild.VERSION) {
+        simulation.scheduler().coverage().hit(CoveragePoint.VERSION_RAISED);
+      }
+      inForce = Math.max(inForce, raise.version());
+    } else if (command instanceof Command.OpenSession) {
+      hasSessions = true;
     } else if (command instanceof Command.RefusedWrite write
         && write.code() == ErrorCode.UNIMPLEMENTED) {
       simulation.scheduler().coverage().hit(CoveragePoint.NEW_OPERATION_REFUSED);

@@ -11,8 +11,10 @@ import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.WriteOp.Move.Marker;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.ReferenceNames;
 import io.quorate.server.tree.AppliedChange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -598,7 +600,7 @@ final class ReferenceModel {
     List<OpResult> results = new ArrayList<>();
     try {
       for (WriteOp each : op.ops()) {
-        results.add(single(asker, each));
+        results.add(single(asker, each, results.size()));
       }
     } catch (Refusal refusal) {
       return new OpResult.Failure(refusal.code, results.size(), 0, 0);
@@ -661,7 +663,7 @@ final class ReferenceModel {
     }
   }
 
-  private OpResult single(Asker session, WriteOp op) {
+  private OpResult single(Asker session, WriteOp op, int index) {
     switch (op.kind()) {
       case CREATE -> {
         return Attachments.contains(op.path())
@@ -781,9 +783,100 @@ final class ReferenceModel {
         refuseUnless(newest.containsKey(op.path()), ErrorCode.NO_NODE);
         return new OpResult.Deleted();
       }
+      case CREATE_STAMPED -> {
+        String path = ReferenceNames.stamped((WriteOp.CreateStamped) op, zxid, index, time);
+        return create(session, new WriteOp.Create(path, op.data(), CreateMode.PERSISTENT));
+      }
+      case CHECK_SIZE -> {
+        return checkSize(session, (WriteOp.CheckSize) op);
+      }
+      case MOVE -> {
+        return move(session, (WriteOp.Move) op);
+      }
       case MULTI -> throw new AssertionError("a multi inside a multi");
     }
     throw new AssertionError("unknown kind " + op.kind());
+  }
+
+  private void require(Asker session, int permission, String path) {
+    refuseUnless(tree.containsKey(path), ErrorCode.NO_NODE);
+    refuseUnless(may(session, permission, tree.get(path)), ErrorCode.NO_AUTH);
+  }
+
+  private OpResult checkSize(Asker session, WriteOp.CheckSize check) {
+    require(session, Acl.READ, check.path());
+    List<String> all = paths().stream().filter(path -> isWithin(path, check.path())).toList();
+    long bytes = all.stream().mapToLong(path -> length(tree.get(path).data())).sum();
+    refuseUnless(
+        all.size() - 1 <= check.descendantsMax() && bytes <= check.bytesMax(),
+        ErrorCode.QUOTA_EXCEEDED);
+    return new OpResult.Checked();
+  }
+
+  private OpResult move(Asker session, WriteOp.Move move) {
+    refuseUnless(!move.path().equals(move.to()), ErrorCode.BAD_ARGUMENTS);
+    require(session, Acl.DELETE, move.path());
+    require(session, Acl.READ, move.path());
+    require(session, Acl.CREATE, move.to());
+    refuseUnless(tree.get(move.to()).owner() == 0, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
+    String marker = move.markerPath();
+    Znode found = move.marker() == Marker.PASSING ? null : tree.get(marker);
+    if (found != null) {
+      require(session, Acl.READ, marker);
+    }
+    String address = found == null ? null : ReferenceNames.address(found.data());
+    if (move.marker() == Marker.ADDRESSED ? address == null : found != null) {
+      return new OpResult.Moved(time, true, List.of(), List.of());
+    }
+    List<OpResult.Moved.Child> moved = new ArrayList<>();
+    for (String name : ReferenceNames.chosen(move, movable(move), time)) {
+      moved.add(moveOne(session, move, address == null ? "" : address, name));
+    }
+    if (move.marker() == Marker.CLAIMING && !moved.isEmpty()) {
+      create(session, new WriteOp.Create(marker, new byte[0], CreateMode.PERSISTENT));
+    } else if (move.marker() == (moved.isEmpty() ? Marker.PASSING : Marker.ADDRESSED)
+        && tree.containsKey(marker)) {
+      single(session, new WriteOp.Delete(marker, WriteOp.ANY_VERSION), 0);
+    }
+    return new OpResult.Moved(time, false, moved, ReferenceNames.remaining(move, movable(move)));
+  }
+
+  private List<String> movable(WriteOp.Move move) {
+    List<String> names = new ArrayList<>();
+    tree.forEach(
+        (path, znode) -> {
+          if (!path.equals(ZnodePath.ROOT)
+              && ZnodePath.parent(path).equals(move.path())
+              && !path.equals(move.to())
+              && !ZnodePath.isHidden(path)
+              && znode.owner() == 0
+              && znode.children() == 0
+              && znode.due() == 0
+              && !znode.terms().container()) {
+            names.add(ZnodePath.name(path));
+          }
+        });
+    return names;
+  }
+
+  private OpResult.Moved.Child moveOne(
+      Asker session, WriteOp.Move move, String address, String oldName) {
+    String oldPath = move.path() + "/" + oldName;
+    String name = address + ReferenceNames.moved(move, oldName, time);
+    String path = move.to() + "/" + name;
+    Znode was = tree.get(oldPath);
+    refuseUnless(!move.withData() || may(session, Acl.READ, was), ErrorCode.NO_AUTH);
+    requireKind(oldPath, isValue(was) || marks.getOrDefault(oldPath, false));
+    refuseUnless(!name.isEmpty(), ErrorCode.BAD_ARGUMENTS);
+    refuseUnless(!tree.containsKey(path), ErrorCode.NODE_EXISTS);
+    requireKind(path, isValue(was));
+    refuseUnless(
+        isWithin(oldPath, Workload.RATIONED) || isWithinQuotas(path, 1, length(was.data())),
+        ErrorCode.QUOTA_EXCEEDED);
+    remove(oldPath);
+    add(path, was.data(), 0, new Terms(was.terms().acl(), 0, 0, 0, false), was.ctime());
+    byte[] data = move.withData() && was.data() != null ? was.data() : new byte[0];
+    return new OpResult.Moved.Child(name, was.ctime(), data);
   }
 
   private OpResult createWithParents(Asker session, WriteOp.Create create) {
@@ -856,9 +949,13 @@ final class ReferenceModel {
   }
 
   private Znode add(String path, byte @Nullable [] data, long owner, Terms terms) {
+    return add(path, data, owner, terms, time);
+  }
+
+  private Znode add(String path, byte @Nullable [] data, long owner, Terms terms, long ctime) {
     String parentPath = ZnodePath.parent(path);
     Znode parent = tree.get(parentPath);
-    Znode znode = new Znode(data, zxid, zxid, zxid, time, time, 0, 0, 0, owner, terms);
+    Znode znode = new Znode(data, zxid, zxid, zxid, ctime, time, 0, 0, 0, owner, terms);
     if (tree.put(path, znode) != null) {
       throw new AssertionError("the model has overwritten " + path);
     }
@@ -1138,6 +1235,9 @@ final class ReferenceModel {
     }
     if (expected instanceof OpResult.Data a && found instanceof OpResult.Data b) {
       return Arrays.equals(a.data(), b.data()) && a.stat().equals(b.stat());
+    }
+    if (expected instanceof OpResult.Moved a && found instanceof OpResult.Moved b) {
+      return ReferenceNames.text(a).equals(ReferenceNames.text(b));
     }
     if (expected instanceof OpResult.MultiDone a && found instanceof OpResult.MultiDone b) {
       boolean same = a.results().size() == b.results().size();

@@ -1,8 +1,8 @@
 package io.quorate.server.sim;
 
+import io.quorate.data.internal.ClusterId;
 import io.quorate.data.internal.Zxid;
 import io.quorate.server.backup.NewEnsemble;
-import io.quorate.server.replication.ClusterId;
 import io.quorate.server.replication.Input;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Membership;

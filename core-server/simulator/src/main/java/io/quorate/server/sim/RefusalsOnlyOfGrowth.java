@@ -9,7 +9,7 @@ import io.quorate.server.statemachine.Command;
 /**
  * R16: a server refuses only writes that need disk space or memory, and new watches, which need
  * memory. A refused write is a refusal in the log, or is undone at its memory ceiling, so it never
- * happens. Other reads, deletes and checks are never refused. Once all is healed, nothing is
+ * happens. Other reads, deletes, moves and checks are never refused. Once all is healed, nothing is
  * refused for lack of disk space.
  *
  * <p>With less than a quarter of the reserve, nothing is logged, and every write is refused; {@link
@@ -112,6 +112,8 @@ final class RefusalsOnlyOfGrowth extends Checker {
       return multi.ops().stream().anyMatch(RefusalsOnlyOfGrowth::grows);
     }
     return op instanceof WriteOp.Create
+        || op instanceof WriteOp.CreateStamped
+        || (op instanceof WriteOp.Move move && move.marker() == WriteOp.Move.Marker.CLAIMING)
         || op instanceof WriteOp.SetData
         || op instanceof WriteOp.SetAcl
         || op instanceof WriteOp.StartHistory

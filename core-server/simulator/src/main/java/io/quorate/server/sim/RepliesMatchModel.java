@@ -15,6 +15,7 @@ final class RepliesMatchModel extends Checker {
   private final Scheduler scheduler;
   private final Oracle oracle;
   private final TreeMap<Long, OpResult> answers = new TreeMap<>();
+  private long raisedZxid = Long.MAX_VALUE;
 
   RepliesMatchModel(Scheduler scheduler, Oracle oracle) {
     super("C1");
@@ -26,6 +27,15 @@ final class RepliesMatchModel extends Checker {
   void committed(int leader, long zxid, Command command, ApplyResult result) {
     if (result.answerZxid() == zxid) {
       answers.put(zxid, result.answer());
+    }
+    if (command instanceof Command.RaiseVersion) {
+      raisedZxid = Math.min(raisedZxid, zxid);
+    }
+    if (result.answer() instanceof OpResult.Moved moved) {
+      if (moved.blocked()) {
+        scheduler.coverage().hit(CoveragePoint.MOVE_BLOCKED);
+      }
+      moved.children().forEach(child -> scheduler.coverage().hit(CoveragePoint.CHILD_MOVED));
     }
     if (command instanceof Command.Sweep sweep) {
       long deleted =
@@ -70,6 +80,16 @@ final class RepliesMatchModel extends Checker {
           && ClientCall.isForMemory(failure))) { // else R16 judges it
         expect(client, call, oracle.model().read(call.read, client.asker(call), call.zxid));
       }
+    } else if (call.result instanceof OpResult.Failure failure
+        && failure.code() == ErrorCode.UNIMPLEMENTED) {
+      // A crash can prevent the first entry of an ensemble, which then stays at version 1.
+      require(
+          raisedZxid > call.acknowledgedBefore,
+          client.id(),
+          "%s was answered %s, although the version was raised at 0x%x",
+          call,
+          failure,
+          raisedZxid);
     } else if (call.write != null && !isBeforeLog(call.result)) {
       Command command = oracle.command(call.zxid);
       boolean own =

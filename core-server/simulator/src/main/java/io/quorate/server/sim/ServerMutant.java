@@ -204,8 +204,26 @@ record ServerMutant(Mutant mutant, Preset preset) {
           mutation(
               "parents-of-a-failed-create",
               STATE + "Operations.java",
-              "(hasRoom && op.parents() == 0)",
-              "hasRoom",
+              "op.parents() == 0 && ",
+              "",
+              Preset.CALM),
+          mutation(
+              "move-in-parts",
+              STATE + "Operations.java",
+              " && !(op instanceof WriteOp.Move);",
+              ";",
+              Preset.CALM),
+          mutation(
+              "move-takes-a-child-early",
+              STATE + "MovableChildren.java",
+              "NameStamps.timeOf(name) > nowMillis",
+              "NameStamps.timeOf(name) > nowMillis + 500",
+              Preset.CALM),
+          mutation(
+              "search-skips-a-range",
+              STATE + "MovableChildren.java",
+              "prefix.compareTo(gapStart) >= (hasPassed ? 1 : 0)",
+              "true",
               Preset.CALM),
           mutation(
               "version-raised-too-early",

@@ -233,10 +233,21 @@ public final class SimEnvironment {
     return znode(path).map(ReferenceModel.Znode::mtime).orElse(0L);
   }
 
-  /** Returns the session of each committed ephemeral znode below a path. */
-  public List<Long> ownersBelow(String path) {
+  /** Returns the zxid at which a committed znode was created; 0 if it is missing. */
+  public long createdZxid(String path) {
+    return znode(path).map(ReferenceModel.Znode::czxid).orElse(0L);
+  }
+
+  /** Returns the paths of the committed znodes below a path, in order. */
+  public List<String> pathsBelow(String path) {
     return simulation.oracle().model().paths().stream()
         .filter(each -> each.startsWith(path + "/"))
+        .toList();
+  }
+
+  /** Returns the session of each committed ephemeral znode below a path. */
+  public List<Long> ownersBelow(String path) {
+    return pathsBelow(path).stream()
         .flatMap(each -> znode(each).stream())
         .map(ReferenceModel.Znode::owner)
         .filter(owner -> owner != 0)

@@ -11,6 +11,9 @@ import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
+import io.quorate.data.internal.WriteOp.Move.Marker;
+import io.quorate.data.internal.WriteOp.Move.Range;
+import io.quorate.server.statemachine.TestMove;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +45,13 @@ final class Workload {
 
   /** This subtree gets and loses its history and its protection. It also has attachments. */
   static final String KEPT = "/kept";
+
+  /** These get stamped children, which move between them and other parents. */
+  private static final String READY = "/rdy";
+
+  private static final String TAKEN = "/tkn";
+
+  private static final List<String> NAME_STARTS = List.of("", "0@", "1@", "k", "t");
 
   /** This znode has a quota for znodes and bytes. */
   static final String RATIONED = STORE + "/quo";
@@ -114,6 +124,8 @@ final class Workload {
             GUARDED,
             FLEETING,
             KEPT,
+            READY,
+            TAKEN,
             RATIONED,
             "/zookeeper/quota" + STORE,
             QUOTA,
@@ -173,6 +185,9 @@ final class Workload {
   ClientCall next() {
     if (random.chance(1, 4)) {
       return random.chance(1, 3) ? readGuarded() : special();
+    }
+    if (random.chance(1, 7)) {
+      return write(movingWrite());
     }
     int choice = random.below(100);
     if (choice < 12) {
@@ -252,6 +267,64 @@ final class Workload {
           case 4, 5 -> random.chance(1, 3) ? attachmentWrite() : keptWrite();
           default -> rationedWrite();
         });
+  }
+
+  /** Returns a write with the operations of version 2. */
+  private WriteOp movingWrite() {
+    String done = TAKEN + "/done";
+    return switch (random.below(8)) {
+      case 0, 1 -> stamped();
+      case 2 ->
+          new WriteOp.Multi(
+              List.of(
+                  stamped(),
+                  stamped(),
+                  new WriteOp.CheckSize(READY, random.below(8), random.below(60))));
+      case 3 ->
+          new WriteOp.Multi(
+              List.of(
+                  TestMove.of(random.chance(1, 2) ? READY : RATIONED, TAKEN)
+                      .rename(99, "done")
+                      .build(),
+                  new WriteOp.Delete(done, WriteOp.ANY_VERSION)));
+      case 4 -> new WriteOp.Multi(List.of(move(), move()));
+      default -> move();
+    };
+  }
+
+  private WriteOp stamped() {
+    long after = random.chance(1, 2) ? 0 : random.between(1, 2_000);
+    return new WriteOp.CreateStamped(
+        READY + "/" + random.below(2) + "@{time}-{serial}", tag(), after, 0);
+  }
+
+  private WriteOp move() {
+    boolean isUsual = random.chance(1, 2);
+    TestMove move =
+        TestMove.of(isUsual ? READY : parentOfMoved(), isUsual ? TAKEN : parentOfMoved());
+    if (random.chance(1, 2)) {
+      move.ranges(range(), range(), range());
+    }
+    if (random.chance(1, 3)) {
+      move.rename(1, "1").dueAfter(random.between(0, 1_000));
+    }
+    if (random.chance(1, 3)) {
+      move.marker(Marker.values()[1 + random.below(4)], SCRATCH + "/t" + random.below(SIBLINGS));
+    }
+    if (random.chance(1, 2)) {
+      move.onlyDue();
+    }
+    return (random.chance(1, 2) ? move.withData() : move).limit(random.below(4)).build();
+  }
+
+  private String parentOfMoved() {
+    List<String> parents = List.of(READY, TAKEN, TAKEN, SCRATCH, GUARDED, KEPT, RATIONED, FLEETING);
+    return parents.get(random.below(parents.size()));
+  }
+
+  private Range range() {
+    return new Range(
+        NAME_STARTS.get(random.below(NAME_STARTS.size())), random.chance(1, 4) ? "1" : "");
   }
 
   /** Returns a change of the history or the protection, or a write that they may cover. */
@@ -455,7 +528,8 @@ final class Workload {
     boolean watch = random.chance(2, 5);
     int which = random.below(SIBLINGS);
     ReadOp op =
-        switch (random.below(7)) {
+        switch (random.below(8)) {
+          case 7 -> new ReadOp.Children(random.chance(1, 2) ? READY : TAKEN, "", 1);
           case 0 -> new ReadOp.Get(COUNTERS + "/" + which);
           case 1 -> new ReadOp.Get(REGISTERS + "/" + which);
           case 2 -> new ReadOp.Exists(SCRATCH + "/t" + which);
@@ -501,7 +575,9 @@ final class Workload {
     if (recursive && random.chance(1, 6)) {
       return "/";
     }
-    return switch (random.below(7)) {
+    return switch (random.below(9)) {
+      case 7 -> READY;
+      case 8 -> TAKEN;
       case 0 -> COUNTERS;
       case 1 -> COUNTERS + "/" + random.below(SIBLINGS);
       case 2 -> SCRATCH;

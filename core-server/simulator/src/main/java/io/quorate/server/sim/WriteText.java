@@ -11,6 +11,9 @@ final class WriteText {
     if (op instanceof WriteOp.Create create) {
       return "create " + create.path() + create.mode() + Arrays.toString(create.data());
     }
+    if (op instanceof WriteOp.CreateStamped create) {
+      return create + Arrays.toString(create.data());
+    }
     if (op instanceof WriteOp.SetData set) {
       return "set " + set.path() + set.expectedVersion() + Arrays.toString(set.data());
     }

@@ -139,6 +139,11 @@ class RecipeSimTest {
   }
 
   @Test
+  void queues_loseNoItem_repeatNoEffect_andKeepTheOrderOfAKey() {
+    reach(RecipeWorkload.QUEUE, 40, EnumSet.range(Mark.WORK_OF_AN_ITEM_SKIPPED, Mark.ROW_SWEPT));
+  }
+
+  @Test
   void rollouts_keepTheirPromises_whenValuesHarmAndSessionsEnd() {
     reach(
         RecipeWorkload.ROLLOUT,
@@ -154,8 +159,12 @@ class RecipeSimTest {
   }
 
   private static void reach(String job, Set<Mark> missing) {
+    reach(job, 0, missing);
+  }
+
+  private static void reach(String job, long first, Set<Mark> missing) {
     try (Totals totals = new Totals()) {
-      for (long seed = 0; seed <= NEXT_MAX && !missing.isEmpty(); seed++) {
+      for (long seed = first; seed <= first + NEXT_MAX && !missing.isEmpty(); seed++) {
         run(totals, new Run(seed, "session", job));
         missing.removeIf(mark -> totals.reached(mark) > 0);
       }

@@ -96,7 +96,8 @@ final class Attacks {
           String path = target.apply(arena, owner);
           List<Requests.Named> ops = new ArrayList<>(Requests.usual(protocol, path));
           // These would change the target, or lose the identities. So they come last.
-          ops.sort(Comparator.comparing(op -> op.name().matches("(?i)set_?(acl|data)|delete")));
+          ops.sort(
+              Comparator.comparing(op -> op.name().matches("(?i)set_?(acl|data)|delete|move")));
           ops.sort(Comparator.comparing(op -> op.name().matches("(?i)set_?acl")));
           Attacker attacker = arena.connect(protocol);
           for (Requests.Named each : ops) {

@@ -51,6 +51,8 @@ final class HttpAttacks {
     usual.putAll(Map.of("path", TARGET, "root", ROOT, "service", "t", "id", "i", "owner", "o"));
     usual.putAll(Map.of("host", "h", "port", 1, "value", "", "fencingToken", "1", "reason", "r"));
     usual.putAll(Map.of("paths", List.of(TARGET), "rollout", "1", "stage", 1, "task", 1));
+    usual.putAll(Map.of("consumer", "1-" + "0".repeat(32), "delivery", 1, "results", List.of()));
+    usual.putAll(Map.of("items", List.of(Map.of("value", "v")), "identities", List.of()));
     usual.putAll(Map.of("reader", "1-" + "0".repeat(32), "ticket", "1-" + "0".repeat(32)));
     usual.put("lease", newLease());
   }
@@ -117,7 +119,14 @@ final class HttpAttacks {
   }
 
   private static Object limitOf(Operation operation, JsonNode schema) {
-    int room = operation.method().equals("GET") ? 16_000 : 1 << 20;
+    return limitOf(schema, operation.method().equals("GET") ? 16_000 : 1 << 20);
+  }
+
+  /**
+   * @param room the longest text. The texts of an array must also fit into a body together
+   */
+  private static Object limitOf(JsonNode schema, int room) {
+    int items = schema.path("maxItems").asInt();
     int length = Math.min(room, schema.path("maxLength").asInt(room));
     String start = schema.path("pattern").asText().equals("^/") ? TARGET + "/" : "";
     return switch (schema.path("type").asText()) {
@@ -126,7 +135,10 @@ final class HttpAttacks {
       case "boolean" -> true;
       case "array" ->
           Collections.nCopies(
-              schema.path("maxItems").asInt(), limitOf(operation, schema.path("items")));
+              items,
+              schema.at("/items/type").asText().equals("object")
+                  ? Map.of("value", "a".repeat(1_000))
+                  : limitOf(schema.path("items"), Math.min(room, BODY_BYTES / Math.max(1, items))));
       case "object" ->
           IntStream.range(0, 9_000).boxed().collect(Collectors.toMap(i -> "a" + i, i -> ""));
       default -> throw new IllegalArgumentException("Expected a known type, found " + schema);

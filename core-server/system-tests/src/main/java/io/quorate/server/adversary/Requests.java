@@ -101,7 +101,12 @@ final class Requests {
   }
 
   private static Object usual(Class<?> type, @Nullable OpCode code, String path) {
-    String own = type.getSimpleName().equals("Create") ? path + "/c" : path;
+    String own =
+        switch (type.getSimpleName()) {
+          case "Create" -> path + "/c";
+          case "CreateStamped" -> path + "/@{time}-{serial}";
+          default -> path;
+        };
     Object[] values =
         Stream.of(type.getRecordComponents()).map(field -> usual(field, code, own)).toArray();
     return build(type, values);
@@ -109,12 +114,20 @@ final class Requests {
 
   private static Object usual(RecordComponent field, @Nullable OpCode code, String path) {
     String name = field.getName();
+    boolean isOfMove = field.getDeclaringRecord() == WriteOp.Move.class;
     return switch (typeName(field)) {
-      case "String" -> name.equals("path") ? path : name.equals("scheme") ? Identity.DIGEST : "";
+      case "String" ->
+          switch (name) {
+            case "path" -> path;
+            case "to" -> path.substring(0, Math.max(1, path.lastIndexOf('/')));
+            case "scheme" -> Identity.DIGEST;
+            default -> "";
+          };
       case "byte[]" -> "user0:0123456789".getBytes(UTF_8);
       case "int" ->
           switch (name) {
-            case "limit" -> Integer.MAX_VALUE;
+            case "limit" -> isOfMove ? WriteOp.Move.LIMIT_MAX : Integer.MAX_VALUE;
+            case "dropChars" -> 0;
             case "flags" -> code == OpCode.CREATE_TTL ? 6 : 2; // sequential
             case "type", "mode" -> 1;
             default -> WriteOp.ANY_VERSION;
@@ -131,6 +144,8 @@ final class Requests {
       case "OptionalInt" -> OptionalInt.empty();
       case "CreateMode" -> CreateMode.PERSISTENT_SEQUENTIAL;
       case "WatchKind" -> WatchKind.PERSISTENT_RECURSIVE;
+      case "Marker" -> WriteOp.Move.Marker.NONE;
+      case "List<Range>" -> List.of(new WriteOp.Move.Range("", ""));
       case "List<Acl>" -> Acl.OPEN;
       case "List<String>" -> List.of(path);
       case "List<Registration>" -> registrations(1, path);
@@ -172,6 +187,12 @@ final class Requests {
       case "OpCode" -> List.of();
       case "CreateMode" -> List.of(CreateMode.values());
       case "WatchKind" -> List.of(WatchKind.values());
+      case "Marker" -> List.of(WriteOp.Move.Marker.values());
+      case "List<Range>" ->
+          List.of(
+              Collections.nCopies(WriteOp.Move.RANGES_MAX, new WriteOp.Move.Range("", "")),
+              Collections.nCopies(FRAME_BYTES / 4, new WriteOp.Move.Range("", "")),
+              List.of(new WriteOp.Move.Range("c".repeat(FRAME_BYTES), "")));
       case "List<Acl>" ->
           List.of(
               largeAcl(0),

@@ -90,8 +90,14 @@ final class HttpTarget implements FuzzTarget {
         if (Stream.of("reader", "ticket", "rollout").anyMatch(operation::takes)) {
           fitting = withRolloutFor(operation, root + "-rollout-" + i);
         }
+        if (operation.path().startsWith("/v1/queues")) {
+          fitting = withQueueFor(operation, root + "-queue-" + i, known);
+        }
         SchemaValues values = new SchemaValues(input, fitting, oddOneIn);
         successes += attempt(operation, input, values, known) ? 1 : 0;
+        if (fitting.containsKey("consumer")) {
+          ask("closeConsumer", Map.of("consumer", fitting.get("consumer").get(0)));
+        }
         if (fitting.containsKey("rollout")) {
           ask(
               "abortRollout",
@@ -174,6 +180,21 @@ final class HttpTarget implements FuzzTarget {
     return fitting;
   }
 
+  /** Returns the values of a new queue, whose consumer holds one item or has rejected it. */
+  private Map<String, List<String>> withQueueFor(
+      Operation operation, String path, Map<String, List<String>> known) throws IOException {
+    ask("putItems", Map.of("path", path, "items", List.of(Map.of("value", "1", "id", "i"))));
+    String consumer = ask("openConsumer", Map.of("path", path)).text("consumer");
+    ask("pollConsumer", Map.of("consumer", consumer));
+    if (!operation.takes("consumer")) {
+      Map<String, ?> result = Map.of("delivery", 1, "outcome", "reject");
+      ask("settleItems", Map.of("consumer", consumer, "results", List.of(result)));
+    }
+    Map<String, List<String>> fitting = new HashMap<>(known);
+    fitting.putAll(Map.of("path", List.of(path), "consumer", List.of(consumer)));
+    return fitting;
+  }
+
   /** Returns the values of a new reader, or of a rollout that waits for approval. */
   private Map<String, List<String>> withRolloutFor(Operation operation, String path)
       throws IOException {
@@ -253,7 +274,8 @@ final class HttpTarget implements FuzzTarget {
     JsonNode wait = fields.path("waitMillis");
     if (fields instanceof ObjectNode object
         && (wait.isMissingNode()
-            ? Stream.of("after", "stages", "ticket", "reader").anyMatch(fields::has) && max > 0
+            ? Stream.of("after", "stages", "ticket", "reader", "consumer").anyMatch(fields::has)
+                && max > 0
             : wait.asLong() == max)) {
       object.put("waitMillis", 3);
     }

@@ -7,9 +7,10 @@ import io.quorate.recipes.config.DecryptionException;
 import io.quorate.recipes.config.DocumentSyntaxException;
 import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.Secrets;
-import io.quorate.recipes.config.internal.format.DocumentStrings;
 import io.quorate.recipes.config.internal.format.Documents;
-import java.nio.charset.Charset;
+import io.quorate.text.SavedText;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,9 +59,13 @@ final class SecretTarget implements FuzzTarget {
         input.oneIn(2) ? new String(input.damage(encrypted.getBytes(UTF_8)), UTF_8) : encrypted;
     String name = input.pick(DocumentTarget.NAMES);
     byte[] template = input.rest();
-    Charset charset = DocumentStrings.charsetOf(template);
-    String text = new String(template, charset).replace(PLACEHOLDER, value);
-    byte[] document = text.getBytes(charset);
+    byte[] document;
+    try {
+      document = SavedText.edit(template, it -> it.replace(PLACEHOLDER, value));
+    } catch (CharacterCodingException e) {
+      return false;
+    }
+    String text = SavedText.decode(document);
     List<String> found = new ArrayList<>();
     byte[] plain;
     try {
@@ -80,12 +85,11 @@ final class SecretTarget implements FuzzTarget {
     if (!found.isEmpty() && !text.contains("cipher")) {
       assertThat(found).containsOnly(SECRET);
       if (Documents.checkedFormatOf(name, document) != Documents.Format.TEXT) {
-        Documents.check(name, null, plain);
-        // An application reads both in one charset. Escaping a key can turn Latin-1 into valid
-        // UTF-8.
-        Charset stored = DocumentStrings.charsetOf(document);
-        Map<String, String> before = valuesOf(name, document, stored);
-        Map<String, String> after = valuesOf(name, plain, stored);
+        var unused = Documents.checkedFormatOf(name, plain);
+        // Escaping a key can turn Latin-1 into valid UTF-8, so both are compared in one charset.
+        boolean isUnicode = SavedText.isUnicode(document);
+        Map<String, String> before = valuesOf(name, document, isUnicode);
+        Map<String, String> after = valuesOf(name, plain, isUnicode);
         assertThat(after).hasSameSizeAs(before);
         before.forEach(
             (field, was) -> {
@@ -98,7 +102,9 @@ final class SecretTarget implements FuzzTarget {
     return !found.isEmpty();
   }
 
-  private static Map<String, String> valuesOf(String name, byte[] document, Charset charset) {
-    return Documents.valuesOf(name, new String(document, charset).getBytes(UTF_8));
+  private static Map<String, String> valuesOf(String name, byte[] document, boolean isUnicode) {
+    return Documents.valuesOf(
+        name,
+        isUnicode ? document : new String(document, StandardCharsets.ISO_8859_1).getBytes(UTF_8));
   }
 }

@@ -16,9 +16,11 @@ import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.job.RecurringJob;
 import io.quorate.recipes.job.internal.JobState;
 import io.quorate.recipes.job.internal.JobState.Ending;
 import io.quorate.recipes.job.internal.JobZnodes;
+import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.console.Console;
 import io.quorate.server.process.Browser;
 import io.quorate.server.process.Signal;
@@ -26,12 +28,15 @@ import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +79,8 @@ class BrowserTest {
       visitServicesAndClients(browser);
       search(browser);
       edit(browser);
+      repairQueue(browser);
+      repairJob(browser, leader);
       String rollout = tryRollouts(browser);
       takeAway(browser, leader);
       controlTraffic(browser, leader);
@@ -84,15 +91,17 @@ class BrowserTest {
           Quorate.on(QuorateClient.builder(leader.clients()).clientName(LONG).build())) {
         zxid = fill(crowd);
         fillJobsAndPartitions(crowd);
+        fillQueues(crowd);
         showLargeRollout(crowd.client());
         visitTree(browser, leader.url());
         visitAllOnAPhone(browser, leader.url(), crowd.client().sessionId(), zxid);
       }
-      // A view can ask for a znode or a session that has just gone, and Chromium logs each 404.
+      // A view can ask for something that has just gone, and Chromium logs each 404.
       assertThat(browser.errors())
           .allMatch(
               error ->
-                  error.matches(".*/console/api/(znode|children|session)\\?.* status of 404 .*"));
+                  error.matches(
+                      ".*/console/api/(znode|children|session|letter)\\?.* status of 404 .*"));
       assertThat(browser.requests())
           .isNotEmpty()
           .allMatch(each -> each.startsWith(leader.url() + "/") || each.startsWith("data:"));
@@ -114,6 +123,11 @@ class BrowserTest {
     browser.click("Locks");
     browser.awaitText("long wait", "/locks/stock\\s+held\\s+packer on[^§]*packer on");
     browser.saveScreenshot(PICTURES.resolve("locks.png"));
+    browser.click("Queues");
+    browser.click("/queues/webhooks");
+    browser.awaitText("410 Gone", "\\d/s");
+    browser.saveScreenshot(PICTURES.resolve("queue.png"));
+    browser.click("Locks");
     browser.resize(1280, 800);
     browser.open(
         browser.url().replace("/locks", "/sources?application=storefront&profiles=prod,eu"));
@@ -213,6 +227,70 @@ class BrowserTest {
       browser.click("Resume");
       browser.type("Reason", "done", Keys.ENTER);
       browser.awaitText("Done: Resume", "3\\s+yes");
+    }
+  }
+
+  private static void repairQueue(Browser browser) throws IOException {
+    browser.click("Queues");
+    check(browser, "/queues/webhooks\\s+1 blocked key");
+    browser.click("/queues/webhooks");
+    check(browser, "order-1\\s+customer-0[^§]*410 Gone", "\\d/s", "webhooks on node1");
+    browser.click("order-1");
+    check(browser, "Payload: JSON[^§]*old-orders");
+    browser.click("Delete");
+    check(browser, "deletes the item for good");
+    browser.click("Delete the dead letter");
+    browser.awaitText("Done: Delete", "There is no dead letter");
+  }
+
+  /** Last night's period fails. Its repetition succeeds, and the next run hangs. */
+  private static void repairJob(Browser browser, DemoProcess.Server leader)
+      throws IOException, InterruptedException {
+    long day = Duration.ofDays(1).toMillis();
+    long night = System.currentTimeMillis() - day / 2;
+    AtomicInteger runs = new AtomicInteger();
+    try (Quorate billing = Quorate.connect(leader.clients())) {
+      billing
+          .client()
+          .create(
+              "/jobs/invoices/" + JobZnodes.STATE,
+              JobZnodes.CODEC.encode(JobState.first(night - day, night)),
+              CreateOptions.DEFAULT.withParents());
+      RecurringJob job =
+          billing
+              .job(
+                  "/jobs/invoices",
+                  after -> after.plusMillis(day - Math.floorMod(after.toEpochMilli() - night, day)),
+                  task -> new Thread(task).start(),
+                  run -> {
+                    if (runs.incrementAndGet() == 1) {
+                      throw new IOException("the <b>archive</b> is full");
+                    } else if (run.isManual()) {
+                      new CountDownLatch(1).await();
+                    }
+                  })
+              .maxAttempts(1)
+              .start();
+      browser.click("Jobs");
+      browser.awaitText("/jobs/invoices\\s+has failed");
+      browser.click("/jobs/invoices");
+      check(
+          browser, "Failed and skipped periods", "IOException: the <b>archive</b> is full\\s+at ");
+
+      browser.click("Repeat");
+      browser.awaitText("succeeded", "idle");
+      assertThat(runs).hasValue(2);
+
+      browser.click("Run now");
+      browser.awaitText("running");
+      browser.click("Cancel the run");
+      check(browser, "is cancelled", "failed \\(cancelled\\)", "CountDownLatch.await");
+      browser.click("Dismiss");
+      browser.awaitText("Dismissed", "idle");
+      browser.click("Jobs");
+      job.close();
+      assertThat(CommandRun.of(leader.clients(), "delete", "-r", "/jobs/invoices").exitCode())
+          .isZero();
     }
   }
 
@@ -428,6 +506,14 @@ class BrowserTest {
     }
   }
 
+  private static void fillQueues(Quorate crowd) throws InterruptedException {
+    WorkQueue<String> queue = crowd.queue("/big-queues/" + LONG, Codec.TEXT).maxAttempts(1);
+    for (int i = 0; i < 3; i++) {
+      queue.withId(i + LONG).withKey(i + LONG).put("<b>" + LONG);
+      Objects.requireNonNull(queue.poll(Duration.ofSeconds(30))).retry("<i>" + LONG);
+    }
+  }
+
   private static void visitTree(Browser browser, String url) throws IOException {
     browser.open(url + "/#/tree?path=/");
     browser.awaitText("\nmany\n");
@@ -460,6 +546,9 @@ class BrowserTest {
     views.put("leader?path=/big-election", "Next in line\\s+199");
     views.put("jobs", "1–5 of 21");
     views.put("job?path=/big-jobs/0" + LONG, "1–5 of 20");
+    views.put("queues", "3 blocked keys");
+    views.put("queue?path=/big-queues/" + LONG, "<i>x[^§]*1–2 of 3");
+    views.put("letter?path=/big-queues/" + LONG + "&id=0" + LONG, "<i>x[^§]*<b>x");
     views.put("partitions", "1–8 of 20");
     views.put("partitioner?path=/big-shards/0" + LONG, "1–5 of 20");
     views.put("services", "1–8 of 100");

@@ -115,7 +115,7 @@ class ServiceViewsTest {
     assertAllChoose(discovery, Map.of(2, 400));
 
     assertThat(console("summary").path("tallies").findValuesAsText("recipes"))
-        .containsExactlyInAnyOrder("1", "0", "0", "0", "0", "0");
+        .containsExactlyInAnyOrder("1", "0", "0", "0", "0", "0", "0");
     Await.until("all callers", () -> ofConsole().path("callers").size() == 3);
     assertThat(List.of(service("ls"), ofConsole().toString()))
         .allSatisfy(

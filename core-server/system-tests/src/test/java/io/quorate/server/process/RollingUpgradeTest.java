@@ -1,16 +1,26 @@
 package io.quorate.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Quorate;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.ServerRefusedException;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.queue.Item;
+import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.samples.clients.Program;
 import io.quorate.server.cli.CommandRun;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,9 +32,12 @@ class RollingUpgradeTest {
   private static final String SOURCE =
       "src/test/java/io/quorate/server/process/SharingApplication.java";
 
+  private static final Duration WAIT = Duration.ofMinutes(1);
+  private static final String QUEUE = "/queues/mail";
+
   @TempDir private Path directory;
 
-  private static String olderBuild() {
+  static String olderBuild() {
     String checkout = System.getProperty("quorate.olderBuild");
     assertThat(checkout).as("-Dquorate.olderBuild=$(samples/bin/dev older-build)").isNotNull();
     return Path.of(checkout, "core-server/distribution/target/quorate/lib") + "/*";
@@ -43,20 +56,30 @@ class RollingUpgradeTest {
       try (Application old = new Application(servers, "old", older, SOURCE);
           Application now =
               new Application(
-                  servers, "new", RollingRestart.THIS_BUILD, SharingApplication.class.getName())) {
+                  servers, "new", RollingRestart.THIS_BUILD, SharingApplication.class.getName());
+          QuorateClient client =
+              QuorateClient.builder(servers.connectString()).requestTimeout(WAIT).build();
+          Quorate queueUser = Quorate.on(client)) {
         old.await("ready");
         now.await("ready");
+        Grant kept = queueUser.lock("/locks/queue-user").acquire(WAIT);
+        assertQueueIsRefused(queueUser);
 
         int leader = ensemble.changeFollowers(RollingRestart.THIS_BUILD);
         share(old, now, "under-an-old-leader");
+        assertQueueIsRefusedByEachServer(queueUser, servers);
         ensemble.change(leader, RollingRestart.THIS_BUILD);
 
         leader = ensemble.changeFollowers(older);
         share(old, now, "under-a-new-leader");
+        assertQueueIsRefusedByEachServer(queueUser, servers);
         ensemble.change(leader, older);
 
         ensemble.roll(Signal.TERM);
+        assertQueueIsRefused(queueUser);
         servers.command("upgrade", "finalize");
+        assertQueueWorks(queueUser);
+        assertThat(kept.isHeld()).as("the lock of the refused client").isTrue();
         share(old, now, "after-finalizing");
 
         old.stop();
@@ -66,6 +89,37 @@ class RollingUpgradeTest {
         assertRanEachPeriodOnce(old, now);
       }
       assertThat(ensemble.finishLoad()).matches(RollingRestart.Result::isClean);
+    }
+  }
+
+  /** Covers servers of both builds, whichever the first client has chosen. */
+  private static void assertQueueIsRefusedByEachServer(Quorate first, ServerProcesses servers) {
+    assertQueueIsRefused(first);
+    for (String server : servers.connectString().split(",", -1)) {
+      try (Quorate quorate = Quorate.connect(server)) {
+        assertQueueIsRefused(quorate);
+      }
+    }
+  }
+
+  /** Old servers end a session at its second unknown operation, so there are several. */
+  private static void assertQueueIsRefused(Quorate quorate) {
+    WorkQueue<String> queue = quorate.queue(QUEUE, String.class);
+    ThrowingCallable check = () -> quorate.client().multi(Op.checkSize("/", 1, 1));
+    for (ThrowingCallable call :
+        List.<ThrowingCallable>of(() -> queue.put("early"), () -> queue.poll(WAIT), check, check)) {
+      assertThatThrownBy(call)
+          .isInstanceOf(ServerRefusedException.class)
+          .hasMessageContaining("quorate upgrade finalize");
+    }
+  }
+
+  private static void assertQueueWorks(Quorate quorate) throws InterruptedException {
+    WorkQueue<String> queue = quorate.queue(QUEUE, String.class);
+    queue.put("finalized");
+    try (Item<String> item = queue.poll(WAIT)) {
+      assertThat(item.value()).isEqualTo("finalized");
+      item.ack();
     }
   }
 

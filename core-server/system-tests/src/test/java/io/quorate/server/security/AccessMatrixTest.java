@@ -16,7 +16,7 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
-import io.quorate.recipes.cache.LocalCopy;
+import io.quorate.recipes.cache.LiveCopy;
 import io.quorate.recipes.config.Draft;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Rollout;
@@ -26,11 +26,14 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.internal.znodes.RemoteTree;
+import io.quorate.recipes.job.internal.JobFailures;
+import io.quorate.recipes.job.internal.JobState;
 import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.recipes.leader.LeaderLatch;
+import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.CommandTree;
 import io.quorate.server.cli.io.ExitCodes;
@@ -342,7 +345,7 @@ class AccessMatrixTest {
     }
   }
 
-  private static void load(LocalCopy<?, ?> copy, Duration maxWait) throws InterruptedException {
+  private static void load(LiveCopy copy, Duration maxWait) throws InterruptedException {
     try (copy) {
       copy.await(maxWait);
     }
@@ -434,6 +437,11 @@ class AccessMatrixTest {
                     q.client().join(ran.orTimeout(30, TimeUnit.SECONDS));
                   }
                 })),
+        recipe(
+            "queue",
+            write((q, path, time) -> q.queue(path, Codec.TEXT).withKey("k").put(SECRET)),
+            read((q, path, time) -> q.queue(path, Codec.TEXT).oldest()),
+            write((q, path, time) -> q.queue(path, Codec.TEXT).purge())),
         recipe(
             "partitioner",
             write(
@@ -555,6 +563,17 @@ class AccessMatrixTest {
       OWNER      job pause /billing/job
       OWNER      job resume /billing/job
       OWNER      job run /billing/job
+      OWNER    ! job cancel /billing/failed
+      OWNER    ! job dismiss /billing/failed
+      OWNER      queue add /billing/cli-queue item --create
+      READERS    queue list /billing/cli-queue
+      READERS    queue show /billing/cli-queue
+      READERS    queue dead /billing/cli-queue
+      OWNER      queue pause /billing/cli-queue
+      OWNER      queue resume /billing/cli-queue
+      OWNER      queue purge /billing/cli-queue --all
+      OWNER      queue retry /billing/retried --all
+      OWNER      queue delete /billing/deleted --all
       READERS    partition list /billing/shards
       OWNER      register billing --port $PORT --host 127.0.0.1 --drain 0s -- sleep 600
       READERS    service list billing
@@ -607,6 +626,9 @@ class AccessMatrixTest {
       Await.until(
           "the job", () -> owner.client().existsAsync("/billing/job/job-state").join().isPresent());
     }
+    storeFailedJob("/billing/failed");
+    makeDeadLetter("/billing/retried");
+    makeDeadLetter("/billing/deleted");
     owner.partitioner("/billing/shards", "one").setItems(List.of("a"));
     Path folder = Files.createDirectory(directory.resolve("folder"));
     Files.writeString(folder.resolve("a"), "1");
@@ -620,6 +642,31 @@ class AccessMatrixTest {
         .replace("$URL", "https://127.0.0.1:" + server.adminPort())
         .lines()
         .map(row -> dynamicTest(row, () -> checkCommand(row)));
+  }
+
+  /** One period has failed, and the next one waits for a retry. */
+  private void storeFailedJob(String path) throws InterruptedException {
+    JobState state =
+        JobState.first(0, 1_000)
+            .beginPeriod(1_000, 2_000, "a")
+            .failed(1_000, 1_000, "IOException", null)
+            .beginPeriod(2_000, JobState.NEVER, "a")
+            .failed(2_000, 2_000, "IOException", Duration.ofHours(1));
+    owner
+        .client()
+        .create(
+            path + "/" + JobZnodes.STATE,
+            JobZnodes.CODEC.encode(state),
+            CreateOptions.DEFAULT.withParents());
+    JobFailures.store(
+            owner.client(), path, new JobFailures.Cause(1_000, 1, 1_000, "a", "for owners"))
+        .join();
+  }
+
+  private void makeDeadLetter(String path) throws InterruptedException {
+    WorkQueue<String> queue = owner.queue(path, Codec.TEXT).maxAttempts(1);
+    queue.withId("dead").put(SECRET);
+    Objects.requireNonNull(queue.poll(TIMEOUT)).retry(SECRET);
   }
 
   /** Starts a rollout that waits in its first stage, and will wait again in its second. */
@@ -813,7 +860,7 @@ class AccessMatrixTest {
     for (Call call : calls) {
       Answer answer = ask(Actor.OWNER, call);
       assertThat(outcomeOf(answer)).as("%s: %s", call, answer).isEqualTo("ok");
-      for (String name : List.of("fencingToken", "reader")) {
+      for (String name : List.of("fencingToken", "reader", "consumer")) {
         if (answer.json().has(name)) {
           fields.values().forEach(each -> each.put(name, answer.text(name)));
         }
@@ -970,6 +1017,14 @@ class AccessMatrixTest {
     views.put("summary", List.of("", SECRET));
     views.put("recipes", List.of("", SECRET));
     views.put("recipe", List.of("path=/billing/election", SECRET));
+    makeDeadLetter("/billing/shown-queue");
+    views.put("letter", List.of("path=/billing/shown-queue&id=dead", SECRET));
+    storeFailedJob("/billing/shown-job");
+    views.put("failures", List.of("path=/billing/shown-job", ""));
+    for (Actor actor : List.of(Actor.OWNER, Actor.READER, Actor.VIEWER)) {
+      String causes = http(actor, false, "/console/api/failures?path=/billing/shown-job", "");
+      assertThat(causes.contains("for owners")).as("%s", actor).isEqualTo(actor == Actor.OWNER);
+    }
     views.put("znode", List.of("path=/billing/config", SECRET));
     views.put("children", List.of("path=/billing", SECRET));
     views.put("search", List.of("q=s3c", SECRET));
@@ -995,7 +1050,9 @@ class AccessMatrixTest {
     views.put("applications", List.of("", ""));
     views.put("application", List.of("id=" + owner.client().sessionId(), SECRET));
     views.put("comparison", List.of("root=/billing&with=/nothing", SECRET));
-    List<String> edits = List.of("editing", "preview", "check", "difference", "review", "publish");
+    List<String> edits =
+        List.of(
+            "editing", "preview", "check", "difference", "review", "publish", "repair", "order");
     String api =
         Files.readString(Path.of("../console/src/main/java/io/quorate/server/console/Api.java"));
     assertThat(

@@ -8,14 +8,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** The rows of {@link AccessMatrixTest} for the operations of the HTTP API. */
 final class HttpAccessMatrix {
   /**
    * The rows run in this order, and only the owner keeps a lease until it ends. The columns are the
    * operation, its audited effect for the owner, the answer for a reader, the answer for any other
-   * identity, and the path. "no-op" is a success with {@code ended: false}. All use the reader and
-   * the ticket of the owner.
+   * identity, and the path. "no-op" is a success with {@code ended: false}. All use the reader, the
+   * consumer and the ticket of the owner.
    */
   private static final String ROWS =
       """
@@ -58,6 +60,19 @@ final class HttpAccessMatrix {
       setWeight         create       forbidden  forbidden /services/billing/.quorate-overrides/one
       drainTraffic      create       forbidden  forbidden /services/billing/.quorate-overrides/one
       resumeTraffic     delete       forbidden  forbidden /services/billing/.quorate-overrides/one
+      putItems          -            forbidden  forbidden /billing/queue
+      getQueue          -            ok         forbidden /billing/queue
+      openConsumer      -            ok         forbidden /billing/queue
+      pollConsumer      -            lease-ended lease-ended -
+      confirmItem       -            lease-ended lease-ended -
+      findFinishedItems -            ok         forbidden /billing/queue
+      settleItems       -            lease-ended lease-ended -
+      getDeadLetters    -            ok         forbidden /billing/queue
+      requeueDeadLetter -            forbidden  forbidden /billing/queue
+      pollConsumer      -            lease-ended lease-ended -
+      settleItems       -            lease-ended lease-ended -
+      deleteDeadLetter  delete       forbidden  forbidden /billing/queue
+      closeConsumer     -            no-op      no-op     -
       createZnode       create       forbidden  forbidden /billing/znode
       setZnode          set          forbidden  forbidden /billing/znode
       getZnode          -            ok         forbidden /billing/znode
@@ -77,6 +92,15 @@ final class HttpAccessMatrix {
       fields.putAll(Map.of("release", 2, "values", Map.of("", Map.of("value", "published"))));
 
       fields.putAll(Map.of("paths", List.of("/billing/leaked"), "task", 1, "stage", 1));
+      // The item becomes a dead letter twice, as delivery 1 and as delivery 2.
+      Object text = Objects.requireNonNull(ofClient.get("value"));
+      fields.putAll(Map.of("items", List.of(Map.of("value", text, "id", "http")), "delivery", 1));
+      fields.put("identities", List.of());
+      if (operation.id().equals("settleItems")) {
+        fields.put(
+            "results",
+            Stream.of(1, 2).map(it -> Map.of("delivery", it, "outcome", "reject")).toList());
+      }
       Call plain = operation.with(fields);
       List<Call> calls = new ArrayList<>(List.of(plain));
       if (operation.isFollowable()) {

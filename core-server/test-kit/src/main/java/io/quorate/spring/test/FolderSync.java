@@ -4,7 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.recipes.config.Draft;
-import io.quorate.recipes.internal.ConfigZnodes;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -87,7 +87,9 @@ final class FolderSync implements AutoCloseable {
       draft = files.containsKey(key) ? draft : draft.delete(key);
     }
     for (Map.Entry<String, ByteBuffer> file : files.entrySet()) {
-      draft = draft.put(file.getKey(), file.getValue().array());
+      if (!file.getValue().equals(stored.get(file.getKey()))) {
+        draft = draft.put(file.getKey(), file.getValue().array());
+      }
     }
     draft.publishAsync().join();
     stored = files;

@@ -7,6 +7,7 @@ import io.quorate.protocol.SocketFailure;
 import io.quorate.server.config.Secret;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.server.security.LoginRefusedException;
+import io.quorate.text.SavedText;
 import io.quorate.tls.Reloadable;
 import java.io.IOException;
 import java.io.StreamTokenizer;
@@ -135,7 +136,7 @@ final class Jaas {
     List<String> words = new ArrayList<>();
     try {
       StreamTokenizer tokens =
-          new StreamTokenizer(new StringReader(new String(Reloadable.read(file), UTF_8)));
+          new StreamTokenizer(new StringReader(SavedText.decode(Reloadable.read(file))));
       "$_-*".chars().forEach(character -> tokens.wordChars(character, character));
       tokens.commentChar('#'); // a syntax error in JAAS, but it is meant to remove the line
       tokens.slashSlashComments(true);

@@ -19,12 +19,7 @@ enum SwappedChecks {
           requireVersion(op.expectedVersion(), found.stat().version());
       """,
       """
-          // A folder would take hidden data or a history along.
-          if (HistoryReads.isValue(found)
-              || found.childCount() > 0
-              || context.recorder().beginsAt(path)) {
-            Protections.check(context, path);
-          }
+          checkDeletion(context, path, found);
           if (found.childCount() > 0) {
             HiddenFolders.deleteBelow(context, path, found);
             found = context.existing(path);

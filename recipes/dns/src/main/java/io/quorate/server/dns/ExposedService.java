@@ -6,7 +6,7 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
 import io.quorate.recipes.discovery.internal.Roster;
-import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.internal.znodes.ZnodeReader;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.TreeLimits;

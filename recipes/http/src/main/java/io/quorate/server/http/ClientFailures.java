@@ -19,6 +19,7 @@ import io.quorate.client.ProtectedException;
 import io.quorate.client.QuotaExceededException;
 import io.quorate.client.RequestTooLargeException;
 import io.quorate.client.ResultTooLargeException;
+import io.quorate.client.ServerRefusedException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.InvalidValueException;
@@ -27,8 +28,9 @@ import io.quorate.recipes.config.DocumentSyntaxException;
 import io.quorate.recipes.config.ReleaseConflictException;
 import io.quorate.recipes.config.ReleaseNotFoundException;
 import io.quorate.recipes.discovery.NoInstanceException;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.lock.GrantedRequest;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.lock.internal.GrantedRequest;
+import io.quorate.recipes.queue.QueueFullException;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.HttpProblem.Code;
 import java.util.Map;
@@ -50,6 +52,9 @@ final class ClientFailures {
           Map.entry(InvalidValueException.class, Code.CONFLICT),
           Map.entry(UnreadableRecordException.class, Code.CONFLICT),
           Map.entry(GrantedRequest.RefusedException.class, Code.CONFLICT),
+          // The operation needs a newer state machine, so the upgrade must be finalized.
+          Map.entry(ServerRefusedException.class, Code.CONFLICT),
+          Map.entry(QueueFullException.class, Code.QUEUE_FULL),
           Map.entry(AuthFailedException.class, Code.LOGIN_REQUIRED),
           Map.entry(NoAuthException.class, Code.FORBIDDEN),
           Map.entry(NoNodeException.class, Code.NOT_FOUND),

@@ -4,10 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.config.Releases;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.SubtreeFollower;
-import io.quorate.recipes.internal.ThisProcess;
+import io.quorate.recipes.config.internal.format.Documents;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.follow.SubtreeFollower;
+import io.quorate.recipes.internal.process.ThisProcess;
+import io.quorate.recipes.internal.znodes.RecipePaths;
 import io.quorate.server.web.HttpProblem;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,15 +77,12 @@ final class ConfigReaders {
       throw problem;
     }
     Map<String, EncodedValue> encoded = new TreeMap<>();
-    values.forEach((path, data) -> encoded.put(path, EncodedValue.of(data)));
+    values.forEach(
+        (path, data) -> encoded.put(path, EncodedValue.of(data, Documents.textCodec(path))));
     return new OnlyValues(
         encoded,
         "This process takes no part in rollouts. " + problem.getMessage(),
-        ensembleOf(client));
-  }
-
-  private static String ensembleOf(QuorateClient client) {
-    return Long.toHexString(client.spi().clusterId());
+        LocalClients.ensembleOf(client));
   }
 
   private CompletableFuture<Object> start(
@@ -126,7 +124,9 @@ final class ConfigReaders {
               var unused = session.ended.thenRun(() -> readers.remove(session.handle));
               reader.start(in.flag("checksHealth"));
               return new Opened(
-                  session.handle.text(), reader.safeForMillis(request), ensembleOf(session.client));
+                  session.handle.text(),
+                  reader.safeForMillis(request),
+                  LocalClients.ensembleOf(session.client));
             })
         .exceptionally(
             failure -> {

@@ -1,16 +1,20 @@
 package io.quorate.server.http;
 
 import io.quorate.client.Consistency;
+import io.quorate.client.CreateOptions;
+import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
 import io.quorate.recipes.config.Draft;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import io.quorate.recipes.config.internal.format.Documents;
-import io.quorate.recipes.internal.Attempts;
-import io.quorate.recipes.internal.ConfigZnodes;
-import io.quorate.recipes.internal.ReleaseLabel;
-import io.quorate.recipes.internal.ValueWrites;
+import io.quorate.recipes.config.internal.protocol.ConfigTenants;
+import io.quorate.recipes.config.internal.protocol.ReleaseLabel;
+import io.quorate.recipes.config.internal.protocol.ValueWrites;
+import io.quorate.recipes.internal.znodes.Attempts;
 import io.quorate.server.web.HttpProblem;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -126,8 +130,12 @@ final class Configs {
                       in.flag("force") ? ReleaseLabel.FORCED : ReleaseLabel.PLAIN,
                       "",
                       in.text("message"));
-              return ValueWrites.replace(
-                  client, release, path, found.orElse(null), data, Write.guardOf(in));
+              List<Op> guard = Write.guardOf(in);
+              return ConfigTenants.optionsFor(client, path, CreateOptions.DEFAULT)
+                  .thenCompose(
+                      options ->
+                          ValueWrites.replace(
+                              client, release, path, found.orElse(null), data, options, guard));
             })
         .thenApply(done -> Write.Written.of(path, ZnodeRevision.of(done.stat())));
   }

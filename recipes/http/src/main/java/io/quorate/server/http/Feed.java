@@ -6,7 +6,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

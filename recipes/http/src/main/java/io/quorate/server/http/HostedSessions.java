@@ -3,11 +3,12 @@ package io.quorate.server.http;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.data.Identity;
-import io.quorate.recipes.internal.SubtreeFollower;
+import io.quorate.recipes.internal.follow.SubtreeFollower;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.User;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -142,6 +143,21 @@ final class HostedSessions {
       } else if (sessions.contains(this)) {
         charge(more);
       }
+    }
+
+    /** Returns whether {@link #grew} would accept so many bytes. */
+    boolean hasRoomFor(long bytes) {
+      return fits(user, bytes);
+    }
+
+    HttpProblem lackOfRoom() {
+      return full();
+    }
+
+    /** The session ends if the client is silent, but also if this server loses the others. */
+    long safeForMillis(ApiRequest request, Duration ttl) {
+      Duration ofSession = request.age().get().plus(client.safeUntil().remaining());
+      return Math.max(0, Math.min(Leases.safeForMillis(ttl.toMillis()), ofSession.toMillis()));
     }
 
     private void charge(long bytes) {

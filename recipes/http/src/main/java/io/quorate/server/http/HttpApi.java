@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.ReferenceCountUtil;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.data.Identity;
 import io.quorate.recipes.config.Releases;
@@ -25,10 +26,12 @@ import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.server.Frontends;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.config.AuthConfig;
 import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.threads.Lazy;
 import io.quorate.server.threads.Threads;
+import io.quorate.server.threads.Worker;
 import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.client.Admission;
@@ -76,6 +79,7 @@ public final class HttpApi implements HttpProtocol {
   private final HttpMemory memory;
   private final ServerMeters meters;
   private final ChannelGroup channels;
+  private final Worker addresses;
 
   private final Map<Outcome, Counter> counters = new HashMap<>();
 
@@ -93,6 +97,9 @@ public final class HttpApi implements HttpProtocol {
     routes = new Lazy<>(() -> new Routes(server, scheduler, clients.get()));
     var unused = Threads.after(loop, LOAD_DELAY, routes::get);
     var unusedToo = Threads.every(loop, SERVICE_CHECK_INTERVAL, this::checkService);
+    addresses = new Worker("quorate-" + server.id() + "-addresses");
+    ReusedAddresses reused = new ReusedAddresses(server, () -> localClient(AuthConfig.SERVER));
+    addresses.after(LOAD_DELAY, () -> addresses.every(ReusedAddresses.INTERVAL, reused::retire));
   }
 
   /** Lets each server serve the API. */
@@ -141,6 +148,17 @@ public final class HttpApi implements HttpProtocol {
     CompletableFuture<T> response = turn.thenCompose(begun -> request.get());
     scheduler.of(user).execute(() -> turn.complete(null));
     return response;
+  }
+
+  /**
+   * Runs requests with the client of a user. The action must not block. The future fails only with
+   * an {@link HttpProblem}.
+   */
+  public <T> CompletableFuture<T> withClient(
+      User user, Function<QuorateClient, CompletableFuture<T>> action) {
+    return inTurn(user, () -> action.apply(clients.get().of(user)))
+        .exceptionallyCompose(
+            failure -> CompletableFuture.failedFuture(ClientFailures.toProblem(failure)));
   }
 
   /**
@@ -389,6 +407,7 @@ public final class HttpApi implements HttpProtocol {
   @Override
   public void close() {
     closed = true;
+    addresses.close();
     channels.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
     loop.execute(scheduler::close);
     loop.execute(() -> routes.ifCreated().ifPresent(Routes::close));

@@ -1,8 +1,8 @@
 package io.quorate.server.http;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.internal.lock.Break;
-import io.quorate.recipes.internal.lock.GrantedRequest;
+import io.quorate.recipes.lock.internal.Break;
+import io.quorate.recipes.lock.internal.GrantedRequest;
 import io.quorate.server.web.HttpProblem;
 import java.util.concurrent.CompletableFuture;
 

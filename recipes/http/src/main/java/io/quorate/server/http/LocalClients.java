@@ -9,7 +9,7 @@ import io.quorate.client.connection.SessionDriver;
 import io.quorate.client.connection.SessionIo;
 import io.quorate.client.connection.SessionRunner;
 import io.quorate.client.session.SessionConfig;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.session.SessionInfo;
@@ -78,6 +78,11 @@ final class LocalClients {
   static long idleMax(QuorateServer server) {
     ClientConfig limits = server.config().client();
     return Math.min(limits.connectionsMax(), limits.pendingBytesMax() / CLIENT_BYTES);
+  }
+
+  /** Returns the id of the ensemble of a connected client, as the API shows it. */
+  static String ensembleOf(QuorateClient client) {
+    return Long.toHexString(client.spi().clusterId());
   }
 
   /** Returns the client of a user. Its futures and listeners run on the event loop. */

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.znodes.RecipePaths;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
@@ -66,8 +66,8 @@ final class Parameters {
     }
     for (Map.Entry<String, JsonNode> rule : schema.properties()) {
       String keyword = rule.getKey();
-      boolean isBase64 = keyword.equals("format") && rule.getValue().asText().equals("byte");
-      if (!known.contains(keyword) && !COMMON_KEYWORDS.contains(keyword) && !isBase64) {
+      boolean isFormat = keyword.equals("format") && rule.getValue().asText().matches("byte|int64");
+      if (!known.contains(keyword) && !COMMON_KEYWORDS.contains(keyword) && !isFormat) {
         throw new IllegalStateException("The server cannot check " + keyword + " in " + schema);
       }
     }
@@ -118,7 +118,9 @@ final class Parameters {
           "Expected %s in %s, found %s.",
           expected,
           name,
-          Set.of("lease", "reader", "ticket").contains(name) ? "something else" : shown(value));
+          Set.of("lease", "reader", "ticket", "consumer").contains(name)
+              ? "something else"
+              : shown(value));
     }
     for (Map.Entry<String, JsonNode> field : value.properties()) {
       JsonNode known = schema.path("properties").path(field.getKey());
@@ -163,10 +165,10 @@ final class Parameters {
   }
 
   private static @Nullable String expectedNumber(JsonNode schema, JsonNode value) {
-    int min = schema.path("minimum").asInt(Integer.MIN_VALUE);
-    int max = schema.path("maximum").asInt(Integer.MAX_VALUE);
-    boolean isInt = value.isIntegralNumber() && value.canConvertToInt();
-    return isInt && value.asInt() >= min && value.asInt() <= max
+    long min = schema.path("minimum").asLong(Integer.MIN_VALUE);
+    long max = schema.path("maximum").asLong(Integer.MAX_VALUE);
+    boolean isInteger = value.isIntegralNumber() && value.canConvertToLong();
+    return isInteger && value.asLong() >= min && value.asLong() <= max
         ? null
         : "an integer from " + min + " to " + max;
   }
@@ -207,6 +209,11 @@ final class Parameters {
     return get(name).asInt();
   }
 
+  /** Returns a number with the format {@code int64}. */
+  long longNumber(String name, long ifMissing) {
+    return values.path(name).asLong(ifMissing);
+  }
+
   boolean flag(String name) {
     return get(name).asBoolean();
   }
@@ -223,6 +230,12 @@ final class Parameters {
         .properties()
         .forEach(it -> objects.put(it.getKey(), new Parameters(patterns, each, it.getValue())));
     return objects;
+  }
+
+  /** Returns an array of objects; empty if it is missing. */
+  List<Parameters> elements(String name) {
+    JsonNode each = schema.path("properties").path(name).path("items");
+    return values.path(name).valueStream().map(it -> new Parameters(patterns, each, it)).toList();
   }
 
   /** Returns an array of strings; empty if it is missing. */

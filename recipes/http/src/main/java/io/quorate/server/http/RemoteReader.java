@@ -6,14 +6,15 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.Znode;
 import io.quorate.recipes.RequestCounts;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
+import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import io.quorate.recipes.config.internal.reader.Application;
 import io.quorate.recipes.config.internal.reader.ConfigReader;
 import io.quorate.recipes.config.internal.reader.Values;
-import io.quorate.recipes.internal.ConfigZnodes;
-import io.quorate.recipes.internal.ThisProcess;
+import io.quorate.recipes.internal.process.ThisProcess;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -259,10 +260,8 @@ final class RemoteReader implements Application {
             });
   }
 
-  /** The session ends if the client is silent, but also if this server loses the others. */
   long safeForMillis(ApiRequest request) {
-    Duration ofSession = request.age().get().plus(session.client.safeUntil().remaining());
-    return Math.max(0, Math.min(Leases.safeForMillis(ttl.toMillis()), ofSession.toMillis()));
+    return session.safeForMillis(request, ttl);
   }
 
   private static Task taskOf(int id, Pending task) {
@@ -283,7 +282,7 @@ final class RemoteReader implements Application {
           if (znode.data() != null
               && !ConfigZnodes.isFolder(znode.stat(), false)
               && !ConfigZnodes.isSkipped(path)) {
-            values.put(path, EncodedValue.of(znode.data()));
+            values.put(path, EncodedValue.of(znode.data(), Documents.textCodec(path)));
           }
         });
     return values;

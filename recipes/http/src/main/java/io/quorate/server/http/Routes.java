@@ -84,6 +84,22 @@ final class Routes {
     endpoints.put("drainTraffic", services::drainTraffic);
     endpoints.put("resumeTraffic", services::resumeTraffic);
     endpoints.put("setWeight", services::setWeight);
+    QueueEndpoints queues = new QueueEndpoints(clients);
+    endpoints.put("getQueue", queues::get);
+    endpoints.put("putItems", queues::put);
+    endpoints.put("findFinishedItems", queues::finished);
+    endpoints.put("getDeadLetters", queues::deadLetters);
+    endpoints.put("requeueDeadLetter", queues::requeue);
+    endpoints.put("deleteDeadLetter", queues::deleteDeadLetter);
+    // These sessions expire after a shutdown, because their clients rely on the safe time.
+    QueueConsumers consumers =
+        new QueueConsumers(new HostedSessions(server, scheduler, clients, "consumers"));
+    endpoints.put("openConsumer", consumers::open);
+    endpoints.put("pollConsumer", consumers::poll);
+    endpoints.put("settleItems", consumers::settle);
+    endpoints.put("confirmItem", consumers::confirm);
+    endpoints.put("closeConsumer", consumers::close);
+
     Znodes znodes = new Znodes(scheduler, clients);
     endpoints.put("getZnode", znodes::get);
     endpoints.put("getChildren", znodes::children);

@@ -44,7 +44,7 @@ record StateReader(QuorateServer server, FairScheduler.UserQueue userQueue, Sess
 
   private static SessionOutput.Outcome read(ServerView view, ReadOp op) {
     return view.service() == ServerView.Service.ALL
-        ? new SessionOutput.Answered(view.state().read(op), view.state().appliedZxid())
+        ? new SessionOutput.Answered(view.read(op), view.state().appliedZxid())
         : UNAVAILABLE;
   }
 

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.Subscription;
 import io.quorate.client.WatchScope;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.znodes.RecipePaths;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import java.time.Duration;

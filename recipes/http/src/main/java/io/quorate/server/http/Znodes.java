@@ -11,9 +11,10 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.internal.Attempts;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.lock.DeletionGuard;
+import io.quorate.recipes.config.internal.protocol.ConfigTenants;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.znodes.Attempts;
+import io.quorate.recipes.lock.internal.DeletionGuard;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import java.util.ArrayList;
@@ -116,12 +117,15 @@ final class Znodes {
     String path = in.text("path"); // the name of a sequential znode can be empty
     CreateMode mode =
         in.flag("sequential") ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT;
-    CreateOptions options = CreateOptions.of(mode);
-    Op create =
-        Parameters.validated(
-            () -> Op.create(path, in.data(), in.flag("parents") ? options.withParents() : options));
+    CreateOptions wanted =
+        in.flag("parents") ? CreateOptions.of(mode).withParents() : CreateOptions.of(mode);
+    byte[] data = in.data();
+    var unused = Parameters.validated(() -> Op.create(path, data, wanted));
     List<Op> guard = Write.guardOf(in);
-    return multi(request, clients.of(request.user()), List.of(create), guard)
+    QuorateClient client = clients.of(request.user());
+    return ConfigTenants.optionsFor(client, path, wanted)
+        .thenCompose(
+            options -> multi(request, client, List.of(Op.create(path, data, options)), guard))
         .thenApply(done -> done.created(0))
         .thenApply(it -> Write.Written.of(it.path(), ZnodeRevision.of(it.stat())));
   }

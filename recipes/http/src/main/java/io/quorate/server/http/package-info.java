@@ -28,6 +28,11 @@
  * rollouts end, and so does each stage that has chosen one of its readers. The server closes the
  * connection after the error {@code other-server}, so that a load balancer can choose again.
  *
+ * <h2>Consumers</h2>
+ *
+ * <p>The consumer of a queue is such a recipe too, because it needs watches and writes of its own,
+ * which a lease cannot have. See {@link io.quorate.server.http.RemoteConsumer}.
+ *
  * <h2>Floods</h2>
  *
  * <p>The users take turns on the event loop. A user is an address together with its login or

@@ -12,6 +12,7 @@ import io.quorate.server.ServerOptions;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.statemachine.StateVersions;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.storage.Disk;
 import io.quorate.server.transport.Await;
@@ -37,6 +38,8 @@ abstract class HttpFixture {
   final List<QuorateServer> servers = new ArrayList<>();
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final List<String> faults = new CopyOnWriteArrayList<>();
+
+  StateVersions versions = StateVersions.OF_THIS_BUILD;
 
   /** Added to the monotonic clock of the servers. */
   final AtomicLong skippedNanos = new AtomicLong();
@@ -83,7 +86,8 @@ abstract class HttpFixture {
                   new NodeObserver() {},
                   this::wrap,
                   clock,
-                  true));
+                  true,
+                  versions));
       servers.add(server);
     }
     Await.until("all servers to serve", () -> servers.stream().allMatch(QuorateServer::serves));

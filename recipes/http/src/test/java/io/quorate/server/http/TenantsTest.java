@@ -79,6 +79,8 @@ class TenantsTest extends HttpFixture {
     usual.putAll(Map.of("ttlMillis", 60_000, "reason", "r"));
     usual.putAll(Map.of("release", 1, "values", Map.of("", Map.of("value", "new"))));
     usual.putAll(Map.of("paths", List.of("/bob/a"), "rollout", "1", "stage", 1, "task", 1));
+    usual.putAll(Map.of("consumer", "1-" + "0".repeat(32), "delivery", 1, "results", List.of()));
+    usual.putAll(Map.of("items", List.of(Map.of("value", "v")), "identities", List.of()));
     usual.putAll(Map.of("reader", "1-" + "0".repeat(32), "ticket", "1-" + "0".repeat(32)));
     newLease();
     return admin;
@@ -147,6 +149,8 @@ class TenantsTest extends HttpFixture {
             shared.ask(call(ANN, operation.id(), "lease", lease, "path", pathFor(operation)));
         if (operation.id().matches("release.*|deregister")) {
           assertThat(answer.text("ended")).isEqualTo("false");
+        } else if (operation.id().equals("findFinishedItems")) {
+          assertThat(answer.status()).isEqualTo(200); // the path is no queue, so it has no secrets
         } else if (operation.id().startsWith("renew")) {
           assertThat(answer.code()).isEqualTo("grant-lost");
         } else {

@@ -1,15 +1,20 @@
 package io.quorate.recipes.cache;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.recipes.ZnodeChange;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Setup;
+import io.quorate.recipes.internal.follow.ChangeListeners;
+import io.quorate.recipes.internal.follow.FollowedTree;
+import io.quorate.recipes.internal.znodes.RecipePaths;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  * Keeps a current copy of a znode and everything below it in memory.
  *
  * <p>Do not change the arrays that it returns. The number of children in a stat can be outdated;
- * {@link #children} is right. {@link LocalCopy} has the rules for threads.
+ * {@link #children} is right. {@link LiveCopy} has the rules for threads.
  */
-public final class TreeCache extends LocalCopy<TreeCache, TreeChange> {
+public final class TreeCache implements LiveCopy {
+  private final FollowedTree tree;
+  private final ChangeListeners<TreeChange> listeners;
   private final Setup setup = new Setup();
   private int depth = Integer.MAX_VALUE;
 
@@ -31,13 +38,17 @@ public final class TreeCache extends LocalCopy<TreeCache, TreeChange> {
   private @Nullable TreeSnapshot snapshot;
 
   /**
-   * Use {@code Quorate.treeCache}.
+   * Only for {@code Quorate.treeCache}.
    *
    * @param client the client that sends the requests
    * @param path the root of the subtree
+   * @hidden
    */
   public TreeCache(QuorateClient client, String path) {
-    super(client, "tree cache", RecipePaths.validOrRoot(path, "a tree cache"), TreeChange::merge);
+    this.tree =
+        new FollowedTree(
+            client, "tree cache", RecipePaths.validOrRoot(path, "a tree cache"), this::update);
+    this.listeners = new ChangeListeners<>(client, tree, this::present, TreeChange::merge);
   }
 
   /**
@@ -63,7 +74,7 @@ public final class TreeCache extends LocalCopy<TreeCache, TreeChange> {
    */
   public TreeCache start() {
     setup.start(this);
-    begin(depth);
+    tree.begin(depth);
     return this;
   }
 
@@ -73,7 +84,7 @@ public final class TreeCache extends LocalCopy<TreeCache, TreeChange> {
    * @throws UnavailableException if nothing is loaded yet
    */
   public TreeSnapshot snapshot() {
-    requireReady();
+    tree.requireReady();
     synchronized (this) {
       TreeSnapshot now = snapshot;
       if (now == null) {
@@ -91,7 +102,7 @@ public final class TreeCache extends LocalCopy<TreeCache, TreeChange> {
    * @throws UnavailableException if nothing is loaded yet
    */
   public Optional<Znode> get(String path) {
-    requireReady();
+    tree.requireReady();
     synchronized (this) {
       return Optional.ofNullable(znodes.get(path));
     }
@@ -104,7 +115,7 @@ public final class TreeCache extends LocalCopy<TreeCache, TreeChange> {
    * @throws UnavailableException if nothing is loaded yet
    */
   public List<String> children(String path) {
-    requireReady();
+    tree.requireReady();
     synchronized (this) {
       return TreeSnapshot.children(znodes, path);
     }
@@ -118,12 +129,52 @@ public final class TreeCache extends LocalCopy<TreeCache, TreeChange> {
    * @return this
    */
   public TreeCache onChange(Consumer<? super TreeChange> listener) {
-    addListener(listener);
+    listeners.add(listener);
     return this;
   }
 
   @Override
-  protected synchronized @Nullable TreeChange present() {
+  public String path() {
+    return tree.path();
+  }
+
+  @Override
+  public Duration age() {
+    return tree.age();
+  }
+
+  @Override
+  public Optional<QuorateException> problem() {
+    return tree.problem();
+  }
+
+  @Override
+  public TreeCache onProblem(Consumer<? super QuorateException> listener) {
+    tree.onProblem(listener);
+    return this;
+  }
+
+  @Override
+  public void await(Duration timeout) throws InterruptedException {
+    tree.await(timeout);
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitAsync() {
+    return tree.awaitAsync();
+  }
+
+  @Override
+  public void close() {
+    tree.close();
+  }
+
+  @Override
+  public String toString() {
+    return tree.toString();
+  }
+
+  private synchronized @Nullable TreeChange present() {
     List<ZnodeChange> all =
         znodes.entrySet().stream()
             .map(each -> new ZnodeChange(each.getKey(), null, each.getValue()))
@@ -131,9 +182,7 @@ public final class TreeCache extends LocalCopy<TreeCache, TreeChange> {
     return all.isEmpty() ? null : new TreeChange(zxid, all);
   }
 
-  @Override
-  protected synchronized @Nullable TreeChange update(
-      long now, Map<String, Znode> all, List<ZnodeChange> changes) {
+  private synchronized void update(long now, Map<String, Znode> all, List<ZnodeChange> changes) {
     zxid = now;
     snapshot = null;
     for (ZnodeChange change : changes) {
@@ -143,6 +192,6 @@ public final class TreeCache extends LocalCopy<TreeCache, TreeChange> {
         znodes.put(change.path(), change.now());
       }
     }
-    return changes.isEmpty() ? null : new TreeChange(now, changes);
+    listeners.tellAfterUpdate(changes.isEmpty() ? null : new TreeChange(now, changes));
   }
 }

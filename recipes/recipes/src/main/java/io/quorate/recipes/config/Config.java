@@ -1,44 +1,20 @@
 package io.quorate.recipes.config;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.client.Znode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.InvalidValueException;
-import io.quorate.recipes.ZnodeChange;
-import io.quorate.recipes.config.internal.format.Documents;
-import io.quorate.recipes.config.internal.protocol.Fault;
-import io.quorate.recipes.config.internal.protocol.Key;
-import io.quorate.recipes.config.internal.protocol.Texts;
-import io.quorate.recipes.config.internal.protocol.Use;
-import io.quorate.recipes.config.internal.protocol.Verdict;
-import io.quorate.recipes.config.internal.reader.Values;
-import io.quorate.recipes.config.internal.secret.Decryption;
-import io.quorate.recipes.internal.Attempts;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.ReleaseLabel;
-import io.quorate.recipes.internal.ValueWrites;
-import io.quorate.recipes.internal.Waits;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+import io.quorate.recipes.cache.LiveCopy;
+import io.quorate.recipes.internal.Setup;
+import io.quorate.recipes.internal.async.Waits;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A value in one znode that every process keeps in memory and follows.
@@ -56,34 +32,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the values
  */
-public final class Config<T> extends FollowedConfig<Config<T>, T> implements Supplier<T> {
-  private final Codec<T> codec;
-  private Consumer<T> check = value -> {};
-  private @Nullable T initial;
-  private boolean validates;
-
-  private volatile @Nullable T value;
-
-  /** As it was when this copy last changed; null if it does not exist. */
-  private volatile @Nullable Znode copied;
-
-  /** Whether the value is from the servers or the local copy; confined to the executor. */
-  private boolean stored;
-
-  /** The entries for the local copy; null before the first valid or missing value. */
-  private volatile @Nullable Map<String, String> lastValid;
+public final class Config<T> implements LiveCopy, Supplier<T> {
+  private final QuorateClient client;
+  private final Setup setup = new Setup();
+  private final ConfigValue<T> value;
+  private final FollowedConfig<T> followed;
 
   /**
-   * Use {@code Quorate.config}.
+   * Only for {@code Quorate.config}.
    *
    * @param client the client that sends the requests
    * @param path the znode that stores the value
    * @param codec converts the values
+   * @hidden
    */
   public Config(QuorateClient client, String path, Codec<T> codec) {
-    super(client, "config", path);
-    reader.withoutChildren();
-    this.codec = Objects.requireNonNull(codec, "codec");
+    this.client = client;
+    this.value = new ConfigValue<>(client, path, codec);
+    this.followed = value.followed;
   }
 
   /**
@@ -94,8 +60,7 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
    */
   public Config<T> initially(T initialValue) {
     setup.allow(this, "initially");
-    initial = Objects.requireNonNull(initialValue, "initialValue");
-    value = initialValue;
+    value.initially(initialValue);
     return this;
   }
 
@@ -110,8 +75,44 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
    */
   public Config<T> validate(Consumer<? super T> checking) {
     setup.allow(this, "validate");
-    check = check.andThen(checking);
-    validates = true;
+    value.validate(checking);
+    return this;
+  }
+
+  /**
+   * Follows only stored values, for a program that shows or edits them. It does not appear among
+   * the {@link Releases#readers}, and no rollout asks or chooses it.
+   *
+   * @return this
+   */
+  public Config<T> passive() {
+    setup.allow(this, "passive");
+    followed.reader.passive();
+    return this;
+  }
+
+  /**
+   * Leaves encrypted values as they are, for a program that shows, copies or edits them. This
+   * implies {@link #passive}.
+   *
+   * @return this
+   */
+  public Config<T> withoutDecryption() {
+    setup.allow(this, "withoutDecryption");
+    followed.decrypts = false;
+    return passive();
+  }
+
+  /**
+   * Lets the stages of a {@link Rollout} watch the health of this process.
+   *
+   * @param added returns false or throws if the process is unhealthy. It runs about once a second
+   *     during a stage, on a thread of the client
+   * @return this
+   */
+  public Config<T> health(Callable<Boolean> added) {
+    setup.allow(this, "health");
+    followed.addHealthCheck(added);
     return this;
   }
 
@@ -123,29 +124,8 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
    */
   public Config<T> start() {
     setup.start(this);
-    try {
-      Optional.ofNullable(initial).ifPresent(check);
-    } catch (RuntimeException | Error e) {
-      throw new IllegalArgumentException(
-          "The initial value of %s is invalid: %s".formatted(path(), Texts.of(e)), e);
-    }
-    follow(() -> Optional.ofNullable(lastValid), this::restore);
+    value.start();
     return this;
-  }
-
-  private void restore(Map<String, String> entries) {
-    String saved = entries.get(path());
-    if (saved == null) {
-      return;
-    }
-    try {
-      // The application can have stricter rules than when it saved the value.
-      value = parse(saved.getBytes(ISO_8859_1), true, check);
-      stored = true;
-    } catch (RuntimeException | Error e) {
-      checked(
-          path(), new InvalidValueException(path(), 0, "in the local copy: " + e.getMessage(), e));
-    }
   }
 
   /**
@@ -155,19 +135,7 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
    */
   @Override
   public T get() {
-    T over = overlay;
-    if (over != null) {
-      noteUse(path());
-      return over;
-    }
-    T now = value;
-    if (now == null) {
-      throw notReady();
-    }
-    if (now == initial && !wasReadEarly) {
-      wasReadEarly = true;
-    }
-    return now;
+    return value.get();
   }
 
   /**
@@ -178,158 +146,8 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
    * @return this
    */
   public Config<T> onChange(Consumer<? super T> listener) {
-    hasListener = true;
-    addListener(listener);
+    followed.onChange(listener);
     return this;
-  }
-
-  @Override
-  protected @Nullable T present() {
-    return overlay != null ? overlay : stored ? value : null;
-  }
-
-  @Override
-  @Nullable T settled() {
-    return value;
-  }
-
-  @Override
-  Map<String, byte[]> valuesIn(Map<String, String> entries) {
-    String saved = entries.get(path());
-    return saved == null ? Map.of() : Map.of(path(), saved.getBytes(ISO_8859_1));
-  }
-
-  @Override
-  Verdict check(Values candidate) {
-    Key whole = Key.of(path());
-    byte[] data = Documents.dataOf(candidate.znodes().get(path()));
-    if (initial == null && !candidate.znodes().containsKey(path())) {
-      return Verdict.rejected(whole, "must exist, because the application cannot start without it");
-    }
-    T proposed = open(candidate, false);
-    Object format = codec;
-    boolean isChecked = validates || (format != Codec.TEXT && format != Codec.BYTES);
-    Verdict verdict =
-        Verdict.of(Set.of(path()), value == null ? Use.START : Use.LIVE, value != null, isChecked);
-    return data == null
-        ? verdict.with(List.of(Verdict.Fallback.of(whole, initial, "its code")))
-        : withIgnoredFields(
-            verdict, Documents.dataOf(candidate.stored().get(path())), data, proposed);
-  }
-
-  /** A codec ignores unknown fields, so they are missing when it writes the value again. */
-  private Verdict withIgnoredFields(
-      Verdict verdict, byte @Nullable [] old, byte[] data, T decoded) {
-    Map<String, String> before =
-        Optional.ofNullable(old).flatMap(Documents::fieldsOf).orElse(Map.of());
-    Map<String, String> changed = Documents.fieldsOf(data).orElseGet(TreeMap::new);
-    changed.entrySet().removeAll(before.entrySet());
-    Map<String, String> kept = changed.isEmpty() ? changed : fieldsOf(decoded).orElse(changed);
-    Map<Boolean, List<Key>> ignored =
-        changed.keySet().stream()
-            .filter(field -> !kept.containsKey(field))
-            .map(field -> new Key(path(), field))
-            .collect(Collectors.partitioningBy(key -> before.containsKey(key.field())));
-    return verdict
-        .with(Use.UNREAD, ignored.getOrDefault(true, List.of()))
-        .with(Use.UNKNOWN, ignored.getOrDefault(false, List.of()));
-  }
-
-  private Optional<Map<String, String>> fieldsOf(T decoded) {
-    try {
-      return Documents.fieldsOf(codec.encode(decoded));
-    } catch (RuntimeException e) {
-      return Optional.empty(); // The codec can only read.
-    }
-  }
-
-  @Override
-  Fault faultOf(Throwable failure) {
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof ConfigBindException declared) {
-        return new Fault(new Key(path(), declared.key()), "is not " + declared.expected());
-      } else if (each instanceof MismatchedInputException mismatch
-          && mismatch.getTargetType() != null) {
-        String field =
-            mismatch.getPath().stream()
-                .flatMap(it -> Stream.ofNullable(it.getFieldName()))
-                .collect(Collectors.joining("."));
-        return new Fault(
-            new Key(path(), field),
-            "is missing or no valid " + mismatch.getTargetType().getSimpleName());
-      }
-    }
-    return new Fault(Key.of(path()), "is invalid: its codec or check " + Fault.threw(failure));
-  }
-
-  @Override
-  T open(Values candidate, boolean isInUse) {
-    Znode proposed = candidate.znodes().get(path());
-    if (proposed == null && initial != null) {
-      return initial;
-    }
-    // A candidate in use has passed the check, which may be slow.
-    return parse(Documents.dataOf(proposed), isInUse, isInUse ? any -> {} : check);
-  }
-
-  @Override
-  @Nullable T store(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
-    Znode found = znodes.get(path());
-    copied = found;
-    if (found == null || isUnset(found)) {
-      checked(path(), initial == null ? absent() : null);
-      rejection = initial == null ? new Fault(Key.of(path()), "does not exist") : null;
-      lastValid = Map.of();
-      if (!stored || initial == null) {
-        return null;
-      }
-      stored = false;
-      value = initial;
-      return initial;
-    }
-    if (changes.isEmpty()) {
-      return null;
-    }
-    T next = read(path(), found, each -> parse(each.data(), true, check));
-    rejection =
-        next == null ? faultOf(problem().map(Throwable::getCause).orElseGet(this::absent)) : null;
-    if (next != null) {
-      value = next;
-      lastValid = Map.of(path(), new String(decode(Codec.BYTES, found), ISO_8859_1));
-      stored = true;
-    }
-    return next;
-  }
-
-  private T parse(byte @Nullable [] data, boolean isKept, Consumer<? super T> checking) {
-    Function<byte[], T> decoder =
-        plain -> {
-          T read = codec.decode(plain);
-          checking.accept(read);
-          return read;
-        };
-    byte[] bytes = Objects.requireNonNullElse(data, new byte[0]);
-    return decrypts
-        ? Decryption.of(client).read(path(), bytes, isKept, decoder)
-        : decoder.apply(bytes);
-  }
-
-  @Override
-  protected boolean isComplete() {
-    return value != null || overlay != null;
-  }
-
-  /** Whether the znode may exist only as the parent of others. */
-  private boolean isUnset(Znode found) {
-    return found.data() == null && initial != null;
-  }
-
-  private InvalidValueException absent() {
-    return new InvalidValueException(
-        path(),
-        0,
-        "it does not exist. Write the first value with set(value), or use initially(value)",
-        null);
   }
 
   /**
@@ -350,16 +168,7 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
    * @param newValue must pass the check of {@link #validate}, whose exception the caller gets
    */
   public CompletableFuture<Long> setAsync(T newValue) {
-    return CompletableFuture.completedFuture(newValue)
-        .thenApply(this::encoded)
-        .thenCompose(
-            data ->
-                write(
-                    isDocument() && Documents.formatOf(path(), data) != Documents.Format.TEXT
-                        ? slow()
-                        : Runnable::run,
-                    current -> data))
-        .thenApply(now -> (long) now.stat().version());
+    return value.setAsync(newValue);
   }
 
   /**
@@ -383,64 +192,47 @@ public final class Config<T> extends FollowedConfig<Config<T>, T> implements Sup
    * @param change runs on a thread of the client, possibly several times
    */
   public CompletableFuture<T> updateAsync(UnaryOperator<T> change) {
-    return write(
-            slow(),
-            current -> {
-              T before =
-                  current == null || isUnset(current)
-                      ? initial
-                      : parse(current.data(), true, any -> {});
-              if (before == null) {
-                throw absent();
-              }
-              return encoded(change.apply(before));
-            })
-        .thenApply(written -> decode(codec, written));
+    return value.updateAsync(change);
   }
 
-  /** Returns an executor for functions of the application, which may take long. */
-  private Executor slow() {
-    return client.spi().newSerialExecutor("a write of " + this);
+  @Override
+  public String path() {
+    return followed.tree.path();
   }
 
-  private byte[] encoded(T next) {
-    if (decrypts) {
-      Decryption.of(client).checkWrite(path(), next);
-    }
-    check.accept(next);
-    return codec.encode(next);
+  @Override
+  public Duration age() {
+    return followed.tree.age();
   }
 
-  private CompletableFuture<Znode> write(
-      Executor executor, Function<@Nullable Znode, byte[]> change) {
-    // For the first attempt. The next one reads, because the copy may be outdated.
-    AtomicReference<@Nullable Znode> known = new AtomicReference<>(copied);
-    return new Attempts(client, toString())
-        .repeat(
-            inTime -> {
-              Znode copy = known.getAndSet(null);
-              return (copy == null
-                      ? Futures.<@Nullable Znode>orIfGone(inTime.getAsync(path()), null)
-                      : CompletableFuture.<@Nullable Znode>completedFuture(copy))
-                  .thenComposeAsync(
-                      current -> release(inTime, current, change.apply(current)), executor);
-            })
-        .thenCompose(written -> shown(written.zxid()).thenApply(done -> written));
+  @Override
+  public Optional<QuorateException> problem() {
+    return followed.tree.problem();
   }
 
-  private CompletableFuture<Znode> release(
-      QuorateClient inTime, @Nullable Znode current, byte[] data) {
-    if (isDocument()) {
-      Documents.check(path(), Documents.dataOf(current), data);
-    }
-    return ValueWrites.replace(
-        inTime, new ReleaseLabel(ReleaseLabel.PLAIN, "", ""), path(), current, data, List.of());
+  @Override
+  public Config<T> onProblem(Consumer<? super QuorateException> listener) {
+    followed.tree.onProblem(listener);
+    return this;
   }
 
-  /** Whether the syntax is checked. Any other codec defines its own format. */
-  private boolean isDocument() {
-    Object used = codec;
-    return used == Codec.TEXT
-        || (used == Codec.BYTES && Documents.formatOf(path()) != Documents.Format.TEXT);
+  @Override
+  public void await(Duration timeout) throws InterruptedException {
+    followed.tree.await(timeout);
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitAsync() {
+    return followed.tree.awaitAsync();
+  }
+
+  @Override
+  public void close() {
+    followed.tree.close();
+  }
+
+  @Override
+  public String toString() {
+    return followed.tree.toString();
   }
 }

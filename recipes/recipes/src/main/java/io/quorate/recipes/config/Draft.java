@@ -3,6 +3,7 @@ package io.quorate.recipes.config;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.quorate.client.CreateOptions;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.Op;
 import io.quorate.client.OperationException;
@@ -15,18 +16,20 @@ import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.internal.format.ConfigLayout;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import io.quorate.recipes.config.internal.format.Documents;
+import io.quorate.recipes.config.internal.format.LineMerge;
+import io.quorate.recipes.config.internal.protocol.ConfigTenants;
+import io.quorate.recipes.config.internal.protocol.ReleaseLabel;
+import io.quorate.recipes.config.internal.protocol.ValueWrites;
 import io.quorate.recipes.config.internal.writer.Options.Mode;
 import io.quorate.recipes.config.internal.writer.Plan;
-import io.quorate.recipes.internal.Attempts;
-import io.quorate.recipes.internal.ConfigZnodes;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.Parents;
-import io.quorate.recipes.internal.ReleaseLabel;
-import io.quorate.recipes.internal.RemoteTree;
-import io.quorate.recipes.internal.ValueWrites;
-import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.async.Waits;
+import io.quorate.recipes.internal.znodes.Attempts;
+import io.quorate.recipes.internal.znodes.Parents;
+import io.quorate.recipes.internal.znodes.RemoteTree;
+import io.quorate.recipes.internal.znodes.ZnodeReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -66,13 +69,13 @@ public final class Draft {
   private String kind = ReleaseLabel.PLAIN;
   private List<String> withoutEvidence = List.of();
 
-  /** The only keys that may differ, because the readers have checked no others. */
-  private Predicate<String> isChecked = key -> true;
+  /** The only changes that may be stored, because the readers have checked no others. */
+  private Predicate<ValueChange> isChecked = change -> true;
 
   /**
    * @param number the change whose values are restored
    * @param newest the changes are right only while this is the newest number; -1 if always
-   * @param expectsBefore whether the values must still have the old data of the changes
+   * @param expectsBefore whether to keep what has changed since the old data of the changes
    */
   record Rollback(long number, long newest, boolean expectsBefore, List<ValueChange> changes) {}
 
@@ -218,7 +221,10 @@ public final class Draft {
 
   /** {@return the result of {@link #changes} as a future} */
   public CompletableFuture<List<ValueChange>> changesAsync() {
-    return plan(client).thenApply(Plan::changes);
+    return plan(client)
+        .thenCompose(
+            plan ->
+                ConfigTenants.check(client, written(plan)).thenApply(checked -> plan.changes()));
   }
 
   /**
@@ -283,8 +289,7 @@ public final class Draft {
   CompletableFuture<Optional<Release>> store(
       Plan plan, Mode mode, List<Op> ops, List<String> unproven) {
     Draft last = mode == Mode.STAGED ? exactly(plan) : copy(mode == Mode.FORCED);
-    // The readers have checked no other keys.
-    last.isChecked = mode == Mode.FORCED || ops.isEmpty() ? isChecked : plan.keys()::contains;
+    last.isChecked = mode == Mode.FORCED || ops.isEmpty() ? isChecked : plan::has;
     last.further.addAll(ops);
     last.withoutEvidence = mode == Mode.FORCED ? List.of() : unproven;
     return last.publishAsync();
@@ -299,7 +304,7 @@ public final class Draft {
 
   CompletableFuture<Outcome> store() {
     return new Attempts(client, toString())
-        .repeat(inTime -> plan(inTime).thenCompose(plan -> attempt(inTime, plan)))
+        .repeat(inTime -> prepare(inTime).thenCompose(plan -> attempt(inTime, plan)))
         .thenApply(Supplier::get);
   }
 
@@ -342,7 +347,32 @@ public final class Draft {
             });
   }
 
-  CompletableFuture<Plan> plan(QuorateClient inTime) {
+  /**
+   * Plans the release. The new document of a tenant first gets a private znode without data,
+   * because the readers of a rollout's proposal are those of its znode.
+   */
+  CompletableFuture<Plan> prepare(QuorateClient inTime) {
+    return plan(inTime)
+        .thenCompose(
+            plan ->
+                ConfigTenants.check(inTime, written(plan))
+                    .thenCompose(
+                        missing ->
+                            missing.isEmpty()
+                                ? completedFuture(plan)
+                                : ConfigTenants.reserve(inTime, missing)
+                                    .thenCompose(reserved -> plan(inTime))));
+  }
+
+  /** Nothing holds up a rollback, and the servers give a restored value its old readers. */
+  private List<String> written(Plan plan) {
+    return plan.changes().stream()
+        .filter(change -> change.after() != null && !plan.isRollback())
+        .map(change -> releases.pathOf(change.key()))
+        .toList();
+  }
+
+  private CompletableFuture<Plan> plan(QuorateClient inTime) {
     // A transaction cannot check that a znode is missing, but it can check the whole folder.
     // If this client may not read the folder, the servers refuse a release that needs the check.
     boolean needsNewest =
@@ -400,7 +430,10 @@ public final class Draft {
     List<Op> writes = new ArrayList<>();
     List<ValueChange> changes = new ArrayList<>();
     boolean reliesOnFolder = rollback != null;
-    requireConditions(restored, found);
+    requireConditions(found);
+    if (restored.expectsBefore()) {
+      restored.changes().forEach(it -> target.put(it.key(), reverted(restored, it, found)));
+    }
     SortedSet<String> keys = new TreeSet<>(target.keySet());
     keys.addAll(expected.keySet());
     long bytes = 0;
@@ -416,14 +449,8 @@ public final class Draft {
       }
       reliesOnFolder |= znode == null && !differs;
       if (differs) {
-        if (!isChecked.test(key)) {
+        if (!isChecked.test(new ValueChange(key, old, data))) {
           throw changed(key, "the processes were asked");
-        }
-        if (wanted.containsKey(key)) { // a rollback restores even a broken value
-          Documents.check(key.isEmpty() ? path : key, old, data);
-          if (data != null) {
-            ConfigLayout.requireLoadable(path);
-          }
         }
         ValueWrites.requireLasting(path, znode, data != null && wanted.containsKey(key));
         changes.add(new ValueChange(key, old, data));
@@ -459,6 +486,7 @@ public final class Draft {
                   DataLimits.MULTI_OPS_MAX);
       throw new IllegalArgumentException(why, new RequestTooLargeException(why));
     }
+    checkNewValues(changes);
     return new Plan(
         changes,
         ops,
@@ -468,7 +496,7 @@ public final class Draft {
         restored.number());
   }
 
-  private void requireConditions(Rollback restored, Map<String, Znode> found) {
+  private void requireConditions(Map<String, Znode> found) {
     expected.forEach(
         (key, stat) -> {
           Znode now = found.get(key);
@@ -480,12 +508,37 @@ public final class Draft {
             throw changed(key, "it was read");
           }
         });
-    for (ValueChange change : restored.changes()) {
-      byte[] now = Documents.dataOf(found.get(change.key()));
-      if (restored.expectsBefore()
-          && !Arrays.equals(now, change.before())
-          && !Arrays.equals(now, change.after())) {
-        throw changed(change.key(), "release " + (restored.number() + 1));
+  }
+
+  /** Returns a value without the change that an undo takes back, but with all later ones. */
+  private Optional<byte[]> reverted(Rollback undo, ValueChange inverse, Map<String, Znode> found) {
+    String path = releases.pathOf(inverse.key());
+    byte[] now = Documents.dataOf(found.get(inverse.key()));
+    byte[] released = inverse.before();
+    byte[] earlier = inverse.after();
+    if (Arrays.equals(now, released) || Arrays.equals(now, earlier)) {
+      return Optional.ofNullable(earlier);
+    }
+    Optional<byte[]> merged =
+        now == null || released == null || earlier == null
+            ? Optional.empty()
+            : LineMerge.of(path, released, now, earlier);
+    if (merged.isEmpty()) {
+      throw new ReleaseConflictException(
+          "%s has changed since release %d, and that change conflicts with the undo. Nothing was stored. Undo the later release first, or correct the value in a new one."
+              .formatted(path, undo.number() + 1));
+    }
+    return merged;
+  }
+
+  /** A rollback restores even a broken value. */
+  private void checkNewValues(List<ValueChange> changes) {
+    for (ValueChange change : changes) {
+      String path = releases.pathOf(change.key());
+      if (wanted.containsKey(change.key()) && change.after() != null) {
+        Documents.check(
+            change.key().isEmpty() ? path : change.key(), change.before(), change.after());
+        ConfigLayout.requireLoadable(path);
       }
     }
   }
@@ -498,7 +551,7 @@ public final class Draft {
   private static List<Op> write(String path, @Nullable Znode found, byte @Nullable [] data) {
     Op set = Op.set(path, data);
     if (found == null) {
-      return ValueWrites.create(path, data);
+      return ValueWrites.create(path, data, CreateOptions.DEFAULT);
     }
     if (data == null) {
       return List.of(found.stat().numChildren() == 0 ? Op.delete(path) : set);

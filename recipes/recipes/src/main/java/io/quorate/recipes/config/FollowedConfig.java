@@ -8,7 +8,6 @@ import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.ZnodeChange;
-import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.protocol.Fault;
 import io.quorate.recipes.config.internal.protocol.Key;
@@ -19,10 +18,12 @@ import io.quorate.recipes.config.internal.reader.ConfigReader;
 import io.quorate.recipes.config.internal.reader.Origin;
 import io.quorate.recipes.config.internal.reader.Values;
 import io.quorate.recipes.config.internal.secret.Decryption;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Setup;
-import io.quorate.recipes.internal.disk.CopyDirectory;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.disk.CopyFile;
+import io.quorate.recipes.internal.disk.CopyKind;
+import io.quorate.recipes.internal.follow.ChangeListeners;
+import io.quorate.recipes.internal.follow.FollowedTree;
+import io.quorate.recipes.internal.znodes.RecipePaths;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,12 +44,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects {@link Config} and {@link ConfigTree} to a {@link ConfigReader}. A candidate lies over
- * their stored value and never replaces it, so it cannot reach a file or a write.
+ * Connects the content of a configuration to a {@link ConfigReader}. A candidate lies over the
+ * stored value and never replaces it, so it cannot reach a file or a write.
  */
-abstract class FollowedConfig<S extends LocalCopy<S, C>, C> extends LocalCopy<S, C> {
+final class FollowedConfig<C> {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigReader.class);
 
+  /** The values of one kind of configuration. */
+  interface Content<C> {
+    /** Takes over stored values, sets the rejection, and returns what listeners hear. */
+    @Nullable C store(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes);
+
+    /** Returns the value that is in use without a candidate. */
+    @Nullable C settled();
+
+    /** Returns the data of the entries of a local copy, by path. */
+    Map<String, byte[]> valuesIn(Map<String, String> entries);
+
+    /** Returns the value of a candidate, or throws an exception whose message has no secret. */
+    C open(Values candidate, boolean isInUse);
+
+    /** Checks a candidate without any effect. Any thread. */
+    Verdict check(Values candidate);
+
+    /**
+     * Names the key and the kind of a fault. The message of the exception stays in this process.
+     */
+    Fault faultOf(Throwable failure);
+
+    /** Returns what a new listener hears first; null for nothing. */
+    @Nullable C present();
+
+    /** Returns whether there is a value to show. */
+    boolean isComplete();
+  }
+
+  private final QuorateClient client;
+  private final CopyKind kind;
+  private final Content<C> content;
+  private final ChangeListeners<C> listeners;
+  final FollowedTree tree;
   final ConfigReader reader;
 
   /** The candidate that is in use instead of the stored one. */
@@ -65,7 +100,6 @@ abstract class FollowedConfig<S extends LocalCopy<S, C>, C> extends LocalCopy<S,
 
   private volatile Origin origin = Origin.UNKNOWN;
 
-  final Setup setup = new Setup();
   boolean decrypts = true;
   private volatile Callable<Boolean> isHealthy = () -> true;
 
@@ -88,35 +122,31 @@ abstract class FollowedConfig<S extends LocalCopy<S, C>, C> extends LocalCopy<S,
 
   private boolean isCommit;
 
-  FollowedConfig(QuorateClient client, String what, String path) {
-    super(client, what, RecipePaths.valid(path, "a " + what), (was, now) -> now);
-    reader = new ConfigReader(client, new Delivery(), this::execute);
+  /**
+   * @param what for messages, such as "config tree"
+   */
+  FollowedConfig(
+      QuorateClient client, CopyKind kind, String what, String path, Content<C> content) {
+    this.client = client;
+    this.kind = kind;
+    this.content = content;
+    this.tree =
+        new FollowedTree(client, what, RecipePaths.valid(path, "a " + what), new Follower());
+    this.listeners = new ChangeListeners<>(client, tree, content::present, (was, now) -> now);
+    this.reader = new ConfigReader(client, new Delivery(), tree::execute);
   }
 
-  /** Takes over stored values, as in {@link #update}, and sets {@link #rejection}. */
-  abstract @Nullable C store(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes);
-
-  /** Returns the value that is in use without a candidate. */
-  abstract @Nullable C settled();
-
-  /** Returns the data of the entries of a local copy, by path. */
-  abstract Map<String, byte[]> valuesIn(Map<String, String> entries);
-
-  /** Returns the value of a candidate, or throws an exception whose message has no secret. */
-  abstract C open(Values candidate, boolean isInUse);
-
-  /** Checks a candidate without any effect. Any thread. */
-  abstract Verdict check(Values candidate);
+  void onChange(Consumer<? super C> listener) {
+    hasListener = true;
+    listeners.add(listener);
+  }
 
   /** Notes that the application reads a path of the candidate. */
-  final void noteUse(String at) {
+  void noteUse(String at) {
     if (!used.contains(at)) {
       used.add(at);
     }
   }
-
-  /** Names the key and the kind of a fault. The message of the exception stays in this process. */
-  abstract Fault faultOf(Throwable failure);
 
   /**
    * Begins to follow the values.
@@ -124,7 +154,7 @@ abstract class FollowedConfig<S extends LocalCopy<S, C>, C> extends LocalCopy<S,
    * @param entries returns the texts for the local copy, or empty to leave it unchanged
    * @param restore takes them over if no server answers
    */
-  final void follow(
+  void follow(
       Supplier<Optional<Map<String, String>>> entries, Consumer<Map<String, String>> restore) {
     Function<Map<String, String>, Map<String, String>> withoutOrigin =
         saved -> {
@@ -132,52 +162,25 @@ abstract class FollowedConfig<S extends LocalCopy<S, C>, C> extends LocalCopy<S,
           texts.remove(Origin.ENTRY);
           return texts;
         };
-    keepOnDisk(
+    tree.keepOnDisk(
+        kind,
         () -> entries.get().map(texts -> origin.addTo(texts)),
-        saved -> restore.accept(withoutOrigin.apply(saved)));
-    CopyDirectory.of(client)
-        .map(directory -> directory.file(toString()).peek())
+        saved -> {
+          restore.accept(withoutOrigin.apply(saved));
+          listeners.tellAfterRestore();
+        });
+    kind.fileOf(client, tree.path())
+        .map(CopyFile::peek)
         .ifPresent(
             copy ->
                 reader.remembers(
                     copy.thenApply(
-                        saved -> Origin.ofCopy(saved, valuesIn(withoutOrigin.apply(saved))))));
-    begin(reader.follow(path())::age, reader::close);
+                        saved ->
+                            Origin.ofCopy(saved, content.valuesIn(withoutOrigin.apply(saved))))));
+    tree.begin(reader.follow(tree.path())::age, reader::close);
   }
 
-  /**
-   * Follows only stored values, for a program that shows or edits them. It does not appear among
-   * the {@link Releases#readers}, and no rollout asks or chooses it.
-   *
-   * @return this
-   */
-  public S passive() {
-    setup.allow(this, "passive");
-    reader.passive();
-    return self();
-  }
-
-  /**
-   * Leaves encrypted values as they are, for a program that shows, copies or edits them. This
-   * implies {@link #passive}.
-   *
-   * @return this
-   */
-  public S withoutDecryption() {
-    setup.allow(this, "withoutDecryption");
-    decrypts = false;
-    return passive();
-  }
-
-  /**
-   * Lets the stages of a {@link Rollout} watch the health of this process.
-   *
-   * @param added returns false or throws if the process is unhealthy. It runs about once a second
-   *     during a stage, on a thread of the client
-   * @return this
-   */
-  public S health(Callable<Boolean> added) {
-    setup.allow(this, "health");
+  void addHealthCheck(Callable<Boolean> added) {
     Objects.requireNonNull(added, "added");
     Callable<Boolean> earlier = isHealthy;
     isHealthy = () -> earlier.call() && added.call();
@@ -193,14 +196,13 @@ abstract class FollowedConfig<S extends LocalCopy<S, C>, C> extends LocalCopy<S,
                     return Map.of("", "its health check " + logged(e));
                   }
                 }));
-    return self();
   }
 
   /** Logs a failure of the application, and returns its kind for other clients. */
   private String logged(Throwable failure) {
     LOG.warn(
         "The application has failed with the values of {}.",
-        this,
+        tree,
         Decryption.of(client).forLog(failure));
     return Fault.threw(failure);
   }
@@ -208,20 +210,31 @@ abstract class FollowedConfig<S extends LocalCopy<S, C>, C> extends LocalCopy<S,
   /** Runs code of the application so that it delays neither a value nor another check. */
   private <T> CompletableFuture<T> beside(Supplier<T> task) {
     return CompletableFuture.supplyAsync(
-        task, client.spi().newSerialExecutor("a check of " + this));
+        task, client.spi().newSerialExecutor("a check of " + tree));
   }
 
-  @Override
-  protected final @Nullable C update(
-      long at, Map<String, Znode> stored, List<ZnodeChange> changes) {
+  private final class Follower implements FollowedTree.Owner {
+    @Override
+    public void update(long at, Map<String, Znode> stored, List<ZnodeChange> changes) {
+      listeners.tellAfterUpdate(takeOver(at, stored, changes));
+    }
+
+    @Override
+    public boolean isComplete() {
+      return content.isComplete();
+    }
+  }
+
+  /** Returns what the listeners hear; null for nothing. */
+  private @Nullable C takeOver(long at, Map<String, Znode> stored, List<ZnodeChange> changes) {
     // In this order, no thread sees the old value between a candidate and its commit.
-    C news = store(at, stored, changes);
+    C news = content.store(at, stored, changes);
     overlay = nextOverlay;
     if (!isOverlayNew) {
       return overlay == null ? news : null;
     }
     isOverlayNew = false;
-    return isCommit ? null : overlay == null ? settled() : overlay;
+    return isCommit ? null : overlay == null ? content.settled() : overlay;
   }
 
   private final class Delivery implements Application {
@@ -230,29 +243,29 @@ abstract class FollowedConfig<S extends LocalCopy<S, C>, C> extends LocalCopy<S,
       return beside(
           () -> {
             try {
-              return FollowedConfig.this.check(values);
+              return content.check(values);
             } catch (RuntimeException | Error e) {
-              LOG.info("This process refuses a proposed value of {}: {}", path(), Texts.of(e));
-              return Verdict.rejected(faultOf(e));
+              LOG.info("This process refuses a proposed value of {}: {}", tree.path(), Texts.of(e));
+              return Verdict.rejected(content.faultOf(e));
             }
           });
     }
 
     @Override
     public boolean isStarting() {
-      return !isReady() && !wasReadEarly;
+      return !tree.isReady() && !wasReadEarly;
     }
 
     @Override
     public boolean hasUsed(Key key) {
-      return hasListener || used.contains(key.path()) || used.contains(path());
+      return hasListener || used.contains(key.path()) || used.contains(tree.path());
     }
 
     @Override
     public CompletableFuture<Verdict> apply(Values values) {
       isReadable = values.refused().isEmpty() || !values.stored().isEmpty() || !znodes.isEmpty();
       List<ZnodeChange> changes = changesTo(values.stored());
-      C candidate = values.isCandidate() ? open(values, true) : null;
+      C candidate = values.isCandidate() ? content.open(values, true) : null;
       nextOverlay = candidate;
       isOverlayNew = overlay != null || candidate != null;
       isCommit = candidate == null && overlay != null && haveSameData(tried, values.stored());
@@ -261,20 +274,24 @@ abstract class FollowedConfig<S extends LocalCopy<S, C>, C> extends LocalCopy<S,
       }
       tried = candidate == null ? Map.of() : values.znodes();
       origin = values.origin();
-      checked("ensemble", origin.problem().map(UnavailableException::new).orElse(null));
+      tree.checked("ensemble", origin.problem().map(UnavailableException::new).orElse(null));
       znodes = values.stored();
       show(values.zxid(), changes);
       if (rejection != null && candidate == null) {
         return completedFuture(Verdict.rejected(rejection));
       }
-      return listenersReturned()
+      return listeners
+          .returned()
           .handle(
               (done, failure) ->
                   failure == null
                       ? Verdict.VALID
                       : Verdict.rejected(
                           null,
-                          "a listener of " + path() + " " + Fault.threw(Futures.unwrap(failure))));
+                          "a listener of "
+                              + tree.path()
+                              + " "
+                              + Fault.threw(Futures.unwrap(failure))));
     }
 
     private static boolean haveSameData(Map<String, Znode> one, Map<String, Znode> other) {
@@ -308,18 +325,18 @@ abstract class FollowedConfig<S extends LocalCopy<S, C>, C> extends LocalCopy<S,
     private void show(long at, List<ZnodeChange> changes) {
       zxid = Math.max(zxid, at);
       if (isReadable) {
-        onChanged(zxid, znodes, changes);
+        tree.onChanged(zxid, znodes, changes);
       }
     }
 
     @Override
     public void refused(String where, @Nullable QuorateException refusal) {
-      onRefused(where, refusal);
+      tree.onRefused(where, refusal);
     }
 
     @Override
     public void missesRollout(@Nullable UnreadableRecordException problem) {
-      checked("rollout", problem);
+      tree.checked("rollout", problem);
     }
   }
 }

@@ -1,10 +1,9 @@
 package io.quorate.recipes.config;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.nimbusds.jose.jwk.ECKey;
 import io.quorate.recipes.config.internal.secret.Jwe;
 import io.quorate.recipes.internal.disk.KeyFiles;
+import io.quorate.text.SavedText;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -29,7 +28,7 @@ public final class Recipients {
     }
     return new Recipients(
         files.stream()
-            .map(file -> Jwe.parseKey(file, new String(KeyFiles.read(file), UTF_8), false))
+            .map(file -> Jwe.parseKey(file, SavedText.decode(KeyFiles.read(file)), false))
             .toList());
   }
 

@@ -18,24 +18,24 @@ import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.UnreadableRecordException;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.protocol.Fleet;
 import io.quorate.recipes.config.internal.protocol.Places;
 import io.quorate.recipes.config.internal.protocol.Policies;
+import io.quorate.recipes.config.internal.protocol.ReleaseLabel;
 import io.quorate.recipes.config.internal.protocol.StoredPolicy;
 import io.quorate.recipes.config.internal.protocol.Texts;
-import io.quorate.recipes.internal.ConfigZnodes;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.ReleaseLabel;
-import io.quorate.recipes.internal.RemoteTree;
-import io.quorate.recipes.internal.Retries;
-import io.quorate.recipes.internal.ValueWrites;
-import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.ZnodeReader;
-import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.config.internal.protocol.ValueWrites;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.async.Retries;
+import io.quorate.recipes.internal.async.Waits;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.internal.znodes.RecipePaths;
+import io.quorate.recipes.internal.znodes.RemoteTree;
+import io.quorate.recipes.internal.znodes.ZnodeReader;
+import io.quorate.recipes.lock.internal.RequestNames;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -72,10 +72,11 @@ public final class Releases {
   private final Executor parser;
 
   /**
-   * Use {@code Quorate.releases}.
+   * Only for {@code Quorate.releases}.
    *
    * @param client the client that sends the requests
    * @param root a folder of values, or a single value
+   * @hidden
    */
   public Releases(QuorateClient client, String root) {
     this(
@@ -430,8 +431,8 @@ public final class Releases {
   }
 
   /**
-   * {@return a draft that reverts one release and keeps all others} It fails with {@link
-   * ReleaseConflictException} if one of the values has changed again since.
+   * {@return a draft that reverts one release and keeps all others} It merges by lines, and fails
+   * with {@link ReleaseConflictException} if a later change conflicts with it.
    *
    * @param number the number of a release, or of a change outside a release
    */

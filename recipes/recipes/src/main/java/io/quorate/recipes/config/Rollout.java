@@ -10,10 +10,10 @@ import io.quorate.recipes.config.internal.writer.Options.Mode;
 import io.quorate.recipes.config.internal.writer.Plan;
 import io.quorate.recipes.config.internal.writer.Proposal;
 import io.quorate.recipes.config.internal.writer.RolloutDriver;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Setup;
-import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.async.Waits;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rollout {
   /** A {@link #check} that takes longer fails its stage. */
-  public static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
+  public static final Duration CHECK_TIMEOUT = Options.CHECK_TIMEOUT;
 
   /** The default of {@link #restartTimeout}. */
   public static final Duration RESTART_TIMEOUT = Duration.ofMinutes(3);
@@ -267,7 +267,7 @@ public final class Rollout {
   public Rollout start() {
     setup.start(this);
     Futures.then(
-        Futures.call(() -> draft.plan(client))
+        Futures.call(() -> draft.prepare(client))
             .thenCompose(
                 plan ->
                     policiesOf(plan)

@@ -1,7 +1,5 @@
 package io.quorate.recipes.config;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.nimbusds.jose.jwk.ECKey;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.config.internal.format.DocumentStrings;
@@ -10,8 +8,9 @@ import io.quorate.recipes.config.internal.secret.ConfigServerKey;
 import io.quorate.recipes.config.internal.secret.Decryption;
 import io.quorate.recipes.config.internal.secret.Jwe;
 import io.quorate.recipes.internal.disk.KeyFiles;
+import io.quorate.text.SavedText;
 import java.io.UncheckedIOException;
-import java.nio.charset.Charset;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -83,7 +82,7 @@ public final class Secrets {
   }
 
   private static Key keyIn(Path file) {
-    String text = new String(KeyFiles.read(file), UTF_8);
+    String text = SavedText.decode(KeyFiles.read(file));
     if (text.stripLeading().startsWith("{")) {
       ECKey key = Jwe.parseKey(file, text, true);
       return new Key(Jwe.PREFIX, value -> Jwe.decrypt(value, key));
@@ -123,9 +122,10 @@ public final class Secrets {
   }
 
   /**
-   * Use {@code Quorate.decryptWith}.
+   * Only for {@code Quorate.decryptWith}.
    *
    * @param client the client whose configurations use these keys
+   * @hidden
    */
   public void useFor(QuorateClient client) {
     Decryption.of(client).use(this);
@@ -178,17 +178,19 @@ public final class Secrets {
    * @throws DocumentSyntaxException if a document with an encrypted value is broken
    */
   public byte[] decrypt(String name, byte[] document, UnaryOperator<String> replacement) {
-    Charset charset = DocumentStrings.charsetOf(document);
-    String text = new String(document, charset);
-    if (!hasPrefix(text)) {
-      return document;
-    }
-    Documents.Format format = Documents.checkedFormatOf(name, document);
-    String result = DocumentStrings.replace(format, text, each -> decrypt(each, replacement));
-    if (!charset.newEncoder().canEncode(result)) {
+    try {
+      return SavedText.edit(
+          document,
+          text ->
+              hasPrefix(text)
+                  ? DocumentStrings.replace(
+                      Documents.checkedFormatOf(name, document),
+                      text,
+                      each -> decrypt(each, replacement))
+                  : text);
+    } catch (CharacterCodingException e) {
       throw new DecryptionException("Convert the document to UTF-8.");
     }
-    return result.equals(text) ? document : result.getBytes(charset);
   }
 
   /** All failures of a key look alike, because their differences would help to attack AES-CBC. */

@@ -2,24 +2,28 @@ package io.quorate.recipes.discovery;
 
 import io.quorate.client.Deadline;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Call;
 import io.quorate.recipes.Task;
 import io.quorate.recipes.ZnodeChange;
-import io.quorate.recipes.cache.LocalCopy;
+import io.quorate.recipes.cache.LiveCopy;
 import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.recipes.discovery.internal.Roster;
-import io.quorate.recipes.internal.Announcements;
-import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Numbers;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Setup;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.disk.CopyDirectory;
+import io.quorate.recipes.internal.disk.CopyKind;
+import io.quorate.recipes.internal.follow.ChangeListeners;
+import io.quorate.recipes.internal.follow.FollowedTree;
+import io.quorate.recipes.internal.process.Announcements;
 import io.quorate.recipes.internal.report.Report;
+import io.quorate.recipes.internal.znodes.RecipePaths;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -52,7 +56,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
-public final class Discovery extends LocalCopy<Discovery, Long> {
+public final class Discovery implements LiveCopy {
+  private final QuorateClient client;
+  private final FollowedTree tree;
+
+  /** They get the number of the change, because the instances are built on demand. */
+  private final ChangeListeners<Long> onChange;
 
   private final String service;
   private final Setup setup = new Setup();
@@ -87,20 +96,24 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
   private long confirmedZxid;
 
   /**
-   * Use {@code Quorate.discover}.
+   * Only for {@code Quorate.discover}.
    *
    * @param client the client that sends the requests
    * @param root the znode above the services
    * @param service the name of the service
+   * @hidden
    */
   public Discovery(QuorateClient client, String root, String service) {
-    super(
-        client,
-        "discovery",
-        ZnodePath.child(
-            RecipePaths.valid(root, "the services"),
-            Roster.validName(service, "name of a service")),
-        (earlier, later) -> later);
+    this.client = client;
+    this.tree =
+        new FollowedTree(
+            client,
+            "discovery",
+            ZnodePath.child(
+                RecipePaths.valid(root, "the services"),
+                Roster.validName(service, "name of a service")),
+            new Follower());
+    this.onChange = new ChangeListeners<>(client, tree, this::present, (earlier, later) -> later);
     this.service = service;
     this.roster = new Roster(path());
     this.report = Callers.report(client, path(), this::confirmation);
@@ -119,10 +132,12 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
 
     @Override
     public Pick pick() {
-      if (isClosed() || !isReady()) {
+      if (tree.isClosed() || !tree.isReady()) {
         throw new NoInstanceException(
             service,
-            isClosed() ? "the discovery is closed" : String.valueOf(notReady().getMessage()));
+            tree.isClosed()
+                ? "the discovery is closed"
+                : String.valueOf(tree.notReady().getMessage()));
       }
       return pick(service);
     }
@@ -214,9 +229,9 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
   }
 
   private void reportIfLoaded() {
-    execute(
+    tree.execute(
         () -> {
-          if (isReady()) {
+          if (tree.isReady()) {
             report.changed();
           }
         });
@@ -230,9 +245,15 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
   public Discovery start() {
     setup.start(this);
     isSaved = CopyDirectory.of(client).isPresent();
-    keepOnDisk(() -> Optional.of(saved.entries()), entries -> apply(0, saved.restore(entries)));
+    tree.keepOnDisk(
+        CopyKind.DISCOVERY,
+        () -> Optional.of(saved.entries()),
+        entries -> {
+          apply(0, saved.restore(entries));
+          onChange.tellAfterRestore();
+        });
     // With this order, each drain either finds the report, or is a part of the first load.
-    report.flush(() -> begin(Roster.LEVELS));
+    report.flush(() -> tree.begin(Roster.LEVELS));
     return this;
   }
 
@@ -288,8 +309,8 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
   private boolean awaitsLeader(Deadline deadline) {
     return leaderAttribute != null
         && !deadline.hasPassed()
-        && !isClosed()
-        && (!isReady() || endpoints.usable().isEmpty());
+        && !tree.isClosed()
+        && (!tree.isReady() || endpoints.usable().isEmpty());
   }
 
   /**
@@ -399,7 +420,7 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
   public Instances instances() {
     synchronized (endpoints) {
       if (changeCount == 0) {
-        throw notReady();
+        throw tree.notReady();
       }
       return snapshot();
     }
@@ -421,7 +442,7 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
   public Discovery onChange(Consumer<? super Instances> listener) {
     Listener added = new Listener(listener);
     listeners.add(added);
-    addListener(added);
+    onChange.add(added);
     return this;
   }
 
@@ -461,21 +482,22 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
     }
   }
 
-  @Override
-  protected boolean needsOldData() {
-    return false;
-  }
+  private final class Follower implements FollowedTree.Owner {
+    @Override
+    public void update(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changed) {
+      onChange.tellAfterUpdate(apply(zxid, isSaved ? saved.update(changed) : changed));
+    }
 
-  @Override
-  protected @Nullable Long present() {
-    synchronized (endpoints) {
-      return changeCount;
+    @Override
+    public boolean needsOldData() {
+      return false;
     }
   }
 
-  @Override
-  protected @Nullable Long update(long zxid, Map<String, Znode> znodes, List<ZnodeChange> changes) {
-    return apply(zxid, isSaved ? saved.update(changes) : changes);
+  private Long present() {
+    synchronized (endpoints) {
+      return changeCount;
+    }
   }
 
   /**
@@ -499,7 +521,8 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
       snapshot = null;
       leaderId = leaderAttribute == null ? "" : leaderAmong(snapshot().list(), leaderAttribute);
       if (leaderAttribute != null) {
-        execute(this::wake); // The first load makes this discovery ready only after this method.
+        tree.execute(
+            this::wake); // The first load makes this discovery ready only after this method.
       }
       boolean isNew = changeCount == 0;
       boolean needsReport = drainZxid == 0;
@@ -543,7 +566,7 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
 
   private Roster.@Nullable Change put(String at, @Nullable Znode znode) {
     Roster.Change effect = roster.put(at, znode);
-    checked(at, effect == null ? null : effect.problem());
+    tree.checked(at, effect == null ? null : effect.problem());
     return effect;
   }
 
@@ -568,9 +591,45 @@ public final class Discovery extends LocalCopy<Discovery, Long> {
   /** Stops the updates, and refuses new calls. Drains no longer wait for this process. */
   @Override
   public void close() {
-    super.close();
+    tree.close();
     endpoints.only(instance -> false);
     report.close();
     wake();
+  }
+
+  @Override
+  public String path() {
+    return tree.path();
+  }
+
+  @Override
+  public Duration age() {
+    return tree.age();
+  }
+
+  @Override
+  public Optional<QuorateException> problem() {
+    return tree.problem();
+  }
+
+  @Override
+  public Discovery onProblem(Consumer<? super QuorateException> listener) {
+    tree.onProblem(listener);
+    return this;
+  }
+
+  @Override
+  public void await(Duration timeout) throws InterruptedException {
+    tree.await(timeout);
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitAsync() {
+    return tree.awaitAsync();
+  }
+
+  @Override
+  public String toString() {
+    return tree.toString();
   }
 }

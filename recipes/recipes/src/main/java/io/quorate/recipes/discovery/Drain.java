@@ -12,7 +12,7 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.Workers;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.report.Reports.Filed;
 import io.quorate.recipes.internal.report.Topics;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.quorate.recipes.discovery;
 
 import io.quorate.recipes.discovery.internal.Pick;
-import io.quorate.recipes.internal.Backoff;
+import io.quorate.recipes.internal.async.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.quorate.recipes.discovery;
 import io.quorate.recipes.discovery.internal.InstancePayload;
 import io.quorate.recipes.discovery.internal.InstanceUri;
 import io.quorate.recipes.internal.Numbers;
-import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.znodes.RecipePaths;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Collections;

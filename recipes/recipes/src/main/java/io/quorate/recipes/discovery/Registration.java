@@ -14,21 +14,24 @@ import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.discovery.internal.Workers;
 import io.quorate.recipes.group.PersistentNode;
-import io.quorate.recipes.internal.Announcements;
-import io.quorate.recipes.internal.CurrentProblem;
+import io.quorate.recipes.group.internal.KeptZnode;
 import io.quorate.recipes.internal.Numbers;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Setup;
-import io.quorate.recipes.internal.ThisProcess;
-import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.async.CurrentProblem;
+import io.quorate.recipes.internal.async.Waits;
+import io.quorate.recipes.internal.process.Announcements;
+import io.quorate.recipes.internal.process.ThisProcess;
+import io.quorate.recipes.internal.znodes.RecipePaths;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * while any of them is healthy and does not drain. If another address has the id, this registration
  * waits until the id is free.
  */
-public final class Registration extends PersistentNode<Instance> {
+public final class Registration implements PersistentNode<Instance> {
   /** The default of {@link #keepIfMissing}. */
   public static final Duration KEEP_IF_MISSING = Duration.ofMinutes(10);
 
@@ -51,6 +54,7 @@ public final class Registration extends PersistentNode<Instance> {
 
   private final QuorateClient client;
   private final InstanceCodec codec;
+  private final KeptZnode<Instance> znode;
   private final Setup setup = new Setup();
   private volatile Duration keepIfMissing = KEEP_IF_MISSING;
   private volatile Duration warmUp = Duration.ZERO;
@@ -60,12 +64,13 @@ public final class Registration extends PersistentNode<Instance> {
   private final List<Subscription> boards = new CopyOnWriteArrayList<>();
 
   /**
-   * Use {@code Quorate.register}.
+   * Only for {@code Quorate.register}.
    *
    * @param client the client that sends the requests
    * @param root the znode above the services
    * @param service the name of the service
    * @param instance the address and the attributes to publish
+   * @hidden
    */
   public Registration(QuorateClient client, String root, String service, Instance instance) {
     this(
@@ -81,12 +86,14 @@ public final class Registration extends PersistentNode<Instance> {
   }
 
   private Registration(QuorateClient client, String root, Instance instance, InstanceCodec codec) {
-    super(
-        client,
-        ZnodePath.child(ZnodePath.child(root, codec.service), instance.id()),
-        codec,
-        instance,
-        "discovery");
+    this.znode =
+        new KeptZnode<>(
+            client,
+            ZnodePath.child(ZnodePath.child(root, codec.service), instance.id()),
+            codec,
+            instance,
+            "discovery",
+            new InstanceRules());
     this.client = client;
     this.codec = codec;
   }
@@ -129,7 +136,8 @@ public final class Registration extends PersistentNode<Instance> {
    * Sets how long the instance stays {@linkplain Instances#missing missing}.
    *
    * @param time how long callers may use the instance after its session has expired; 10 minutes by
-   *     default. Choose less than the time after which another service can get its address
+   *     default. Another registration at its address ends that time, but a program without one does
+   *     not
    * @return this
    * @throws IllegalArgumentException if the time is negative
    */
@@ -211,7 +219,8 @@ public final class Registration extends PersistentNode<Instance> {
     @Override
     public CompletableFuture<?> clear() {
       Drain drain = new Drain(client, path(), Announcements.PATIENCE, Duration.ZERO);
-      return updateAsync(it -> it.without(name)).thenCompose(done -> drain.await(storedZxid()));
+      return updateAsync(it -> it.without(name))
+          .thenCompose(done -> drain.await(znode.storedZxid()));
     }
   }
 
@@ -225,7 +234,7 @@ public final class Registration extends PersistentNode<Instance> {
     // A process that tries the values of a rollout at its start must get no calls before it is
     // healthy.
     ThisProcess process = ThisProcess.of(client);
-    var unused = process.ready().thenRun(super::start);
+    var unused = process.ready().thenRun(znode::start);
     unused =
         process
             .failedStart()
@@ -254,13 +263,13 @@ public final class Registration extends PersistentNode<Instance> {
 
   @Override
   public Registration onPresenceChange(Consumer<Boolean> listener) {
-    super.onPresenceChange(listener);
+    znode.onPresenceChange(listener);
     return this;
   }
 
   @Override
   public Registration onProblem(Consumer<? super QuorateException> listener) {
-    super.onProblem(listener);
+    znode.onProblem(listener);
     return this;
   }
 
@@ -299,7 +308,8 @@ public final class Registration extends PersistentNode<Instance> {
         .whenComplete((done, failure) -> timer.close())
         .thenCompose(done -> forgetMissing(client))
         .thenCompose(
-            done -> new Drain(client, path(), drainTimeout, minDrainTime).await(storedZxid()));
+            done ->
+                new Drain(client, path(), drainTimeout, minDrainTime).await(znode.storedZxid()));
   }
 
   /**
@@ -323,7 +333,7 @@ public final class Registration extends PersistentNode<Instance> {
       // The client may close right after this registration, so a predecessor goes first.
       var unused = forgetMissing(client);
     }
-    CompletableFuture<Void> closed = super.closeAsync();
+    CompletableFuture<Void> closed = znode.closeAsync();
     // The znode of a lost session is missing now, or will be.
     QuorateClient patient = client.withRequestTimeout(KEEP_IF_MISSING);
     var unused =
@@ -343,7 +353,7 @@ public final class Registration extends PersistentNode<Instance> {
         .getAsync(at)
         .thenCompose(
             found ->
-                isOwn(found)
+                InstancePayload.isOf(codec.token, found.data())
                     ? patient
                         .multiAsync(Op.checkCzxid(at, found.stat().czxid()), Op.delete(at))
                         .thenApply(done -> true)
@@ -352,40 +362,105 @@ public final class Registration extends PersistentNode<Instance> {
   }
 
   @Override
-  protected CompletableFuture<String> choosePath() {
-    QuorateClient untimed = client.spi().onIoThread().spi().withoutRequestTimeout();
-    return Workers.place(untimed, ZnodePath.parent(path()), get(), codec.token)
-        .thenApply(
-            place -> {
-              String joined = place.registration();
-              // After a lost session it keeps its registration, which may have an override.
-              if (joined != null && storedZxid() == 0 && !joined.equals(codec.registration)) {
-                codec.registration = joined;
-                var unused = updateAsync(same -> same); // encodes the instance again
-              }
-              // A further worker keeps its name, so that it replaces the znode of its last session.
-              return path().endsWith(codec.token) && !place.isTaken() ? path() : place.path();
-            })
-        .exceptionally(tooLarge -> path());
+  public String path() {
+    return znode.path();
   }
 
   @Override
-  protected CreateOptions createOptions() {
-    return ServiceZnodes.createOptions(keepIfMissing);
+  public Instance get() {
+    return znode.get();
   }
 
   @Override
-  protected boolean isDamaged(Znode found) {
-    try {
-      InstancePayload.decode(get().id(), found.data());
-      return false;
-    } catch (CodecException e) {
-      return true;
+  public boolean isPresent() {
+    return znode.isPresent();
+  }
+
+  @Override
+  public Optional<QuorateException> problem() {
+    return znode.problem();
+  }
+
+  @Override
+  public void await(Duration timeout) throws InterruptedException {
+    znode.await(timeout);
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitAsync() {
+    return znode.awaitAsync();
+  }
+
+  @Override
+  public void set(Instance value) throws InterruptedException {
+    znode.set(value);
+  }
+
+  @Override
+  public CompletableFuture<Void> setAsync(Instance value) {
+    return znode.setAsync(value);
+  }
+
+  @Override
+  public void update(UnaryOperator<Instance> change) throws InterruptedException {
+    znode.update(change);
+  }
+
+  @Override
+  public CompletableFuture<Void> updateAsync(UnaryOperator<Instance> change) {
+    return znode.updateAsync(change);
+  }
+
+  @Override
+  public void close() {
+    Waits.forEnsemble(client, closeAsync());
+  }
+
+  @Override
+  public String toString() {
+    return "Registration(" + path() + ")";
+  }
+
+  private final class InstanceRules implements KeptZnode.Rules {
+    @Override
+    public CompletableFuture<String> choosePath(String present) {
+      QuorateClient untimed = client.spi().onIoThread().spi().withoutRequestTimeout();
+      return Workers.place(untimed, ZnodePath.parent(present), get(), codec.token)
+          .thenApply(
+              place -> {
+                String joined = place.registration();
+                // After a lost session it keeps its registration, which may have an override.
+                if (joined != null
+                    && znode.storedZxid() == 0
+                    && !joined.equals(codec.registration)) {
+                  codec.registration = joined;
+                  var unused = updateAsync(same -> same); // encodes the instance again
+                }
+                // A further worker keeps its name, so that it replaces the znode of its last
+                // session.
+                return present.endsWith(codec.token) && !place.isTaken() ? present : place.path();
+              })
+          .exceptionally(tooLarge -> present);
     }
-  }
 
-  @Override
-  protected boolean isOwn(Znode found) {
-    return InstancePayload.isOf(codec.token, found.data());
+    @Override
+    public CreateOptions createOptions() {
+      return ServiceZnodes.createOptions(keepIfMissing);
+    }
+
+    @Override
+    public boolean isDamaged(Znode found) {
+      try {
+        InstancePayload.decode(get().id(), found.data());
+        return false;
+      } catch (CodecException e) {
+        return true;
+      }
+    }
+
+    @Override
+    public boolean isOwn(Znode found, long lostSession) {
+      return InstancePayload.isOf(codec.token, found.data());
+    }
   }
 }

@@ -3,7 +3,9 @@ package io.quorate.recipes.discovery;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -44,18 +46,9 @@ public interface Strategy {
 
   /** {@return a strategy that picks one instance after the other, in order of the ids} */
   static Strategy roundRobin() {
-    return dice -> {
-      AtomicReference<String> lastId = new AtomicReference<>("");
-      return candidates -> {
-        Candidate next =
-            candidates.stream()
-                .filter(each -> each.instance().id().compareTo(lastId.get()) > 0)
-                .findFirst()
-                .orElseGet(() -> candidates.get(0));
-        lastId.set(next.instance().id());
-        return next;
-      };
-    };
+    return dice ->
+        remembering(
+            (last, all) -> first(all, id -> id.compareTo(last) > 0).orElseGet(() -> all.get(0)));
   }
 
   /** {@return a strategy that picks at random, in proportion to the weights} */
@@ -76,6 +69,24 @@ public interface Strategy {
           return any(
               dice, candidates.stream().filter(each -> byLoad.compare(each, least) == 0).toList());
         };
+  }
+
+  /** {@return a strategy that picks a random instance and keeps it while that is possible} */
+  static Strategy sticky() {
+    return sticky(random());
+  }
+
+  /**
+   * {@return a strategy that keeps its instance while that is possible}
+   *
+   * @param first picks the instance to keep
+   */
+  static Strategy sticky(Strategy first) {
+    return dice -> {
+      Chooser chooser = first.chooser(dice);
+      return remembering(
+          (last, all) -> first(all, last::equals).orElseGet(() -> chooser.choose(all)));
+    };
   }
 
   /**
@@ -105,5 +116,19 @@ public interface Strategy {
 
   private static Candidate any(LongSupplier dice, List<Candidate> candidates) {
     return candidates.get((int) Long.remainderUnsigned(dice.getAsLong(), candidates.size()));
+  }
+
+  private static Optional<Candidate> first(List<Candidate> candidates, Predicate<String> ofId) {
+    return candidates.stream().filter(each -> ofId.test(each.instance().id())).findFirst();
+  }
+
+  /** Passes the id of the last choice to each choice. */
+  private static Chooser remembering(BiFunction<String, List<Candidate>, Candidate> choice) {
+    AtomicReference<String> last = new AtomicReference<>("");
+    return candidates -> {
+      Candidate chosen = choice.apply(last.get(), candidates);
+      last.set(chosen.instance().id());
+      return chosen;
+    };
   }
 }

@@ -1,7 +1,7 @@
 package io.quorate.recipes.group;
 
 import io.quorate.recipes.ForwardingGrant;
-import io.quorate.recipes.internal.work.Tenure;
+import io.quorate.recipes.lock.internal.work.Tenure;
 import java.util.concurrent.CompletableFuture;
 
 /**

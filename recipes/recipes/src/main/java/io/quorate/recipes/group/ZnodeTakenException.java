@@ -1,8 +1,6 @@
 package io.quorate.recipes.group;
 
 import io.quorate.client.QuorateException;
-import io.quorate.data.ZnodeStat;
-import io.quorate.data.internal.Zxid;
 
 /**
  * The path has another owner. This can be another process, another object of this process, or a
@@ -12,7 +10,14 @@ public final class ZnodeTakenException extends QuorateException {
   private final String path;
   private final long ownerSession;
 
-  ZnodeTakenException(String message, String path, long ownerSession) {
+  /**
+   * Creates the exception.
+   *
+   * @param message the description of the failure
+   * @param path the path of the other znode
+   * @param ownerSession its session; 0 if it is persistent
+   */
+  public ZnodeTakenException(String message, String path, long ownerSession) {
     super(message);
     this.path = path;
     this.ownerSession = ownerSession;
@@ -26,16 +31,5 @@ public final class ZnodeTakenException extends QuorateException {
   /** {@return the session that owns the other znode; 0 if that is persistent} */
   public long ownerSession() {
     return ownerSession;
-  }
-
-  /** Describes the owner of the znode that occupies {@code path}. */
-  static ZnodeTakenException of(String path, ZnodeStat stat) {
-    long owner = stat.ephemeralOwner();
-    String who =
-        owner == 0
-            ? "%s is a persistent znode, which does not end with a session"
-            : "%s belongs to session " + Zxid.format(owner);
-    return new ZnodeTakenException(
-        (who + ", since %s").formatted(path, Zxid.format(stat.czxid())), path, owner);
   }
 }

@@ -3,6 +3,7 @@
  *
  * <ul>
  *   <li>A {@link io.quorate.recipes.group.PersistentNode} keeps a znode while its process runs.
+ *   <li>A {@link io.quorate.recipes.group.Group} lists such znodes, and waits for a number of them.
  *   <li>A {@link io.quorate.recipes.group.SetPartitioner} gives each item, such as a shard, to one
  *       member.
  * </ul>

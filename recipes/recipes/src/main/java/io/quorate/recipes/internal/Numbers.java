@@ -3,6 +3,7 @@ package io.quorate.recipes.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import io.quorate.recipes.CountMismatchException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -42,6 +43,20 @@ public final class Numbers {
     } catch (NumberFormatException e) {
       return List.of();
     }
+  }
+
+  /**
+   * Returns the failure of a caller that uses another number than the stored one.
+   *
+   * @param what the number is, for example "the count of latch /a"
+   * @param stored what {@link #parse} returned
+   */
+  public static CountMismatchException mismatch(String what, int expected, List<Integer> stored) {
+    int found = stored.isEmpty() ? 0 : stored.get(0);
+    return new CountMismatchException(
+        "%s: expected %d, found %s".formatted(what, expected, found == 0 ? "none" : found),
+        expected,
+        found);
   }
 
   /** Returns data that {@link #parse} reads. */

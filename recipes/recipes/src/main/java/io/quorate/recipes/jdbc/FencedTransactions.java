@@ -10,6 +10,7 @@ import io.quorate.recipes.jdbc.internal.Loan;
 import io.quorate.recipes.jdbc.internal.Passage;
 import io.quorate.recipes.job.AlreadyCommittedException;
 import io.quorate.recipes.job.JobRun;
+import io.quorate.recipes.queue.Item;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -17,6 +18,7 @@ import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
@@ -42,12 +44,18 @@ import javax.sql.DataSource;
  * task, and the other methods throw {@link AlreadyCommittedException}. A run has one transaction. A
  * second one throws {@link IllegalStateException}.
  *
+ * <p>With the {@link Item} of a queue, the transaction inserts a row into {@code quorate_done}
+ * instead, so that the item takes effect only once. The rules of a run apply. Items do not wait for
+ * each other. Each transaction asks the servers whether its item is still held, and throws {@link
+ * GrantLostException} unless they confirm it. After the acknowledgement, a background thread
+ * borrows a connection and deletes the row.
+ *
  * <p>The supported databases are PostgreSQL, MySQL, MariaDB, SQLite and H2. With any other, the
  * methods throw {@link SQLFeatureNotSupportedException}.
  *
- * <p>Use this class with exclusive grants: a lock, a write lock, a leadership, a run or the item of
- * a partitioner. A table serves one namespace, and refuses the grants of others. This class is
- * thread-safe. Keep one object for each data source.
+ * <p>Use this class with exclusive grants: a lock, a write lock, a leadership, a run, or the item
+ * of a queue or a partitioner. The table {@code quorate_fence} serves one namespace, and refuses
+ * the grants of others. This class is thread-safe. Keep one object for each data source.
  */
 public final class FencedTransactions {
   private final DataSource dataSource;
@@ -122,6 +130,9 @@ public final class FencedTransactions {
    * this at startup or before a transaction that uses {@link #open}. {@link #run} and {@link #call}
    * prepare the table themselves.
    *
+   * <p>It does the same for {@code quorate_done}, but leaves a failure to the first transaction of
+   * an item. So an application without queues does not need that table.
+   *
    * <p>This method borrows one connection. After its first success it returns immediately. Several
    * threads and processes may call it at the same time.
    *
@@ -129,13 +140,13 @@ public final class FencedTransactions {
    *     {@code CREATE TABLE} statement for this database
    */
   public void prepare() throws SQLException {
-    fence.prepare();
+    fence.prepareBoth();
   }
 
   /**
    * Runs work without a result in a fenced transaction, and commits it. See {@link #call}.
    *
-   * @param grant the lock or leadership that protects the data
+   * @param grant the lock, leadership, run or item that protects the data
    * @param task runs on the calling thread, at most once
    * @throws GrantLostException if a later lock holder has committed. The work has not run
    * @throws SQLException from the work or the database
@@ -147,7 +158,7 @@ public final class FencedTransactions {
           task.run(connection);
           return true;
         },
-        connection -> false);
+        passage -> false);
   }
 
   /**
@@ -155,7 +166,7 @@ public final class FencedTransactions {
    * the check up to 100 times if it conflicts with other transactions.
    *
    * @param <T> the type of the result
-   * @param grant the lock or leadership that protects the data
+   * @param grant the lock, leadership, run or item that protects the data
    * @param work runs on the calling thread, at most once
    * @return the result of the work
    * @throws GrantLostException if a later lock holder has committed. The work has not run
@@ -167,16 +178,17 @@ public final class FencedTransactions {
     return transact(
         grant,
         work,
-        connection -> {
-          throw new AlreadyCommittedException((JobRun) grant);
+        passage -> {
+          throw passage.alreadyCommitted();
         });
   }
 
-  private <T> T transact(Grant grant, Work<T> work, Work<T> ifCommitted) throws SQLException {
+  private <T> T transact(Grant grant, Work<T> work, Function<Passage, T> ifCommitted)
+      throws SQLException {
     setup.end();
     try (Loan loan = new Loan(dataSource)) {
       Passage passage = fence.begin(loan, grant, idle.longestWait());
-      T result = (passage.isRepeated() ? ifCommitted : work).apply(loan.connection());
+      T result = passage.isRepeated() ? ifCommitted.apply(passage) : work.apply(loan.connection());
       passage.verify();
       loan.commit();
       loan.succeeded();
@@ -194,7 +206,7 @@ public final class FencedTransactions {
    * so call {@link #prepare} before the transaction. Roll back after any exception.
    *
    * @param connection the connection with the open transaction
-   * @param grant the lock or leadership that protects the data
+   * @param grant the lock, leadership, run or item that protects the data
    * @return the open fence
    * @throws GrantLostException if a later lock holder has committed
    * @throws SQLTransactionRollbackException after a deadlock, a serialization failure or a lock
@@ -212,12 +224,12 @@ public final class FencedTransactions {
   /**
    * Fences a transaction like {@link #open}, if your code cannot be there when it commits.
    *
-   * <p>The library then cannot verify the commit. With a {@link JobRun}, commit only while it
-   * {@linkplain JobRun#isHeld is held}. On MySQL and MariaDB, the connection keeps the {@link
+   * <p>The library then cannot verify the commit. With a run or an item, commit only while it
+   * {@linkplain Grant#isHeld is held}. On MySQL and MariaDB, the connection keeps the {@link
    * #idleTimeout} after the transaction.
    *
    * @param connection the connection with the open transaction
-   * @param grant the lock or leadership that protects the data
+   * @param grant the lock, leadership, run or item that protects the data
    * @throws GrantLostException if a later lock holder has committed
    * @throws SQLException as {@link #open} does
    */
@@ -229,7 +241,7 @@ public final class FencedTransactions {
    * Fences a transaction like {@link #check(Connection, Grant)}, with your own limit for the wait.
    *
    * @param connection the connection with the open transaction
-   * @param grant the lock or leadership that protects the data
+   * @param grant the lock, leadership, run or item that protects the data
    * @param timeout how long to wait for the transaction of an earlier holder. It is rounded up to
    *     whole seconds, and at least one. H2 and SQLite use their own lock timeouts instead
    * @throws SQLTimeoutException after this time. On PostgreSQL, the transaction is then rolled
@@ -237,14 +249,16 @@ public final class FencedTransactions {
    * @throws SQLException as the other method does
    */
   public void check(Connection connection, Grant grant, Duration timeout) throws SQLException {
-    fence.cleanUpInside(join(connection, grant, timeout));
+    Passage passage = join(connection, grant, timeout);
+    passage.allowCommit();
+    fence.cleanUpInside(passage);
   }
 
   private Passage join(Connection connection, Grant grant, Duration timeout) throws SQLException {
     setup.end();
     Passage passage = fence.join(connection, grant, timeout);
     if (passage.isRepeated()) {
-      throw new AlreadyCommittedException((JobRun) grant);
+      throw passage.alreadyCommitted();
     }
     return passage;
   }

@@ -35,7 +35,7 @@ public final class OpenFence implements AutoCloseable {
    * Verifies that the transaction which has passed the fence can still commit, and then commits it.
    *
    * @param commit for example {@code connection::commit}, or the commit of a JPA transaction
-   * @throws GrantLostException if the run of a job was cut off. Roll back
+   * @throws GrantLostException if the run of a job or an item was cut off. Roll back
    * @throws SQLException if the work has ignored an error that ended the transaction. Roll back
    */
   public void commit(Commit commit) throws SQLException {

@@ -1,8 +1,8 @@
 package io.quorate.recipes.job;
 
 import io.quorate.recipes.ForwardingGrant;
-import io.quorate.recipes.Grant;
 import io.quorate.recipes.job.internal.JobState;
+import io.quorate.recipes.job.internal.RunFence;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class JobRun extends ForwardingGrant {
   private final JobState.Attempt attempt;
 
-  private volatile boolean isCutOff;
   private volatile @Nullable Thread worker;
 
-  JobRun(Grant grant, JobState.Attempt attempt) {
-    super(grant);
+  JobRun(RunFence fence, JobState.Attempt attempt) {
+    super(fence);
     this.attempt = attempt;
   }
 
@@ -34,24 +33,29 @@ public final class JobRun extends ForwardingGrant {
     return attempt.number();
   }
 
-  /** {@return whether an operator has requested this run} A manual run is not a period. */
+  /**
+   * {@return whether an operator has requested this run without a time} A manual run is not a
+   * period. The repetition of a period is not manual.
+   */
   public boolean isManual() {
     return attempt.isManual();
   }
 
-  void cutOff() {
-    isCutOff = true;
+  /** Returns the stack of the task; empty unless it is running. */
+  StackTraceElement[] stack() {
+    Thread thread = worker;
+    return thread == null ? new StackTraceElement[0] : thread.getStackTrace();
   }
 
   void runsOn(@Nullable Thread thread) {
     worker = thread;
   }
 
-  /** Is also false once this run is interrupted, because it will then be repeated. */
+  /** Is also false once this run is interrupted, for example by a timeout or a cancellation. */
   @Override
   public boolean isHeld() {
     Thread thread = worker;
-    return !isCutOff && (thread == null || !thread.isInterrupted()) && super.isHeld();
+    return (thread == null || !thread.isInterrupted()) && super.isHeld();
   }
 
   @Override

@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Schedule {
   /**
+   * Turns a job off in this process. The job is not overdue if it is off in all its processes. Its
+   * periods count as missed when a process turns it on again.
+   */
+  Schedule OFF = after -> null;
+
+  /**
    * {@return the first planned time after the given one; null if there is none}
    *
    * @param after any time, not only a planned one

@@ -1,23 +1,23 @@
 package io.quorate.recipes.job;
 
+import io.quorate.recipes.job.internal.JobLedger;
+import io.quorate.recipes.job.internal.JobProgress;
 import io.quorate.recipes.job.internal.JobState;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 
-/**
- * Decides which periods run. All times are milliseconds since 1970. Pure.
- *
- * @param catchUp see {@link RecurringJob#catchUp}
- */
-record Timetable(Schedule schedule, int catchUp) {
-  /** Without catching up, a period may still begin so late. */
-  private static final long LATE_MILLIS = 5_000;
-
+/** The planned times of a schedule, in milliseconds since 1970. Pure. */
+record Timetable(Schedule schedule) {
   private static final long FIRST_WINDOW_MILLIS = 1_000;
 
   /** Returns the first planned time after the given one, or {@link JobState#NEVER}. */
   long next(long afterMillis) {
+    if (afterMillis >= JobState.NEVER) {
+      return JobState.NEVER;
+    }
     Instant after = Instant.ofEpochMilli(afterMillis);
     Instant next = schedule.next(after);
     if (next != null && !next.isAfter(after)) {
@@ -30,37 +30,61 @@ record Timetable(Schedule schedule, int catchUp) {
         : next.plusNanos(999_999).toEpochMilli();
   }
 
+  /** Returns the time from a period to the next one. */
+  long spacingAt(long plannedMillis) {
+    return next(plannedMillis) - plannedMillis;
+  }
+
+  /**
+   * Returns the period that follows one which any schedule may have planned. That period replaces a
+   * planned time that comes within half a spacing of both schedules. So a daily job that moves from
+   * 02:00 to 03:00 runs once in that night, whereas an hourly run replaces no nightly one.
+   *
+   * @param spacingMillis by the schedule that has planned the given period
+   */
+  long following(long plannedMillis, long spacingMillis) {
+    long next = next(plannedMillis);
+    long distance = next - plannedMillis;
+    boolean isReplaced =
+        next < JobState.NEVER
+            && distance <= spacingMillis / 2
+            && next(plannedMillis - distance) == next;
+    return isReplaced ? next(next) : next;
+  }
+
   /**
    * Returns the next period. The stored one stands even if another schedule has planned it. This
    * schedule can only add an earlier one, and owes none from before its process has joined.
    */
-  long due(JobState state, long joinedMillis) {
-    return Math.min(state.dueMillis(), next(Math.max(state.doneMillis(), joinedMillis)));
+  long due(JobProgress progress, long joinedMillis) {
+    JobLedger.Rhythm rhythm = progress.ledger().rhythm();
+    long own = following(rhythm.lastMillis(), rhythm.lastSpacingMillis());
+    long fromMillis = Math.max(progress.state().doneMillis(), joinedMillis);
+    return Math.min(progress.state().dueMillis(), own > fromMillis ? own : next(fromMillis));
   }
 
   /**
-   * Returns the first period that is not skipped. It searches backwards, so that a long outage
-   * costs no more than a short one (kubernetes/kubernetes#42649).
+   * Returns the latest periods up to a time, the oldest first. It searches backwards, so that a
+   * long outage costs no more than a short one (kubernetes/kubernetes#42649).
+   *
+   * @param count the most periods to return
+   * @param firstMillis the earliest period, which is not after the time
+   * @param secondMillis the period that follows it
    */
-  long firstToRun(long dueMillis, long nowMillis) {
-    if (catchUp > nowMillis - dueMillis) {
-      return dueMillis; // No schedule has more than one period in each millisecond.
-    }
-    int kept = Math.max(1, catchUp);
+  List<Long> latest(long count, long firstMillis, long secondMillis, long untilMillis) {
     for (long window = FIRST_WINDOW_MILLIS; ; window *= 2) {
-      boolean coversAll = nowMillis - window <= dueMillis;
-      Deque<Long> latest = new ArrayDeque<>();
-      for (long at = coversAll ? dueMillis : next(nowMillis - window);
-          at <= nowMillis;
+      boolean coversAll = untilMillis - window < secondMillis;
+      Deque<Long> latest = new ArrayDeque<>(coversAll ? List.of(firstMillis) : List.of());
+      for (long at = coversAll ? secondMillis : next(untilMillis - window);
+          at <= untilMillis;
           at = next(at)) {
-        if (latest.size() == kept) {
+        if (latest.size() == count) {
           latest.remove();
         }
         latest.add(at);
       }
-      if (coversAll || latest.size() == kept) {
-        long first = latest.element();
-        return catchUp == 0 && nowMillis - first > LATE_MILLIS ? next(first) : first;
+      if (coversAll || latest.size() == count) {
+        return new ArrayList<>(latest);
       }
     }
   }

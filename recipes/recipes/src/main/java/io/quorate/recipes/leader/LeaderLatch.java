@@ -1,49 +1,23 @@
 package io.quorate.recipes.leader;
 
-import io.quorate.client.ClientClosedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
-import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.Announcements;
-import io.quorate.recipes.internal.Backoff;
-import io.quorate.recipes.internal.CurrentProblem;
-import io.quorate.recipes.internal.FitnessWatch;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.ListenerChain;
 import io.quorate.recipes.internal.Numbers;
-import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Setup;
-import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.lock.AcquireRequest;
-import io.quorate.recipes.internal.lock.LocalQueues;
-import io.quorate.recipes.internal.lock.LockPolicy;
-import io.quorate.recipes.internal.lock.LockQueue;
-import io.quorate.recipes.internal.lock.QueueEntry;
-import io.quorate.recipes.internal.lock.QueueInspector;
-import io.quorate.recipes.internal.lock.RequestNames;
-import io.quorate.recipes.internal.lock.RequestType;
-import io.quorate.recipes.internal.lock.ZnodeGrant;
-import io.quorate.recipes.internal.report.SickCandidate;
-import io.quorate.recipes.internal.work.RunningWork;
-import io.quorate.recipes.internal.work.Tenure;
-import java.nio.charset.StandardCharsets;
+import io.quorate.recipes.internal.async.ListenerChain;
+import io.quorate.recipes.internal.async.Waits;
+import io.quorate.recipes.lock.internal.RequestNames;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes part in an election from {@link #start} to {@link #close}. After each term it queues again.
@@ -53,96 +27,46 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The participant with the highest {@link #rank} leads next. A process waits in the queue only
  * while its health check passes, see {@code Quorate.health}. A leader whose check fails steps down
- * when another participant has waited for 3 s. If all processes are unhealthy, one of them leads.
+ * when another participant has waited for 3 s, and later with each repetition. If all processes are
+ * unhealthy, one of them leads.
  *
  * <p>Listeners run one at a time. The calls of {@link #onElected} and {@link #onDeposed} strictly
  * alternate.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
+// ElectionMachine has the states and the rules.
 public final class LeaderLatch implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LeaderLatch.class);
-  private static final Duration PAUSE_FIRST = Duration.ofMillis(100);
-  private static final Duration PAUSE_LONGEST = Duration.ofSeconds(30);
-
-  /** How long a wait that timed out may read the leader for its message. */
-  private static final Duration TIME_TO_EXPLAIN = Duration.ofMillis(500);
-
-  /** An unhealthy leader must see the same waiter in so many looks, a second apart. */
-  private static final int LOOKS = 4;
-
-  /** Looks for the own id among so many participants. */
-  private static final int NAMESAKES = 20;
-
   private final QuorateClient client;
-  private final String path;
   private final String id;
-  private final Executor executor;
-  private final Executor listeners;
+  private final ElectionZnodes znodes;
+  private final ElectionDriver driver;
+  private final Setup setup = new Setup();
   private final ListenerChain<Term> onElected = new ListenerChain<>();
   private final ListenerChain<Term> onDeposed = new ListenerChain<>();
-  private final CurrentProblem problem;
-  private final RecipeMeters meters;
-  private final Backoff pause;
-  private final CompletableFuture<Void> left = new CompletableFuture<>();
 
   private volatile Duration handOver = Duration.ofSeconds(10);
   private volatile Duration lockDelay = Duration.ZERO;
   private volatile int rank;
   private volatile Duration minAge = Duration.ofSeconds(30);
   private volatile @Nullable Function<Term, TaskRun> whileLeading;
-  private final Setup setup = new Setup();
-  private volatile Subscription jvmAlive = () -> {};
-
-  private volatile @Nullable Tenure tenure;
-  private volatile @Nullable Term term;
-
-  // Confined to the serial executor.
-  private final List<CompletableFuture<Term>> awaiting = new ArrayList<>();
-  private @Nullable CompletableFuture<ZnodeGrant> attempt;
-
-  /** The label with which the attempt waits; null if it only takes a vacant leadership. */
-  private @Nullable String queuedAs;
-
-  /** Null until the first health check. */
-  private @Nullable Boolean isHealthy;
-
-  /** Its first session, which tells how new this process is; 0 until then. */
-  private long firstSession;
-
-  private boolean isMature;
-
-  /** Whether a term or an illness has ended lately. A deposed leader must not return at once. */
-  private boolean comesLast;
-
-  private boolean isPausing;
-  private boolean seeksSuccessor;
-  private Subscription health = () -> {};
-  private Subscription ageing = () -> {};
-  private Subscription illness = () -> {};
-
-  /** The exception for later waiters; null until the close. */
-  private @Nullable RuntimeException end;
 
   /**
-   * Use {@code Quorate.leader}.
+   * Only for {@code Quorate.leader}.
    *
    * @param client the client that sends the requests
    * @param path the path of the election
    * @param id shown to the other participants
+   * @hidden
    */
   public LeaderLatch(QuorateClient client, String path, String id) {
     this.client = Objects.requireNonNull(client, "client");
-    this.path = RequestNames.validPath(path, "an election");
+    this.znodes = new ElectionZnodes(client, RequestNames.validPath(path, "an election"));
     if (id.isEmpty()) {
       throw new IllegalArgumentException("the id of a participant is empty");
     }
     this.id = id;
-    this.executor = client.spi().newSerialExecutor(toString());
-    this.listeners = client.spi().newCallbackExecutor("a listener of " + this);
-    this.problem = new CurrentProblem(toString(), listeners);
-    this.meters = new RecipeMeters(client.spi().meters(), "leader");
-    this.pause = new Backoff(client.spi(), PAUSE_FIRST, PAUSE_LONGEST);
+    this.driver = new ElectionDriver(znodes, id);
   }
 
   /**
@@ -259,16 +183,15 @@ public final class LeaderLatch implements AutoCloseable {
    */
   public LeaderLatch start() {
     setup.start(this);
-    if (whileLeading != null) {
-      jvmAlive = client.spi().keepJvmAlive("quorate-stands for " + path);
-    }
-    executor.execute(this::join);
+    driver.start(
+        new ElectionDriver.Settings(
+            rank, minAge, handOver, lockDelay, onElected, onDeposed, whileLeading));
     return this;
   }
 
   /** {@return the path of the election} */
   public String path() {
-    return path;
+    return znodes.path();
   }
 
   /** {@return the id of this participant} */
@@ -283,15 +206,16 @@ public final class LeaderLatch implements AutoCloseable {
 
   /** {@return the present term; empty if this process does not lead} */
   public Optional<Term> term() {
-    Tenure present = tenure;
-    return present == null || present.isEnding() || !present.isHeld()
-        ? Optional.empty()
-        : Optional.ofNullable(term);
+    return driver.term();
   }
 
-  /** {@return why this process can't take part, for example a missing permission} */
+  /**
+   * {@return why this process can't take part, for example a missing permission} After a listener
+   * or the task has failed, it has that exception as its cause until the next term, or for ten
+   * minutes.
+   */
   public Optional<QuorateException> problem() {
-    return problem.get();
+    return driver.problem.get();
   }
 
   /**
@@ -301,7 +225,7 @@ public final class LeaderLatch implements AutoCloseable {
    * @return this
    */
   public LeaderLatch onProblem(Consumer<? super QuorateException> listener) {
-    problem.listen(listener);
+    driver.problem.listen(listener);
     return this;
   }
 
@@ -322,7 +246,7 @@ public final class LeaderLatch implements AutoCloseable {
         this + " to lead",
         timeout,
         this::awaitAsync,
-        () -> problem().map(Throwable::getMessage).orElseGet(this::whoLeads));
+        () -> problem().map(Throwable::getMessage).orElseGet(znodes::whoLeads));
   }
 
   /**
@@ -335,35 +259,7 @@ public final class LeaderLatch implements AutoCloseable {
     if (!setup.hasEnded()) {
       throw new IllegalStateException(this + " has not been started");
     }
-    CompletableFuture<Term> elected = new CompletableFuture<>();
-    executor.execute(
-        () -> {
-          Optional<Term> present = term();
-          if (present.isPresent()) {
-            elected.complete(present.get());
-          } else if (end != null) {
-            elected.completeExceptionally(end);
-          } else {
-            awaiting.removeIf(CompletableFuture::isDone);
-            awaiting.add(elected);
-          }
-        });
-    return elected;
-  }
-
-  private String whoLeads() {
-    QuorateClient brief = client.withRequestTimeout(TIME_TO_EXPLAIN);
-    return leader(brief)
-        .thenCombine(
-            queue(brief).first(any -> true),
-            (leader, holder) ->
-                leader
-                    .map(it -> it.id() + " leads, session " + Zxid.format(it.sessionId()))
-                    .or(() -> holder.map(it -> "nobody leads, because a lock is held by " + it))
-                    .orElse("nobody leads"))
-        .exceptionally(
-            failure -> "who leads could not be read: " + Futures.unwrap(failure).getMessage())
-        .join();
+    return driver.whenElected();
   }
 
   /**
@@ -378,17 +274,12 @@ public final class LeaderLatch implements AutoCloseable {
 
   /** {@return the result of {@link #leader} as a future} */
   public CompletableFuture<Optional<Participant>> leaderAsync() {
-    return leader(client);
-  }
-
-  private CompletableFuture<Optional<Participant>> leader(QuorateClient asking) {
-    return queue(asking)
-        .first(LeaderLatch::mayLead)
-        .thenApply(first -> first.map(LeaderLatch::participant));
+    return znodes.leader();
   }
 
   /**
-   * {@return the leader and the healthy participants, in the order of their queue}
+   * {@return the leader and the healthy participants, in the order of their queue} In a large
+   * election, only the highest ranks queue. The others follow by rank, and have the token 0.
    *
    * @throws InterruptedException if the thread is interrupted while it waits
    */
@@ -398,25 +289,7 @@ public final class LeaderLatch implements AutoCloseable {
 
   /** {@return the result of {@link #participants} as a future} */
   public CompletableFuture<List<Participant>> participantsAsync() {
-    return participants(client, Integer.MAX_VALUE);
-  }
-
-  private CompletableFuture<List<Participant>> participants(QuorateClient asking, int most) {
-    return queue(asking)
-        .read(all -> all.requests().stream().filter(LeaderLatch::mayLead).limit(most).toList())
-        .thenApply(all -> all.stream().map(LeaderLatch::participant).toList());
-  }
-
-  private QueueInspector queue(QuorateClient asking) {
-    return new QueueInspector(asking, path, LockQueue.Group.LOCKS);
-  }
-
-  private static boolean mayLead(QueueEntry request) {
-    return request.type().mayLead();
-  }
-
-  private static Participant participant(LockHolder client) {
-    return new Participant(client.clientName(), client.fencingToken(), client.sessionId());
+    return znodes.participants();
   }
 
   /**
@@ -432,9 +305,7 @@ public final class LeaderLatch implements AutoCloseable {
 
   /** {@return the result of {@link #depose} as a future} */
   public CompletableFuture<Optional<Participant>> deposeAsync() {
-    return queue(client)
-        .recall(type -> type == RequestType.ELECTION)
-        .thenApply(asked -> asked.stream().findFirst().map(LeaderLatch::participant));
+    return znodes.depose();
   }
 
   /**
@@ -444,8 +315,7 @@ public final class LeaderLatch implements AutoCloseable {
    */
   public CompletableFuture<Void> closeAsync() {
     setup.end();
-    executor.execute(() -> leave(new IllegalStateException(this + " is closed")));
-    return left.copy();
+    return driver.leave();
   }
 
   /**
@@ -456,297 +326,13 @@ public final class LeaderLatch implements AutoCloseable {
   @Override
   public void close() {
     CompletableFuture<Void> end = closeAsync();
-    Tenure present = tenure;
-    if (present != null) {
-      present.close();
-    }
-    if (present == null || present.dealtWith().isDone()) {
+    if (driver.awaitHandOver()) {
       Waits.forEnsemble(client, end);
     }
   }
 
   @Override
   public String toString() {
-    return "participant '" + id + "' of " + path;
-  }
-
-  // ---- from here on confined to the serial executor ---------------------------------------------
-
-  private void join() {
-    if (end != null) {
-      return;
-    }
-    isMature = minAge.isZero();
-    age();
-    awaitSession();
-    health =
-        FitnessWatch.of(client)
-            .follow(
-                executor,
-                now -> {
-                  if (now.passes() && Boolean.FALSE.equals(isHealthy)) {
-                    demote();
-                  }
-                  if (now.passes()) {
-                    illness.close();
-                  } else if (end == null && !Boolean.FALSE.equals(isHealthy)) {
-                    illness =
-                        SickCandidate.announce(client, path, id, FitnessWatch.of(client).reason());
-                  }
-                  isHealthy = now.passes();
-                  step();
-                });
-  }
-
-  private void demote() {
-    comesLast = true;
-    age();
-  }
-
-  private void age() {
-    ageing.close();
-    ageing =
-        later(
-            minAge,
-            () -> {
-              isMature = true;
-              comesLast = false;
-            });
-  }
-
-  /** Also looks for its own id. It has not queued yet, so it does not find itself. */
-  private void awaitSession() {
-    Futures.then(
-        participants(client.spi().withoutRequestTimeout(), NAMESAKES),
-        executor,
-        all -> {
-          all.stream().filter(other -> other.id().equals(id)).forEach(this::warnOfNamesake);
-          onAnswered();
-        },
-        failure -> {
-          if (failure instanceof ClientClosedException closed) {
-            leave(closed);
-          } else {
-            onAnswered(); // Queueing fails for the same reason, and reports it.
-          }
-        });
-  }
-
-  private void warnOfNamesake(Participant other) {
-    LOG.warn(
-        "The participant id '{}' in {} is also used by session {}. Ids should be unique.",
-        id,
-        path,
-        Zxid.format(other.sessionId()));
-  }
-
-  private void onAnswered() {
-    firstSession = Math.max(1, client.sessionId());
-    step();
-  }
-
-  private void step() {
-    if (end != null || isHealthy == null || firstSession == 0 || isPausing) {
-      return;
-    }
-    String label =
-        comesLast
-            ? RequestNames.ranked(0, false, 0)
-            : RequestNames.ranked(rank, isMature, firstSession);
-    Tenure present = tenure;
-    if (present != null) {
-      if (!isHealthy && !seeksSuccessor) {
-        seekSuccessor(present, "", 0);
-      }
-    } else if (attempt != null) {
-      if (queuedAs != null && !(isHealthy && label.equals(queuedAs))) {
-        attempt.cancel(false);
-      }
-    } else if (isHealthy) {
-      queuedAs = label;
-      queue(label, Waits.ENDLESS);
-    } else {
-      leadIfVacant();
-    }
-  }
-
-  private void queue(String label, Duration timeout) {
-    AcquireRequest request =
-        new AcquireRequest(
-                "leadership of " + path,
-                path,
-                label,
-                new LockPolicy(client, path, lockDelay),
-                meters)
-            .data(id.getBytes(StandardCharsets.UTF_8));
-    attempt = LocalQueues.alone(client, request, timeout);
-    Futures.then(attempt, executor, this::onGranted, this::onRefused);
-  }
-
-  /** An unhealthy process stays out of the queue, because the leader takes each waiter as fit. */
-  private void leadIfVacant() {
-    isPausing = true;
-    Futures.then(
-        queue(client).first(any -> true),
-        executor,
-        holder -> {
-          if (holder.isPresent() || end != null) {
-            stepAfter(FitnessWatch.INTERVAL);
-          } else {
-            isPausing = false;
-            queuedAs = null;
-            queue(RequestNames.PARTICIPANT, Duration.ZERO);
-          }
-        },
-        this::onRefused);
-  }
-
-  /**
-   * Steps down if the next waiter stays. After the failure of a shared database, it leaves the
-   * queue before the last look.
-   */
-  private void seekSuccessor(Tenure mine, String waiter, int looks) {
-    seeksSuccessor = mine.equals(tenure) && Boolean.FALSE.equals(isHealthy);
-    if (!seeksSuccessor) {
-      return;
-    }
-    Futures.then(
-        LockQueue.read(client, path)
-            .thenApply(LeaderLatch::nextWaiter)
-            .exceptionally(failure -> ""),
-        executor,
-        next -> {
-          int seen = next.isEmpty() ? 0 : next.equals(waiter) ? looks + 1 : 1;
-          if (seen >= LOOKS && Boolean.FALSE.equals(isHealthy)) {
-            LOG.warn("The {} is unhealthy, and hands over to another one.", this);
-            var unused = mine.releaseAsync();
-          }
-          later(FitnessWatch.INTERVAL, () -> seekSuccessor(mine, next, seen));
-        },
-        failure -> {});
-  }
-
-  private static String nextWaiter(LockQueue queue) {
-    return queue.requests().stream()
-        .filter(LeaderLatch::mayLead)
-        .skip(1)
-        .map(QueueEntry::name)
-        .findFirst()
-        .orElse("");
-  }
-
-  private void stepAfter(Duration away) {
-    isPausing = true;
-    later(away, () -> isPausing = false);
-  }
-
-  private Subscription later(Duration delay, Runnable action) {
-    Runnable then =
-        () -> {
-          action.run();
-          step();
-        };
-    return client.spi().schedule(delay, () -> executor.execute(then));
-  }
-
-  private void onGranted(ZnodeGrant grant) {
-    Runnable stop = () -> leave(RunningWork.refusal("the leadership of " + path));
-    if (!RunningWork.of(client).addTask(grant, () -> executor.execute(stop))) {
-      stop.run();
-    }
-    attempt = null;
-    if (end != null) {
-      Futures.then(grant.releaseAsync(), executor, left::complete, left::completeExceptionally);
-      return;
-    }
-    problem.set(null);
-    Tenure mine = new Tenure(client, grant, handOver, executor);
-    Term next = new Term(mine, id);
-    tenure = mine;
-    term = next;
-    Function<Term, TaskRun> starter = whileLeading;
-    TaskRun run = starter == null ? null : starter.apply(next);
-    if (run != null) {
-      mine.keepUntil(run.ended());
-    }
-    CompletableFuture<Void> elected = onElected.tell(next, listeners);
-    announce(mine, elected);
-    mine.begin(
-        elected,
-        () -> {
-          CompletableFuture<Void> told = onDeposed.tell(next, listeners);
-          return run == null ? told : CompletableFuture.allOf(told, run.cancel());
-        });
-    Futures.then(mine.over(), executor, done -> onTermOver(mine), failure -> {});
-    awaiting.forEach(waiter -> waiter.complete(next));
-    awaiting.clear();
-    step();
-  }
-
-  /** Callers learn of a term after the application, and of its end before it. */
-  private void announce(Tenure mine, CompletableFuture<Void> elected) {
-    Announcements announcements = Announcements.of(client);
-    mine.beforeEnd(() -> announcements.end(path, mine.fencingToken()));
-    Futures.then(
-        elected,
-        executor,
-        done -> {
-          if (!mine.isAboutToEnd()) {
-            announcements.begin(path, mine.fencingToken());
-          }
-        },
-        failure -> {});
-  }
-
-  private void onTermOver(Tenure last) {
-    tenure = null;
-    term = null;
-    if (end != null) {
-      return;
-    }
-    demote();
-    if (last.hasFailed()) {
-      stepAfter(pause.next());
-    } else {
-      pause.reset();
-      step();
-    }
-  }
-
-  private void onRefused(Throwable refusal) {
-    attempt = null;
-    if (end != null) {
-      left.complete(null);
-    } else if (refusal instanceof ClientClosedException closed) {
-      leave(closed);
-    } else if (refusal instanceof CancellationException) {
-      step();
-    } else if (refusal instanceof WaitTimeoutException || refusal instanceof UnavailableException) {
-      stepAfter(FitnessWatch.INTERVAL);
-    } else {
-      problem.set((QuorateException) refusal);
-      stepAfter(pause.next());
-    }
-  }
-
-  private void leave(RuntimeException why) {
-    if (end != null) {
-      return;
-    }
-    end = why;
-    awaiting.forEach(waiter -> waiter.completeExceptionally(why));
-    awaiting.clear();
-    jvmAlive.close();
-    health.close();
-    illness.close();
-    ageing.close();
-    Tenure present = tenure;
-    if (present != null) {
-      Futures.then(present.releaseAsync(), executor, left::complete, left::completeExceptionally);
-    } else if (attempt != null) {
-      attempt.cancel(false);
-    } else {
-      left.complete(null);
-    }
+    return driver.toString();
   }
 }

@@ -1,7 +1,7 @@
 package io.quorate.recipes.leader;
 
 import io.quorate.recipes.ForwardingGrant;
-import io.quorate.recipes.internal.work.Tenure;
+import io.quorate.recipes.lock.internal.work.Tenure;
 
 /**
  * The grant that this process holds while it leads. After a release, {@code onDeposed} runs, the

@@ -8,11 +8,11 @@ import io.quorate.recipes.Call;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.Task;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.lock.AbstractGrant;
-import io.quorate.recipes.internal.lock.LockObservation;
-import io.quorate.recipes.internal.work.RunningWork;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.async.Waits;
+import io.quorate.recipes.lock.internal.AbstractGrant;
+import io.quorate.recipes.lock.internal.LockObservation;
+import io.quorate.recipes.lock.internal.work.RunningWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -139,7 +139,9 @@ public abstract class Acquirable<G extends AutoCloseable> {
     if (acquired instanceof AbstractGrant only) {
       return List.of(only);
     }
-    return grants(acquired).grants().stream().map(AbstractGrant.class::cast).toList();
+    return grants(acquired).grants().stream()
+        .map(grant -> grant instanceof WriteGrant write ? write.grant : (AbstractGrant) grant)
+        .toList();
   }
 
   /** Keeps the session open while the current thread has these grants. */

@@ -6,13 +6,13 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Setup;
-import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.lock.LocalQueues;
-import io.quorate.recipes.internal.lock.LockOptions;
-import io.quorate.recipes.internal.lock.LockQueue;
-import io.quorate.recipes.internal.lock.MinimumHold;
-import io.quorate.recipes.internal.lock.QueueInspector;
-import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.async.Waits;
+import io.quorate.recipes.lock.internal.LocalQueues;
+import io.quorate.recipes.lock.internal.LockOptions;
+import io.quorate.recipes.lock.internal.LockQueue;
+import io.quorate.recipes.lock.internal.MinimumHold;
+import io.quorate.recipes.lock.internal.QueueInspector;
+import io.quorate.recipes.lock.internal.RequestNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,10 +40,11 @@ public final class DistributedLock extends Acquirable<Grant> {
   private final Lock jdkLock = new JdkLock(this);
 
   /**
-   * Use {@code Quorate.lock}.
+   * Only for {@code Quorate.lock}.
    *
    * @param client the client that sends the requests
    * @param path the path of the lock
+   * @hidden
    */
   public DistributedLock(QuorateClient client, String path) {
     super(client, "exclusive", List.of(RequestNames.validPath(path, "a lock")));

@@ -5,14 +5,15 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.RecipeMeters;
-import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.lock.AcquireRequest;
-import io.quorate.recipes.internal.lock.GrantRegistry;
-import io.quorate.recipes.internal.lock.LocalQueues;
-import io.quorate.recipes.internal.lock.LockPolicy;
-import io.quorate.recipes.internal.lock.LockQueue;
-import io.quorate.recipes.internal.lock.QueueInspector;
-import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.async.Waits;
+import io.quorate.recipes.lock.internal.AcquireRequest;
+import io.quorate.recipes.lock.internal.GrantRegistry;
+import io.quorate.recipes.lock.internal.LocalQueues;
+import io.quorate.recipes.lock.internal.LockPolicy;
+import io.quorate.recipes.lock.internal.LockQueue;
+import io.quorate.recipes.lock.internal.QueueInspector;
+import io.quorate.recipes.lock.internal.RequestNames;
+import io.quorate.recipes.lock.internal.ZnodeGrant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -37,10 +38,11 @@ public final class DistributedReadWriteLock {
   private final GrantRegistry held;
 
   /**
-   * Use {@code Quorate.readWriteLock}.
+   * Only for {@code Quorate.readWriteLock}.
    *
    * @param client the client that sends the requests
    * @param path the path of the lock
+   * @hidden
    */
   public DistributedReadWriteLock(QuorateClient client, String path) {
     this.client = Objects.requireNonNull(client, "client");
@@ -60,7 +62,7 @@ public final class DistributedReadWriteLock {
    * {@return the read lock, which many can hold at a time}
    *
    * <p>A thread that holds the write lock cannot get it, because it would wait for itself: {@code
-   * acquire} throws {@link WaitTimeoutException} at once.
+   * acquire} throws {@link WaitTimeoutException} at once. Use {@link WriteGrant#downgrade} instead.
    */
   public Acquirable<Grant> readLock() {
     return readLock;
@@ -72,14 +74,14 @@ public final class DistributedReadWriteLock {
    * <p>A thread that holds the read lock cannot get it, because it would wait for itself: {@code
    * acquire} throws {@link WaitTimeoutException} at once.
    */
-  public Acquirable<Grant> writeLock() {
+  public Acquirable<WriteGrant> writeLock() {
     return writeLock;
   }
 
-  private CompletableFuture<Grant> ask(String what, String label, Duration timeout) {
+  private CompletableFuture<ZnodeGrant> ask(String what, String label, Duration timeout) {
     LockPolicy policy = new LockPolicy(client, path, Duration.ZERO);
     AcquireRequest request = new AcquireRequest(what, path, label, policy, meters);
-    return Waits.converted(LocalQueues.inWindow(client, request, timeout), grant -> grant);
+    return LocalQueues.inWindow(client, request, timeout);
   }
 
   private final class ReadLock extends Acquirable<Grant> {
@@ -92,14 +94,14 @@ public final class DistributedReadWriteLock {
       if (held.isHeldByThisThread(path, RequestNames.WRITE)) {
         throw new WaitTimeoutException(
             "This thread holds the write lock of %s, so it would wait for itself.".formatted(path)
-                + " Release the write lock before you acquire the read lock.");
+                + " Downgrade or release the write lock instead.");
       }
       return super.acquire(timeout);
     }
 
     @Override
     CompletableFuture<Grant> begin(Duration timeout) {
-      return ask(toString(), RequestNames.READ, timeout);
+      return Waits.converted(ask(toString(), RequestNames.READ, timeout), grant -> grant);
     }
 
     @Override
@@ -108,13 +110,13 @@ public final class DistributedReadWriteLock {
     }
   }
 
-  private final class WriteLock extends Acquirable<Grant> {
+  private final class WriteLock extends Acquirable<WriteGrant> {
     WriteLock(QuorateClient client) {
       super(client, "write", List.of(path));
     }
 
     @Override
-    public Grant acquire(Duration timeout) throws InterruptedException {
+    public WriteGrant acquire(Duration timeout) throws InterruptedException {
       if (held.isHeldByThisThread(path, RequestNames.READ)) {
         throw new WaitTimeoutException(
             "This thread holds the read lock of %s, so it would wait for itself.".formatted(path)
@@ -124,8 +126,9 @@ public final class DistributedReadWriteLock {
     }
 
     @Override
-    CompletableFuture<Grant> begin(Duration timeout) {
-      return ask(toString(), RequestNames.WRITE, timeout);
+    CompletableFuture<WriteGrant> begin(Duration timeout) {
+      return Waits.converted(
+          ask(toString(), RequestNames.WRITE, timeout), grant -> new WriteGrant(client, grant));
     }
 
     @Override
@@ -135,7 +138,8 @@ public final class DistributedReadWriteLock {
   }
 
   /**
-   * Asks the writer or all readers to release the lock; see {@link Grant#onRecall}.
+   * Asks the writer or all readers to release the lock; see {@link Grant#onRecall}. A writer can
+   * downgrade instead.
    *
    * @return the holders that were asked; empty if there are none
    * @throws InterruptedException if the thread is interrupted while it waits

@@ -5,21 +5,21 @@ import io.quorate.client.Znode;
 import io.quorate.recipes.CountMismatchException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockHolder;
-import io.quorate.recipes.internal.Attempts;
-import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Numbers;
-import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Setup;
-import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.lock.AcquireRequest;
-import io.quorate.recipes.internal.lock.LimitNotices;
-import io.quorate.recipes.internal.lock.LocalQueues;
-import io.quorate.recipes.internal.lock.LockQueue;
-import io.quorate.recipes.internal.lock.PermitPolicy;
-import io.quorate.recipes.internal.lock.QueueInspector;
-import io.quorate.recipes.internal.lock.RequestNames;
-import io.quorate.recipes.internal.lock.StoredLimit;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.async.Waits;
+import io.quorate.recipes.internal.znodes.Attempts;
+import io.quorate.recipes.internal.znodes.Parents;
+import io.quorate.recipes.lock.internal.AcquireRequest;
+import io.quorate.recipes.lock.internal.LimitNotices;
+import io.quorate.recipes.lock.internal.LocalQueues;
+import io.quorate.recipes.lock.internal.LockQueue;
+import io.quorate.recipes.lock.internal.PermitPolicy;
+import io.quorate.recipes.lock.internal.QueueInspector;
+import io.quorate.recipes.lock.internal.RequestNames;
+import io.quorate.recipes.lock.internal.StoredLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,11 +53,12 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
       new AtomicReference<>(CompletableFuture.completedFuture(null));
 
   /**
-   * Use {@code Quorate.semaphore}.
+   * Only for {@code Quorate.semaphore}.
    *
    * @param client the client that sends the requests
    * @param path the path of the semaphore
    * @param limit the number of permits, if the path stores no limit yet
+   * @hidden
    */
   public DistributedSemaphore(QuorateClient client, String path, int limit) {
     super(client, "semaphore", List.of(RequestNames.validPath(path, "a semaphore")));

@@ -2,7 +2,7 @@ package io.quorate.recipes.lock;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -4,7 +4,7 @@ import io.quorate.client.Deadline;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,10 +16,11 @@ public final class MultiLock extends Acquirable<MultiGrant> {
   private final List<DistributedLock> locks;
 
   /**
-   * Use {@code Quorate.lockAll}.
+   * Only for {@code Quorate.lockAll}.
    *
    * @param client the client that sends the requests
    * @param paths the paths of the locks, in any order
+   * @hidden
    */
   public MultiLock(QuorateClient client, List<String> paths) {
     super(client, "multi", List.copyOf(new TreeSet<>(paths)));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.ZnodeChange;
-import io.quorate.recipes.internal.ConflatingListener;
+import io.quorate.recipes.internal.async.ConflatingListener;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,6 +12,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.internal.BuilderSpi;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.internal.EnsembleFixture;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,9 +141,11 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
   @Test
   void c12_clientClosed_failsWrites() {
     QuorateClient client = client("a");
-    try (Config<String> config = config(client)) {
+    try (Config<String> config = config(client);
+        NearCache<String> cache = Quorate.on(client).nearCache("/c12", Codec.TEXT).start()) {
       client.close();
       assertThatThrownBy(() -> config.set("1")).isInstanceOf(ClientClosedException.class);
+      assertThatThrownBy(() -> cache.get("x")).isInstanceOf(ClientClosedException.class);
     }
   }
 
@@ -156,12 +159,15 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
     for (int i = 0; i < 300; i++) {
       Config<String> config = quorate.config("/c16/x", Codec.TEXT).start();
       ConfigTree tree = quorate.configTree("/c16").start();
+      NearCache<String> cache = quorate.nearCache("/c16", Codec.TEXT).start();
       if (i % 3 == 0) {
         config.await(LONG);
         tree.await(LONG);
+        cache.get("x");
       }
       config.close();
       tree.close();
+      cache.close();
     }
     client.sync();
     await("the watches to go", () -> watches() == before);
@@ -237,7 +243,8 @@ class ConfigCommonTrapsTest extends EnsembleFixture {
                     .namespace("/räume/b c")));
     path = "/größe %d\u4e2d/wert";
     try (Config<String> config = Quorate.on(inside).config(path, Codec.TEXT).start();
-        ConfigTree tree = Quorate.on(inside).configTree("/größe %d\u4e2d").start()) {
+        ConfigTree tree = Quorate.on(inside).configTree("/größe %d\u4e2d").start();
+        NearCache<String> cache = Quorate.on(inside).nearCache("/", Codec.TEXT).start()) {
       config.set("1");
       config.set("2");
       Releases releases = Quorate.on(inside).releases("/");

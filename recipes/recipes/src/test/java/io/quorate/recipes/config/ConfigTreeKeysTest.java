@@ -10,7 +10,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.internal.EnsembleFixture;
-import io.quorate.recipes.internal.Parents;
+import io.quorate.recipes.internal.znodes.Parents;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;

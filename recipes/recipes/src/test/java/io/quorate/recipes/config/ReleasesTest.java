@@ -17,7 +17,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.EnsembleFixture;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

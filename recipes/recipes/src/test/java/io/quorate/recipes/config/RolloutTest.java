@@ -23,7 +23,7 @@ import io.quorate.recipes.config.RolloutStatus.Outcome;
 import io.quorate.recipes.config.RolloutStatus.Phase;
 import io.quorate.recipes.config.internal.protocol.ReaderReport;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer;
-import io.quorate.recipes.config.internal.protocol.Standing;
+import io.quorate.recipes.config.internal.protocol.TrialState;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import io.quorate.recipes.config.internal.writer.Proposal;
 import io.quorate.recipes.internal.EnsembleFixture;
@@ -551,7 +551,7 @@ class RolloutTest extends EnsembleFixture {
             "guess",
             0,
             9,
-            Standing.WAITING,
+            TrialState.WAITING,
             0,
             Verdict.rejected(null, "no"),
             "",

@@ -22,7 +22,7 @@ import io.quorate.client.UnavailableException;
 import io.quorate.client.internal.BuilderSpi;
 import io.quorate.data.Acl;
 import io.quorate.recipes.discovery.internal.Callers;
-import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -98,6 +98,7 @@ class EndpointsTest {
             Strategy.roundRobin(),
             Strategy.weighted(),
             Strategy.leastOutstanding(),
+            Strategy.sticky(),
             Strategy.random().preferZone("x"))) {
       for (Instance only : List.of(instance("a"), instance("a").weight(0))) {
         assertThat(counts(endpoints(strategy, only), 3)).containsOnly(Map.entry("a", 3));
@@ -157,6 +158,17 @@ class EndpointsTest {
     assertThat(pickAndClose(endpoints)).isEqualTo("c");
     assertThat(pickAndClose(endpoints)).isEqualTo("d");
     assertThat(pickAndClose(endpoints)).isEqualTo("a");
+  }
+
+  @Test
+  void sticky_stays_untilItsInstanceIsGone() {
+    Endpoints endpoints =
+        endpoints(Strategy.sticky(Strategy.roundRobin()), instance("a"), instance("b"));
+    assertThat(counts(endpoints, 5)).containsOnly(Map.entry("a", 5));
+
+    replace(endpoints, 1, instance("b"), instance("c"));
+
+    assertThat(counts(endpoints, 5)).containsOnly(Map.entry("b", 5));
   }
 
   @Test

@@ -1,7 +1,10 @@
 package io.quorate.recipes.group;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.Znode;
+import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.group.internal.Division;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,11 +35,38 @@ class DivisionTest {
     return members;
   }
 
+  private static Division division(
+      TreeSet<String> items, List<String> members, Map<String, String> owners) {
+    Division division = new Division(items);
+    for (int i = 0; i < members.size(); i++) {
+      division.update(Division.MEMBER + members.get(i), znode(i, "3"));
+    }
+    owners.forEach((item, owner) -> division.update(Division.ITEM + item, znode(0, owner)));
+    return division;
+  }
+
+  private static Znode znode(long czxid, String text) {
+    return new Znode(
+        text.getBytes(UTF_8), new ZnodeStat(czxid, 1, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0), czxid);
+  }
+
+  @Test
+  void limitOfAMember_leavesTheRestToTheOthers_unlessAllHaveOne() {
+    Division division = division(items(10), members(3), Map.of());
+
+    division.update(Division.LIMIT + "m0", znode(0, "1"));
+    assertThat(division.shares().values()).containsExactly(1, 5, 4);
+    division.update(Division.LIMIT + "m1", znode(0, "9"));
+    assertThat(division.shares().values()).containsExactly(1, 3, 6);
+    division.update(Division.LIMIT + "m2", znode(0, "0"));
+    assertThat(division.shares().values()).containsExactly(4, 3, 3);
+  }
+
   @Test
   void shares_areAllItemsTogether_andDifferByOneAtMost() {
     for (int count = 1; count <= 30; count++) {
       for (int size = 1; size <= 12; size++) {
-        Division division = new Division(items(count), members(size), Map.of());
+        Division division = division(items(count), members(size), Map.of());
         IntSummaryStatistics shares =
             division.members().stream().mapToInt(division::share).summaryStatistics();
 
@@ -50,9 +80,9 @@ class DivisionTest {
   void oneJoins_onlyWhatItGetsMoves_andOneLeaves_nobodyElseGivesUpAny() {
     for (int count = 1; count <= 30; count++) {
       for (int size = 1; size <= 12; size++) {
-        Division before = new Division(items(count), members(size), Map.of());
+        Division before = division(items(count), members(size), Map.of());
         List<String> more = members(size + 1);
-        Division after = new Division(items(count), more, Map.of());
+        Division after = division(items(count), more, Map.of());
         int givenUp =
             before.members().stream()
                 .mapToInt(member -> before.share(member) - after.share(member))
@@ -63,7 +93,7 @@ class DivisionTest {
         for (String leaving : more) {
           List<String> left = new ArrayList<>(more);
           left.remove(leaving);
-          Division smaller = new Division(items(count), left, Map.of());
+          Division smaller = division(items(count), left, Map.of());
           assertThat(left).allMatch(member -> smaller.share(member) >= after.share(member));
         }
       }
@@ -73,7 +103,7 @@ class DivisionTest {
   @Test
   void whatIsMeantForMembers_isAllThatIsFree_andNothingTwice() {
     Division division =
-        new Division(items(7), members(3), Map.of("i001", "m0", "i002", "m1", "i006", "gone"));
+        division(items(7), members(3), Map.of("i001", "m0", "i002", "m1", "i006", "gone"));
 
     assertThat(division.meantFor("m0")).containsExactly("i000", "i003");
     assertThat(division.meantFor("m1")).containsExactly("i004");
@@ -122,7 +152,7 @@ class DivisionTest {
     }
 
     Division now() {
-      return new Division(items, members, Map.copyOf(owners));
+      return division(items, members, Map.copyOf(owners));
     }
 
     /** All members learn of this change before they act again. They learn of the owners later. */

@@ -28,8 +28,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: each item has one owner at a time, and in the end each has one. */
@@ -233,6 +235,44 @@ class SetPartitionerTest extends EnsembleFixture {
     assertThat(a.owned()).hasSize(1);
   }
 
+  @Tag("slow")
+  @Test
+  void onlyMemberFailsOnce_itGetsAFullShareLater() throws InterruptedException {
+    AtomicInteger taken = new AtomicInteger();
+    SetPartitioner a =
+        member(client("a"), "a", 1)
+            .onTaken(item -> assertThat(taken.incrementAndGet()).isGreaterThan(1))
+            .start();
+    await("its item", () -> taken.get() == 2);
+    QuorateClient observer = client("observer");
+
+    await("the end of its limit", () -> observer.exists(path + "/limit-a").isEmpty());
+
+    assertThat(a.owned()).hasSize(1);
+  }
+
+  @Test
+  void onTakenThrowsInOneMember_itsItemsMove_andReturnAfterItsRepair() throws InterruptedException {
+    AtomicBoolean isBroken = new AtomicBoolean(true);
+    SetPartitioner broken =
+        member(client("a"), "a", 6)
+            .onTaken(
+                item -> {
+                  if (isBroken.get()) {
+                    throw new IllegalStateException("of the user");
+                  }
+                })
+            .start();
+    await("the problem", () -> broken.problem().isPresent());
+    SetPartitioner sound = member(client("b"), "b", 6).start();
+
+    await("all items", () -> sound.owned().size() == 6);
+    assertThat(broken.problem().orElseThrow()).hasRootCauseMessage("of the user");
+
+    isBroken.set(false);
+    await("equal shares", () -> broken.owned().size() == 3 && sound.owned().size() == 3);
+  }
+
   @Test
   void itemsChangeAtRunTime_andNoOtherItemMoves() throws InterruptedException {
     SetPartitioner a = member(client("a"), "a", 20).start();
@@ -297,7 +337,8 @@ class SetPartitionerTest extends EnsembleFixture {
     for (SetPartitioner member : members) {
       await("all to be seen", () -> member.owners().members().size() == 3);
     }
-    ensemble.advance(Duration.ofMinutes(2));
+    // No further, because a jump of the clock can end a claim that is not confirmed yet.
+    ensemble.advance(Duration.ofMinutes(1));
     for (SetPartitioner member : members) {
       member.await(LONG);
     }

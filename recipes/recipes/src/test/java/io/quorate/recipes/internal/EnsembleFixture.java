@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.lock.internal.RequestNames;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
+import io.quorate.recipes.internal.async.Waits;
 import io.quorate.recipes.lock.DistributedLock;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +41,8 @@ class GivenUpTest extends EnsembleFixture {
               (quorate, path) -> quorate.readWriteLock(path).readLock().acquireAsync(TIMEOUT),
           "write lock",
               (quorate, path) -> quorate.readWriteLock(path).writeLock().acquireAsync(TIMEOUT),
-          "permits", (quorate, path) -> quorate.semaphore(path, 2).acquireAsync(TIMEOUT));
+          "permits", (quorate, path) -> quorate.semaphore(path, 2).acquireAsync(TIMEOUT),
+          "double barrier", (quorate, path) -> quorate.doubleBarrier(path, 2).enterAsync(TIMEOUT));
 
   private static final Map<String, Consumer<CompletableFuture<?>>> WAYS =
       Map.of(
@@ -74,13 +76,13 @@ class GivenUpTest extends EnsembleFixture {
     }
   }
 
-  /** Lets another client hold the requested resource. */
+  /** Lets another client hold the requested resource. A barrier needs no other client. */
   private static void hold(Quorate other, String what, String place) throws InterruptedException {
     switch (what) {
       case "lock", "two locks" -> other.lock(place).acquire(LONG);
       case "read lock", "write lock" -> other.readWriteLock(place).writeLock().acquire(LONG);
       case "permits" -> other.semaphore(place, 2).withPermits(2).acquire(LONG);
-      default -> throw new AssertionError(what);
+      default -> assertThat(what).isEqualTo("double barrier");
     }
   }
 

@@ -9,6 +9,7 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.stored.RecordCodec;
 import io.quorate.recipes.internal.stored.StoredFormat;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 

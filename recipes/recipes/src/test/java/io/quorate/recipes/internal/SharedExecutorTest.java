@@ -12,6 +12,7 @@ import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.Strategy;
+import io.quorate.recipes.group.Group;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.leader.LeaderLatch;
 import java.time.Duration;
@@ -82,6 +83,14 @@ class SharedExecutorTest extends EnsembleFixture {
                   (quorate, path) -> {
                     try (TreeCache cache = quorate.treeCache("/").start()) {
                       cache.await(LONG);
+                    }
+                  }),
+              Map.entry(
+                  "group",
+                  (quorate, path) -> {
+                    try (Group<String> group =
+                        quorate.group(path, Codec.TEXT).join("a", "here").start()) {
+                      group.await(LONG);
                     }
                   }),
               Map.entry(

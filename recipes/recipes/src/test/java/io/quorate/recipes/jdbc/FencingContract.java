@@ -55,6 +55,7 @@ import org.hibernate.cfg.Configuration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +120,20 @@ abstract class FencingContract {
     threads.shutdownNow();
     try (TestDatabase.Running running = database) {
       admin.close();
+    }
+  }
+
+  @Nested
+  class Items extends ItemContract {
+    Items() {
+      super(FencingContract.this);
+    }
+  }
+
+  @Nested
+  class Puts extends OutboxContract {
+    Puts() {
+      super(FencingContract.this);
     }
   }
 
@@ -1004,7 +1019,7 @@ abstract class FencingContract {
     boolean proceed(Connection real, String method, Object[] arguments) throws SQLException;
   }
 
-  private static Connection intercept(Connection real, Interceptor interceptor) {
+  static Connection intercept(Connection real, Interceptor interceptor) {
     return (Connection)
         Proxy.newProxyInstance(
             Connection.class.getClassLoader(),

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.GrantLostException;
+import io.quorate.recipes.queue.Item;
+import io.quorate.recipes.queue.WorkQueue;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -11,6 +13,7 @@ import java.sql.SQLTransactionRollbackException;
 import java.util.List;
 import java.util.Properties;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,12 +126,7 @@ abstract class InnoDbFencingContract extends FencingContract {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void replayOfALostTransaction_commitsNothing(boolean withCheck) throws SQLException {
-    String url =
-        database.url().replaceFirst("jdbc:\\w+", "jdbc:mariadb:sequential") + "&sslMode=disable";
-    Properties options = new Properties();
-    options.put("user", database.user());
-    options.put("transactionReplay", "true");
-    DataSource replaying = source(() -> DriverManager.getConnection(url, options));
+    DataSource replaying = replaying();
     FencedTransactions transactions = prepared(replaying);
     FencedTransactions.Task work =
         connection -> {
@@ -153,6 +151,16 @@ abstract class InnoDbFencingContract extends FencingContract {
     assertThat(state()).isEqualTo("new");
   }
 
+  /** Returns connections that repeat their transaction on another one when they break. */
+  final DataSource replaying() {
+    String url =
+        database.url().replaceFirst("jdbc:\\w+", "jdbc:mariadb:sequential") + "&sslMode=disable";
+    Properties options = new Properties();
+    options.put("user", database.user());
+    options.put("transactionReplay", "true");
+    return source(() -> DriverManager.getConnection(url, options));
+  }
+
   private DataSource after(String setting) {
     return source(
         () -> {
@@ -160,5 +168,31 @@ abstract class InnoDbFencingContract extends FencingContract {
           execute(connection, setting);
           return connection;
         });
+  }
+
+  @Nested
+  class ReplayedItems extends ItemFixture {
+    ReplayedItems() {
+      super(InnoDbFencingContract.this);
+    }
+
+    @Test
+    void replayOfALostTransaction_doesNotRepeatTheWork() throws Exception {
+      WorkQueue<String> queue = process();
+      queue.put("a");
+      Item<String> old = take(queue);
+      DataSource replaying = replaying();
+      transactions.prepare();
+      try (Connection connection = FencingContract.begin(replaying)) {
+        transactions.check(connection, old);
+        db.execute("KILL " + FencingContract.column(connection, "SELECT CONNECTION_ID()").get(0));
+        old.close();
+        run(take(queue), "next");
+
+        assertThatThrownBy(() -> write(connection, "old"))
+            .hasStackTraceContaining("cannot be replayed");
+      }
+      assertThat(effects()).containsExactly("next");
+    }
   }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** A grant for which only the path and the token matter. */
-record TestGrant(String namespace, String path, long fencingToken) implements Grant {
+public record TestGrant(String namespace, String path, long fencingToken) implements Grant {
   TestGrant(String path, long fencingToken) {
     this("/", path, fencingToken);
   }

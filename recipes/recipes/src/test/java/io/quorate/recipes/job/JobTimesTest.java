@@ -44,7 +44,7 @@ class JobTimesTest {
   void failedAttempt_isRepeatedAfterThePause() {
     JobState running = JobState.first(0, 1_000).beginPeriod(1_000, 2_000, "a");
 
-    JobState failed = running.failed(1_000, 1_200, "IOException", 1, Duration.ofMillis(500));
+    JobState failed = running.failed(1_000, 1_200, "IOException", Duration.ofMillis(500));
 
     assertThat(failed.open().retryMillis()).isEqualTo(1_700);
     assertThat(failed.history()).singleElement().returns(200L, JobState.Entry::durationMillis);

@@ -13,10 +13,11 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.Task;
 import io.quorate.recipes.internal.EnsembleFixture;
-import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import io.quorate.recipes.jdbc.FencedTransactions;
 import io.quorate.recipes.jdbc.TestDatabase;
 import io.quorate.recipes.job.internal.JobState;
+import io.quorate.recipes.job.internal.JobStatus;
 import io.quorate.recipes.job.internal.JobZnodes;
 import java.io.IOException;
 import java.sql.Connection;
@@ -65,7 +66,7 @@ class RecurringJobTest extends EnsembleFixture {
     return Quorate.on(client).job(path, PERIOD, THREADS, runs::add).catchUp(1_000);
   }
 
-  private JobZnodes.Status status(QuorateClient client) {
+  private JobStatus status(QuorateClient client) {
     await("the job", () -> client.exists(path + "/" + JobZnodes.STATE).isPresent());
     return get(RemoteTree.read(client, tree -> JobZnodes.statusAt(tree, path))).orElseThrow();
   }
@@ -439,7 +440,10 @@ class RecurringJobTest extends EnsembleFixture {
           old.close();
         }
         Instant planned = take(runs).plannedTime();
-        assertThat(Duration.between(last, planned)).isPositive().isLessThanOrEqualTo(longer);
+        // A run of the old schedule replaces a time of the new one within half a period.
+        assertThat(Duration.between(last, planned))
+            .isPositive()
+            .isLessThanOrEqualTo(longer.plus(PERIOD.dividedBy(2)));
         onNewSchedule =
             i > 3 && Duration.between(last, planned).equals(longer) ? onNewSchedule + 1 : 0;
         last = planned;

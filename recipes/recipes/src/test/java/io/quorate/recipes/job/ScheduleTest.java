@@ -2,7 +2,7 @@ package io.quorate.recipes.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.recipes.job.internal.JobState;
+import io.quorate.recipes.job.internal.JobProgress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -11,6 +11,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -91,15 +92,15 @@ class ScheduleTest {
         };
     long now = 100_000_000 * SECOND + 300;
 
-    assertThat(new Timetable(counted, 1).firstToRun(SECOND, now)).isEqualTo(100_000_000 * SECOND);
-    assertThat(new Timetable(counted, 10).firstToRun(SECOND, now)).isEqualTo(99_999_991 * SECOND);
+    assertThat(firstToRun(counted, 1, SECOND, now)).isEqualTo(100_000_000 * SECOND);
+    assertThat(firstToRun(counted, 10, SECOND, now)).isEqualTo(99_999_991 * SECOND);
     assertThat(steps).hasValueLessThan(100);
   }
 
   @Test
   void timeBetweenTwoMilliseconds_isPlannedOnce() {
     Timetable daily =
-        new Timetable(Schedule.daily(LocalTime.ofNanoOfDay(1_500_000), ZoneOffset.UTC), 1);
+        new Timetable(Schedule.daily(LocalTime.ofNanoOfDay(1_500_000), ZoneOffset.UTC));
 
     assertThat(daily.next(0)).isEqualTo(2);
     assertThat(daily.next(2)).isEqualTo(Duration.ofDays(1).toMillis() + 2);
@@ -107,21 +108,65 @@ class ScheduleTest {
 
   @Test
   void withoutCatchingUp_onlyAPeriodOnTimeRuns() {
-    Timetable none = new Timetable(Schedule.every(Duration.ofMinutes(1)), 0);
+    Schedule none = Schedule.every(Duration.ofMinutes(1));
 
-    assertThat(none.firstToRun(60 * SECOND, 64 * SECOND)).isEqualTo(60 * SECOND);
-    assertThat(none.firstToRun(60 * SECOND, 66 * SECOND)).isEqualTo(120 * SECOND);
-    assertThat(none.firstToRun(60 * SECOND, 181 * SECOND)).isEqualTo(180 * SECOND);
+    assertThat(firstToRun(none, 0, 60 * SECOND, 64 * SECOND)).isEqualTo(60 * SECOND);
+    assertThat(firstToRun(none, 0, 60 * SECOND, 66 * SECOND)).isEqualTo(120 * SECOND);
+    assertThat(firstToRun(none, 0, 60 * SECOND, 181 * SECOND)).isEqualTo(180 * SECOND);
+  }
+
+  private static long firstToRun(Schedule schedule, int catchUp, long due, long now) {
+    Timetable times = new Timetable(schedule);
+    return new MissedPeriods(times, catchUp).choose(due, times.next(due), now).firstMillis();
+  }
+
+  @Test
+  void catchUp_asksTheScheduleAFewTimesForEachPeriod() {
+    AtomicInteger calls = new AtomicInteger();
+    Timetable times =
+        new Timetable(
+            after -> {
+              calls.incrementAndGet();
+              return Schedule.every(Duration.ofSeconds(1)).next(after);
+            });
+    MissedPeriods missed = new MissedPeriods(times, 100_000);
+
+    for (long due = SECOND; due <= 10_000 * SECOND; due += SECOND) {
+      long now = 10_000 * SECOND + due / 100;
+      assertThat(missed.choose(due, due + SECOND, now).firstMillis()).isEqualTo(due);
+    }
+
+    assertThat(calls).hasValueLessThan(60_000);
+  }
+
+  @Test
+  void rememberedPeriods_giveTheSameChoiceAsANewSearch() {
+    Timetable times = new Timetable(Schedule.every(Duration.ofSeconds(1)));
+    for (int seed = 0; seed < 200; seed++) {
+      SplittableRandom dice = new SplittableRandom(seed);
+      int catchUp = dice.nextInt(6);
+      MissedPeriods remembering = new MissedPeriods(times, catchUp);
+      long due = SECOND;
+      long now = SECOND;
+      for (int run = 0; run < 50; run++) {
+        now = Math.max(due, now + dice.nextLong(-SECOND, (dice.nextInt(5) == 0 ? 20 : 2) * SECOND));
+        MissedPeriods.Choice choice = remembering.choose(due, due + SECOND, now);
+        assertThat(choice)
+            .as("seed %d", seed)
+            .isEqualTo(new MissedPeriods(times, catchUp).choose(due, due + SECOND, now));
+        due = choice.firstMillis() + SECOND;
+      }
+    }
   }
 
   /** pulsecron/pulse#71 */
   @Test
   void newSchedule_keepsTheStoredPeriod_andOwesNoneFromBeforeItsStart() {
-    JobState stored = JobState.first(0, 100 * SECOND);
+    JobProgress stored = JobProgress.first(0, null).plan(100 * SECOND, 100 * SECOND);
 
-    assertThat(new Timetable(Schedule.every(Duration.ofSeconds(500)), 1).due(stored, 50 * SECOND))
+    assertThat(new Timetable(Schedule.every(Duration.ofSeconds(500))).due(stored, 50 * SECOND))
         .isEqualTo(100 * SECOND);
-    assertThat(new Timetable(Schedule.every(Duration.ofSeconds(20)), 1).due(stored, 50 * SECOND))
+    assertThat(new Timetable(Schedule.every(Duration.ofSeconds(20))).due(stored, 50 * SECOND))
         .isEqualTo(60 * SECOND);
   }
 }

@@ -362,7 +362,7 @@ class LeaderTrapsTest extends EnsembleFixture {
           }
         };
     appender.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(LeaderLatch.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(ElectionDriver.class);
     logger.addAppender(appender);
     QuorateClient client = client("a");
     LeaderLatch one = latch(client, "twin").start();

@@ -13,8 +13,8 @@ import io.quorate.recipes.discovery.NoInstanceException;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.EnsembleFixture;
-import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.report.SickCandidate;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -86,6 +86,119 @@ class NextLeaderTest extends EnsembleFixture {
       int wanted = checks.get() + more;
       await("further checks", () -> checks.get() >= wanted);
     }
+  }
+
+  @Tag("slow")
+  @Test
+  void largeElection_changesItsLeaderWithFewWrites_inTheOrderOfTheRanks() throws Exception {
+    QuorateClient client = client("all");
+    Quorate quorate = Quorate.on(client);
+    List<LeaderLatch> all = new ArrayList<>();
+    for (int rank = 0; rank < 16; rank++) {
+      all.add(quorate.leader(path, "p" + rank).rank(rank).minAge(Duration.ZERO).start());
+      if (rank == 0) {
+        all.get(0).await(LONG);
+      }
+    }
+    LeaderLatch leader = all.remove(0);
+    LeaderLatch first = leader;
+    await(
+        "a short and sorted queue, and all participants",
+        () -> {
+          List<Participant> seen = first.participants();
+          return seen.stream()
+                  .skip(1)
+                  .map(Participant::id)
+                  .toList()
+                  .equals(IntStream.range(1, 16).mapToObj(i -> "p" + (16 - i)).toList())
+              && seen.stream().filter(it -> it.fencingToken() > 0).count()
+                  == 1 + StandbyPlace.QUEUED;
+        });
+
+    long before = client.get(path).zxid();
+    leader.close();
+    leader = all.remove(all.size() - 1);
+    leader.await(LONG);
+    assertThat(client.get(path).zxid() - before).isLessThan(8);
+
+    for (; !all.isEmpty(); leader.await(LONG)) {
+      LeaderLatch next = all.remove(all.size() - 1);
+      await(
+          next.id() + " to queue",
+          () ->
+              next.participants().stream()
+                  .anyMatch(it -> it.id().equals(next.id()) && it.fencingToken() > 0));
+      leader.close();
+      leader = next;
+    }
+    leader.close();
+  }
+
+  @Test
+  void failedListener_isTheProblemOfItsParticipant_andAnotherOneLeads() throws Exception {
+    LeaderLatch sound = new Node("sound").latch();
+    CompletableFuture<Boolean> hasSuccessor = new CompletableFuture<>();
+    LeaderLatch broken =
+        Quorate.on(client("broken"))
+            .leader(path)
+            .whileLeading(
+                THREADS,
+                term -> {
+                  hasSuccessor.join();
+                  throw new IllegalStateException("no mount");
+                })
+            .start();
+    broken.await(LONG);
+    sound.start();
+    await("the successor", () -> sound.participants().size() == 2);
+
+    hasSuccessor.complete(true);
+
+    sound.await(LONG);
+    await("the problem", () -> broken.problem().isPresent());
+    assertThat(broken.problem().orElseThrow()).hasRootCauseMessage("no mount");
+    broken.close();
+  }
+
+  @Tag("slow")
+  @Test
+  void lateHealthCheck_deposesNobody() throws InterruptedException {
+    AtomicBoolean hangs = new AtomicBoolean();
+    LeaderLatch busy =
+        Quorate.on(client("busy"))
+            .health(() -> hangs.get() ? new CompletableFuture<>() : completedFuture(Map.of()))
+            .leader(path)
+            .start();
+    Term term = busy.await(LONG);
+    Node other = new Node("other");
+    other.queued(other.latch());
+
+    hangs.set(true);
+    other.awaitChecks(11);
+
+    assertThat(term.isHeld()).isTrue();
+  }
+
+  @Tag("slow")
+  @Test
+  void secondHandOverOfALeader_waitsLonger() throws InterruptedException {
+    Node sick = new Node("sick");
+    LeaderLatch latch = sick.latch().minAge(Duration.ZERO).start();
+    latch.await(LONG);
+    Node fit = new Node("fit");
+    LeaderLatch successor = fit.queued(fit.latch());
+    sick.isHealthy = false;
+    successor.await(LONG);
+    sick.isHealthy = true;
+    await("its return", () -> latch.participants().size() == 2);
+    latch.depose();
+    Term second = latch.await(LONG);
+
+    sick.isHealthy = false;
+    sick.awaitChecks(8);
+
+    assertThat(second.isHeld()).isTrue();
+    successor.await(LONG);
   }
 
   /** hashicorp/vault#1037, tarantool/cartridge#2234 */

@@ -15,7 +15,7 @@ import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.lock.LocalQueues;
+import io.quorate.recipes.lock.internal.LocalQueues;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -200,6 +200,29 @@ class ObservationTest extends LockTestBase {
     assertThat(next("hold", "lost").getError()).isInstanceOf(GrantLostException.class);
     grant.close();
     assertThat(recorder.stopped).isEmpty();
+  }
+
+  @Test
+  void downgrade_continuesTheHold() throws InterruptedException {
+    WriteGrant write = quorate.readWriteLock(path).writeLock().acquire(LONG);
+    next("wait", "granted");
+    Grant read = write.downgrade();
+    write.close();
+    assertThat(recorder.stopped).isEmpty();
+
+    read.close();
+    next("hold", "released");
+  }
+
+  @Test
+  void cancelledDowngrade_endsTheHold() throws InterruptedException {
+    WriteGrant write = quorate.readWriteLock(path).writeLock().acquire(LONG);
+    next("wait", "granted");
+    try (var frozen = ensemble.freeze(quorate.client())) {
+      assertThat(frozen).isNotNull();
+      write.downgradeAsync().cancel(false);
+    }
+    next("hold", "released");
   }
 
   /** micrometer-metrics/micrometer#6727: a scope leaked to the thread that completed the work. */

@@ -13,8 +13,10 @@ import io.quorate.client.Created;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Participant;
+import io.quorate.recipes.lock.internal.RequestNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +80,7 @@ class OneQueueTest extends LockTestBase {
     Quorate quorate = Quorate.on(client);
     Created theirs = foreign(client, "x-72057594037927936-");
     Logger logger =
-        (Logger) LoggerFactory.getLogger("io.quorate.recipes.internal.lock.QueueWarnings");
+        (Logger) LoggerFactory.getLogger("io.quorate.recipes.lock.internal.QueueWarnings");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);
@@ -157,5 +159,31 @@ class OneQueueTest extends LockTestBase {
     for (String name : all(client)) {
       assertThat(client.get(path + "/" + name).stat().expiresAtMillis()).as(name).isPositive();
     }
+  }
+
+  @Test
+  void downgrade_keepsALockWaiting_andShowsAReaderToCurator() throws InterruptedException {
+    QuorateClient client = client("a");
+    WriteGrant writer = Quorate.on(client).readWriteLock(path).writeLock().acquire(LONG);
+    // With so many names, the event of the deletion does not carry the queue.
+    for (int i = 0; i < 300; i++) {
+      var unused = client.createAsync(path + "/note" + i, null, CreateMode.EPHEMERAL);
+    }
+    QuorateClient other = client("b");
+    CompletableFuture<Grant> waiter = Quorate.on(other).lock(path).acquireAsync(LONG);
+    awaitQueued(other, 302);
+
+    Grant reader = writer.downgrade();
+
+    assertThat(all(other))
+        .contains("zk.__READ__0000000002")
+        .doesNotContain("zk.__WRIT__0000000002");
+    assertThat(Quorate.on(other).requests(path))
+        .map(LockRequest::granted)
+        .containsExactly(true, false);
+    assertThat(waiter).isNotDone();
+    reader.close();
+    get(waiter).close();
+    assertThat(all(other)).noneMatch(RequestNames::isAlias);
   }
 }

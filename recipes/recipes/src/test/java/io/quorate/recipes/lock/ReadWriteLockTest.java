@@ -4,22 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
+import io.quorate.client.GrantLostException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.lock.LockQueue;
-import io.quorate.recipes.internal.lock.QueueEntry;
+import io.quorate.recipes.lock.internal.LockQueue;
+import io.quorate.recipes.lock.internal.QueueEntry;
 import io.quorate.server.faults.FaultProxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,12 +43,12 @@ class ReadWriteLockTest extends LockTestBase {
     Grant first = lock.readLock().acquire(LONG);
     Grant second = other.readLock().acquire(LONG);
     other.readLock().tryAcquire().orElseThrow().close();
-    CompletableFuture<Grant> writing = other.writeLock().acquireAsync(LONG);
+    CompletableFuture<WriteGrant> writing = other.writeLock().acquireAsync(LONG);
     awaitQueued(client, 3);
     first.close();
     assertThat(writing).isNotDone();
     second.close();
-    Grant writer = get(writing);
+    WriteGrant writer = get(writing);
 
     assertThat(lock.readLock().tryAcquire()).isEmpty();
     assertThat(lock.writeLock().tryAcquire()).isEmpty();
@@ -74,6 +78,16 @@ class ReadWriteLockTest extends LockTestBase {
         () -> client.multi(Op.create(reader, null, CreateMode.EPHEMERAL), Op.delete(writer)));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void downgradeBetweenTwoPages_keepsAWriterWaiting(int pass) throws Exception {
+    path = "/downgrade-" + pass;
+    QuorateClient client = client(QuorateClient.builder(follower()));
+    WriteGrant writer = Quorate.on(client).readWriteLock(path).writeLock().acquire(LONG);
+
+    assertWaiterSeesTheHolder(client, "s", pass, writer::downgrade);
+  }
+
   private String follower() {
     return ensemble.connectString(ensemble.followers().get(0));
   }
@@ -94,7 +108,7 @@ class ReadWriteLockTest extends LockTestBase {
     try (FaultProxy proxy = new FaultProxy(follower());
         QuorateClient behind = QuorateClient.builder(proxy.address()).build()) {
       FaultProxy.Fault firstPage = delayFirstPage(proxy);
-      CompletableFuture<Grant> waiting =
+      CompletableFuture<WriteGrant> waiting =
           Quorate.on(behind)
               .readWriteLock(path)
               .writeLock()
@@ -134,7 +148,7 @@ class ReadWriteLockTest extends LockTestBase {
 
       assertThatThrownBy(() -> lock.readLock().acquire(LONG))
           .isInstanceOf(WaitTimeoutException.class)
-          .hasMessageContaining("Release the write lock");
+          .hasMessageContaining("Downgrade or release the write lock");
     }
   }
 
@@ -156,10 +170,10 @@ class ReadWriteLockTest extends LockTestBase {
   void rw3_readerBehindTwoWritersAndAReader_isServed() throws InterruptedException {
     QuorateClient client = client("a");
     DistributedReadWriteLock lock = Quorate.on(client).readWriteLock(path);
-    Grant first = lock.writeLock().acquire(LONG);
+    WriteGrant first = lock.writeLock().acquire(LONG);
     CompletableFuture<Grant> reader = lock.readLock().acquireAsync(LONG);
     awaitQueued(client, 2);
-    CompletableFuture<Grant> second = lock.writeLock().acquireAsync(LONG);
+    CompletableFuture<WriteGrant> second = lock.writeLock().acquireAsync(LONG);
     awaitQueued(client, 3);
     CompletableFuture<Grant> last = lock.readLock().acquireAsync(LONG);
     awaitQueued(client, 4);
@@ -197,7 +211,7 @@ class ReadWriteLockTest extends LockTestBase {
     QuorateClient client = client("a");
     DistributedReadWriteLock lock = Quorate.on(client).readWriteLock(path);
     Grant reader = lock.readLock().acquire(LONG);
-    CompletableFuture<Grant> writing = lock.writeLock().acquireAsync(LONG);
+    CompletableFuture<WriteGrant> writing = lock.writeLock().acquireAsync(LONG);
     awaitQueued(client, 2);
     List<CompletableFuture<Grant>> stream = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
@@ -207,9 +221,76 @@ class ReadWriteLockTest extends LockTestBase {
 
     assertThat(stream).noneMatch(CompletableFuture::isDone);
     reader.close();
-    Grant writer = get(writing);
+    WriteGrant writer = get(writing);
     assertThat(stream).noneMatch(CompletableFuture::isDone);
     writer.close();
     stream.forEach(each -> get(each).close());
+  }
+
+  @Test
+  void rw1_downgrade_keepsThePlaceAndTheToken_andAWaitingWriterWaitsForTheReader()
+      throws InterruptedException {
+    QuorateClient client = client("a");
+    QuorateClient other = client("b");
+    WriteGrant writer = Quorate.on(client).readWriteLock(path).writeLock().acquire(LONG);
+    CompletableFuture<Grant> readerBehind =
+        Quorate.on(other).readWriteLock(path).readLock().acquireAsync(LONG);
+    awaitQueued(client, 2);
+    CompletableFuture<WriteGrant> writerBehind =
+        Quorate.on(other).readWriteLock(path).writeLock().acquireAsync(LONG);
+    awaitQueued(client, 3);
+    BlockingQueue<GrantLoss> losses = new LinkedBlockingQueue<>();
+    writer.onLost(losses::add);
+
+    Grant reader = writer.downgrade();
+    Grant besides = get(readerBehind);
+
+    assertThat(reader.fencingToken()).isEqualTo(writer.fencingToken());
+    assertThat(writer.isHeld()).isFalse();
+    writer.close();
+    assertThat(reader.isHeld()).isTrue();
+    assertThat(client.multi(reader.guard(), Op.exists("/")).existence(1)).isPresent();
+    assertThat(writerBehind).isNotDone();
+    besides.close();
+    awaitQueued(client, 2);
+    assertThat(writerBehind).isNotDone();
+    reader.close();
+    get(writerBehind).close();
+    assertThat(losses).isEmpty();
+    awaitQueued(client, 0);
+  }
+
+  @Test
+  void rw1_downgradeOfALostWriter_fails() throws InterruptedException {
+    QuorateClient client = client("a");
+    WriteGrant writer = Quorate.on(client).readWriteLock(path).writeLock().acquire(LONG);
+    client.delete(path + "/" + names(client).get(0));
+
+    assertThatThrownBy(writer::downgrade).isInstanceOf(GrantLostException.class);
+    assertThat(names(client)).isEmpty();
+  }
+
+  @Test
+  void downgrade_outlastsAnInterrupt_andItsCancellationEndsTheWriteLock() throws Exception {
+    try (FaultProxy proxy = new FaultProxy(follower());
+        QuorateClient client = QuorateClient.builder(proxy.address()).build()) {
+      Acquirable<WriteGrant> lock = Quorate.on(client).readWriteLock(path).writeLock();
+      WriteGrant first = lock.acquire(LONG);
+      Thread.currentThread().interrupt();
+      Grant reader = first.downgrade();
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(reader.isHeld()).isTrue();
+      reader.close();
+
+      WriteGrant second = lock.acquire(LONG);
+      FaultProxy.Fault delay =
+          proxy.on(ClientMessage.Write.class::isInstance, 1, FaultProxy.Verb.DELAY_REPLY);
+      second.downgradeAsync().cancel(false);
+
+      assertThat(second.isHeld()).isFalse();
+      ensemble.await("the move", delay::hasHappened);
+      delay.release();
+      awaitQueued(client, 0);
+    }
   }
 }

@@ -13,7 +13,7 @@ import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.LockHolder;
-import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.lock.internal.LockQueue;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -62,13 +62,13 @@ class RecallTest extends LockTestBase {
   }
 
   @Test
-  void readersAreAskedTogether_andThenTheWriter() throws InterruptedException {
+  void readersAreAskedTogether_andAWriterCanAnswerByADowngrade() throws InterruptedException {
     QuorateClient asker = client("asker");
     DistributedReadWriteLock asked = Quorate.on(asker).readWriteLock(path);
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     Grant one = recipes("one").readWriteLock(path).readLock().acquire(LONG);
     Grant two = recipes("two").readWriteLock(path).readLock().acquire(LONG);
-    CompletableFuture<Grant> writing =
+    CompletableFuture<WriteGrant> writing =
         recipes("writer").readWriteLock(path).writeLock().acquireAsync(LONG);
     awaitQueued(asker, 3);
 
@@ -79,13 +79,16 @@ class RecallTest extends LockTestBase {
     assertThat(List.of(take(heard), take(heard))).containsExactlyInAnyOrder("one", "two");
     one.close();
     two.close();
-    Grant writer = get(writing);
+    WriteGrant writer = get(writing);
     writer.onRecall(() -> heard.add("writer"));
     asker.sync(); // the two clients may use different servers
     assertThat(asked.recall()).extracting(LockHolder::clientName).containsExactly("writer");
     assertThat(take(heard)).isEqualTo("writer");
-    writer.close();
-    asked.readLock().acquire(LONG).close();
+    try (Grant reader = writer.downgrade();
+        Grant other = asked.readLock().acquire(LONG)) {
+      assertThat(reader.isHeld()).isTrue();
+      assertThat(other.isHeld()).isTrue();
+    }
   }
 
   @Test

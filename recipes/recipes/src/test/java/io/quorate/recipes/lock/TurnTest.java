@@ -16,7 +16,7 @@ import io.quorate.data.internal.WriteOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.faults.FaultProxy;
 import java.time.Duration;

@@ -8,8 +8,8 @@ import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.lock.GrantRegistry;
-import io.quorate.recipes.internal.work.ThreadScopes;
+import io.quorate.recipes.lock.internal.GrantRegistry;
+import io.quorate.recipes.lock.internal.work.ThreadScopes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ class TwoObjectsTest extends LockTestBase {
   private void assertRefused(QuorateClient client, boolean write) throws InterruptedException {
     for (Quorate view : views(client)) {
       DistributedReadWriteLock lock = view.readWriteLock(path);
-      Acquirable<Grant> side = write ? lock.writeLock() : lock.readLock();
+      Acquirable<? extends Grant> side = write ? lock.writeLock() : lock.readLock();
       assertThatThrownBy(() -> side.acquire(SHORT))
           .isInstanceOf(WaitTimeoutException.class)
           .hasMessageContaining("would wait for itself");
@@ -59,13 +59,29 @@ class TwoObjectsTest extends LockTestBase {
   }
 
   @Test
-  void writer_cannotRead_untilItReleases() throws InterruptedException {
+  void writer_cannotRead_untilItDowngrades() throws InterruptedException {
     QuorateClient client = client("a");
-    Grant writer = Quorate.on(client).readWriteLock(path).writeLock().acquire(LONG);
+    WriteGrant writer = Quorate.on(client).readWriteLock(path).writeLock().acquire(LONG);
 
     assertRefused(client, false);
-    writer.close();
+    writer.downgrade();
     Quorate.on(client).readWriteLock(path).readLock().acquire(LONG).close();
+  }
+
+  @Test
+  void downgradedWriter_isAReader() throws InterruptedException {
+    QuorateClient client = client("a");
+    Acquirable<WriteGrant> write = Quorate.on(client).readWriteLock(path).writeLock();
+
+    Grant reader = write.acquire(LONG).downgrade();
+    assertRefused(client, true);
+    reader.close();
+    reader = get(write.acquire(LONG).downgradeAsync());
+    assertRefused(client, true);
+    reader.close();
+    reader = get(write.acquireAsync(LONG)).downgrade();
+    assertRefused(client, true);
+    reader.close();
   }
 
   @Test
@@ -77,7 +93,7 @@ class TwoObjectsTest extends LockTestBase {
         .hasMessageNotContaining("would wait for itself");
     awaitQueued(client, 1);
 
-    CompletableFuture<Grant> writer =
+    CompletableFuture<WriteGrant> writer =
         CompletableFuture.supplyAsync(
             () -> {
               try {
@@ -133,7 +149,7 @@ class TwoObjectsTest extends LockTestBase {
     Quorate quorate = Quorate.on(client);
     for (int i = 0; i < 10; i++) {
       quorate.readWriteLock(path + i).readLock().acquire(LONG).close();
-      quorate.readWriteLock(path + i).writeLock().acquire(LONG).close();
+      quorate.readWriteLock(path + i).writeLock().acquire(LONG).downgrade().close();
       assertThat(quorate.lock(path + i).asLock().tryLock()).isTrue();
       quorate.lock(path + i).asLock().unlock();
     }

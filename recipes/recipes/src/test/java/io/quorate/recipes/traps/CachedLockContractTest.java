@@ -3,7 +3,7 @@ package io.quorate.recipes.traps;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
-import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.async.Waits;
 import io.quorate.recipes.lock.DistributedLock;
 import java.time.Duration;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.group.SetPartitioner;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

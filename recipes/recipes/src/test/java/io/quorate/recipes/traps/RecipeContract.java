@@ -17,7 +17,9 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.EnsembleFixture;
-import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.report.StandbyReports;
+import io.quorate.recipes.internal.znodes.RemoteTree;
+import io.quorate.recipes.lock.internal.RequestNames;
 import io.quorate.server.faults.FaultProxy;
 import io.quorate.server.faults.FaultProxy.Fault;
 import io.quorate.server.faults.FaultProxy.Verb;
@@ -822,12 +824,26 @@ abstract class RecipeContract extends EnsembleFixture {
       }
     }
     awaitNoMoreReads(proxy, client); // all have found their predecessor
+    // A standby of an election reads again a second after each change of its predecessor.
+    for (long before = -1; queuesOneByOne() && before != proxy.reads(); ) {
+      before = proxy.reads();
+      ensemble.advance(Duration.ofMillis(1_100));
+      awaitNoMoreReads(proxy, client);
+    }
     return waiting;
   }
 
-  /** Waits for this length of the queue. Unlike {@link #awaitZnodes}, it reads only the names. */
+  /**
+   * Waits for so many requests and standbys. Unlike {@link #awaitZnodes}, it reads only the names.
+   */
   private void awaitRequests(QuorateClient admin, int count) {
-    await(count + " requests", () -> withoutAliases(admin.children(path).names()).size() == count);
+    await(
+        count + " requests",
+        () -> {
+          int standbys =
+              get(RemoteTree.read(admin, tree -> StandbyReports.read(tree, path))).size();
+          return withoutAliases(admin.children(path).names()).size() + standbys == count;
+        });
   }
 
   private void awaitNoMoreReads(FaultProxy proxy, QuorateClient client) {

@@ -18,7 +18,7 @@ public record RecipeMutant(Mutant mutant, String test) {
   private static final int SECONDS_MAX = 120;
 
   private static final String RECIPES = "recipes/recipes/src/main/java/io/quorate/recipes/";
-  private static final String KERNEL = RECIPES + "internal/lock/";
+  private static final String KERNEL = RECIPES + "lock/internal/";
   private static final String DISPATCH =
       "core-client/client/src/main/java/io/quorate/client/dispatch/";
 
@@ -26,7 +26,7 @@ public record RecipeMutant(Mutant mutant, String test) {
       List.of(
           mutant(
               "adopt-a-dying-sessions-znode",
-              RECIPES + "group/PersistentNode.java",
+              RECIPES + "group/internal/KeptZnode.java",
               "            replace(found.stat().czxid());\n",
               "            onStored(found.stat(), now().data());\n",
               "recipes.discovery.DiscoveryTrapsTest#d3_ownZnodeOfAnotherSession_isReplacedInOneStep_andOutlivesThatSession"),
@@ -53,10 +53,10 @@ public record RecipeMutant(Mutant mutant, String test) {
               KERNEL + "LockQueue.java",
               "this.order = orderFrom(origin(unordered));",
               "this.order = Comparator.comparing(QueueEntry::name);",
-              "recipes.internal.lock.LockQueueTest#c22_numbersThatWrapped_comeAfterThoseBeforeTheWrap"),
+              "recipes.lock.internal.LockQueueTest#c22_numbersThatWrapped_comeAfterThoseBeforeTheWrap"),
           mutant(
               "update-by-delete-and-create",
-              RECIPES + "group/PersistentNode.java",
+              RECIPES + "group/internal/KeptZnode.java",
               "multiAsync(Op.checkCzxid(path, czxid), Op.set(path, data, version)),",
               "multiAsync(Op.delete(path), Op.create(path, data, CreateMode.EPHEMERAL)),",
               "recipes.discovery.DiscoveryTrapsTest#d7_updatedThenSessionLost_theNewestPayloadIsRegistered"),
@@ -87,16 +87,16 @@ public record RecipeMutant(Mutant mutant, String test) {
               "recipes.lock.DistributedLockTest#ownZnodeDeletedAfterTheHolderHasReadIt_isALoss"),
           mutant(
               "lead-on-after-lost",
-              RECIPES + "internal/work/Tenure.java",
+              RECIPES + "lock/internal/work/Tenure.java",
               "    grant.onLost(loss -> executor.execute(this::end));\n",
               "",
               "recipes.traps.LeaderContractTest#C6"),
           mutant(
               "half-a-transaction",
-              RECIPES + "internal/TransactionBatcher.java",
+              RECIPES + "internal/follow/TransactionBatcher.java",
               "newest.get(0).zxid() == event.zxid()",
               "newest.get(0).zxid() < 0",
-              "recipes.internal.TransactionBatcherTest#taskThatIsQueuedBetweenTwoEvents_runsAfterTheirWholeTransaction"),
+              "recipes.internal.follow.TransactionBatcherTest#taskThatIsQueuedBetweenTwoEvents_runsAfterTheirWholeTransaction"),
           mutant(
               "next-permit-not-woken",
               KERNEL + "PermitPolicy.java",

@@ -6,6 +6,22 @@ import java.util.Map;
 
 /** The contract of a recipe whose data outlives its use, and whose users do not queue. */
 abstract class StoredDataContract extends RecipeContract {
+  /** Reasons for a recipe with single operations, such as a counter. */
+  static final Map<CommonTrap, String> COUNTER =
+      Map.of(
+          CommonTrap.C6,
+          "It holds no grant.",
+          CommonTrap.C8,
+          "It holds no grant.",
+          CommonTrap.C10,
+          "It holds no grant.",
+          CommonTrap.C17,
+          "Writers do not wait for each other.",
+          CommonTrap.C18,
+          "It has no listeners.",
+          CommonTrap.C19,
+          "It has no listeners.");
+
   /** Reasons for a configuration. */
   static final Map<CommonTrap, String> CONFIG =
       Map.of(

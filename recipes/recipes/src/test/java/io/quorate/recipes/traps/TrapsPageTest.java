@@ -33,10 +33,18 @@ class TrapsPageTest {
           new LeaderContractTest(),
           new ConfigContractTest(),
           new ConfigTreeContractTest(),
+          new NearCacheContractTest(),
           new TreeCacheContractTest(),
           new DiscoveryContractTest(),
+          new AtomicLongContractTest(),
+          new IdsContractTest(),
+          new LatchContractTest(),
+          new BarrierContractTest(),
+          new DoubleBarrierContractTest(),
           new PersistentNodeContractTest(),
-          new PartitionerContractTest());
+          new GroupContractTest(),
+          new PartitionerContractTest(),
+          new QueueContractTest());
 
   @Test
   void page_isWhatTheContractsSay() throws IOException {

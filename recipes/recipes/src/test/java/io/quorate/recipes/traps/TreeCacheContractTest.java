@@ -8,7 +8,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.TreeCache;
-import io.quorate.recipes.internal.Parents;
+import io.quorate.recipes.internal.znodes.Parents;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,7 @@
 package io.quorate.recipes.traps;
 
+import io.quorate.client.ConnectionState;
+import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -36,6 +38,17 @@ record Use(
   static Use ofGrant(CompletableFuture<? extends Grant> wish, Runnable heard) {
     var unused = wish.thenAccept(grant -> grant.onLost(loss -> heard.run()));
     return of(wish, Grant::isHeld, Grant::close);
+  }
+
+  /**
+   * Creates a use from a one-time operation. It holds nothing, so it is in effect while its client
+   * is open.
+   */
+  static Use ofAnswer(QuorateClient client, CompletableFuture<?> answer) {
+    return new Use(
+        answer,
+        () -> isGranted(answer) && client.state() != ConnectionState.LOST,
+        () -> answer.cancel(false));
   }
 
   private static boolean isGranted(CompletableFuture<?> wish) {

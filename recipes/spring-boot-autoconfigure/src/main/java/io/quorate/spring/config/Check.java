@@ -5,6 +5,7 @@ import static io.quorate.spring.config.TrialEnvironment.nameOf;
 import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.config.internal.protocol.Verdict;
+import io.quorate.spring.internal.PlaceholderUser;
 import io.quorate.spring.internal.SecretMask;
 import io.quorate.spring.internal.ValueResolver;
 import java.util.ArrayList;
@@ -107,6 +108,10 @@ final class Check {
           .filter(it -> trial.changes(it.template()))
           .forEach(this::convert);
     }
+    beans.getBeanProvider(PlaceholderUser.class).stream()
+        .flatMap(user -> user.texts().stream())
+        .filter(text -> trial.changes(text.template()))
+        .forEach(this::validate);
     requirePlaceholders();
     // This comes last, because init methods must not see values that we refuse.
     if (!isQuestion) {
@@ -225,7 +230,8 @@ final class Check {
     if (!bean.annotation().ignoreInvalidFields()) {
       Binder.get(trial.after).bind(bean.prefix(), Bindable.of(bean.type()), withoutObjects);
     }
-    (properties.isEmpty() ? Set.of(bean.prefix()) : properties).forEach(known::addSubtree);
+    boolean isComplete = !properties.isEmpty() && !bean.hasUnknownClass();
+    (isComplete ? properties : Set.of(bean.prefix())).forEach(known::addSubtree);
   }
 
   /** Converts the new text of a {@code @Value}. It evaluates no expression. */
@@ -246,6 +252,20 @@ final class Check {
       throw Reasons.mismatch(place, e.getValue(), e.getRequiredType(), e);
     }
     validated.addAll(keys);
+  }
+
+  private void validate(PlaceholderUser.Text text) {
+    String value = resolve(text.template());
+    Set<String> keys = trial.keysIn(text.template());
+    try {
+      text.check().accept(value);
+    } catch (IllegalArgumentException e) {
+      String key = keys.stream().sorted().findFirst().orElse("");
+      String problem = (key.isEmpty() ? text.template() + " " : "") + "is not " + text.expected();
+      throw new Reasons.Invalid(key, problem, key + " " + problem + ". " + e.getMessage());
+    }
+    validated.addAll(keys);
+    (text.isLive() ? used : copied).addAll(keys);
   }
 
   /** Refuses a change after which a placeholder would have no value. */

@@ -1,8 +1,8 @@
 package io.quorate.spring.config;
 
 import io.quorate.Quorate;
-import io.quorate.recipes.internal.ThisProcess;
 import io.quorate.recipes.internal.disk.CopyDirectory;
+import io.quorate.recipes.internal.process.ThisProcess;
 import io.quorate.spring.QuorateAutoConfiguration;
 import io.quorate.spring.QuorateEvents;
 import io.quorate.spring.QuorateProperties;

@@ -5,7 +5,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.internal.reader.Application;
 import io.quorate.recipes.config.internal.reader.ConfigReader;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.spring.config;
 
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.config.internal.format.ConfigLayout;
-import io.quorate.recipes.internal.ConfigZnodes;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.quorate.spring.config;
 
-import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
+import io.quorate.recipes.config.internal.format.Documents;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,7 +75,8 @@ final class Imported extends ConfigDataResource {
             values.put(
                 name,
                 OriginTrackedValue.of(
-                    Codec.TEXT.decode(znode.getByteArray()), new TextResourceOrigin(znode, null)));
+                    Documents.textCodec(znode.path).decode(znode.getByteArray()),
+                    new TextResourceOrigin(znode, null)));
           } catch (CodecException e) {
             throw invalid(znode, e);
           }

@@ -1,7 +1,6 @@
 package io.quorate.spring.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.Znode;
 import io.quorate.recipes.config.internal.format.ConfigLayout;
@@ -10,6 +9,7 @@ import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import io.quorate.recipes.config.internal.reader.Values;
+import io.quorate.text.SavedText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -217,7 +217,7 @@ final class KeyUses {
           && path.startsWith(folder)
           && source.containsProperty(path.substring(folder.length()).replace('/', '.'))) {
         return Map.of(
-            path.substring(folder.length()).replace('/', '.'), List.of(new String(data, UTF_8)));
+            path.substring(folder.length()).replace('/', '.'), List.of(SavedText.decode(data)));
       }
     }
     PropertySourceLoader loader =

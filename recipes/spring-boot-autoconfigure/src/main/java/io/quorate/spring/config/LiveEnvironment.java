@@ -7,15 +7,16 @@ import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import io.quorate.recipes.config.internal.reader.Values;
 import io.quorate.spring.QuorateEvents;
+import io.quorate.spring.internal.PlaceholderUser;
 import io.quorate.spring.internal.SecretMask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,10 +34,6 @@ import org.springframework.core.env.PropertySource;
 final class LiveEnvironment {
   private static final Logger LOG = LoggerFactory.getLogger(LiveEnvironment.class);
 
-  /** The gateway builds its routes again after each refresh of Spring Cloud. */
-  private static final Pattern ROUTES =
-      Pattern.compile("spring\\.cloud\\.gateway\\.(server\\.web(flux|mvc)\\.|mvc\\.)?routes\\[.*");
-
   private final ConfigImport imported;
   private final ConfigurableEnvironment environment;
   private final ConfigurableListableBeanFactory beans;
@@ -45,6 +42,7 @@ final class LiveEnvironment {
   private final boolean refreshes;
   private final ConfigurableApplicationContext context;
   private final SecretMask mask;
+  private final List<GatewayRoutes> gateways;
   private final LogLevels logLevels = new LogLevels();
 
   /** The unproven keys, each with the value that it had at the start. */
@@ -76,6 +74,7 @@ final class LiveEnvironment {
     this.refreshes = refreshes;
     this.context = context;
     this.mask = beans.getBean(SecretMask.class);
+    this.gateways = GatewayRoutes.of(context);
   }
 
   /**
@@ -87,6 +86,7 @@ final class LiveEnvironment {
   Verdict ask(Loading.Result stored, Loading.Result next, Values values) {
     TrialEnvironment trial = trial(replacedBy(stored), stored, next);
     Check check = new Check(trial, beans, imported.asked, objects, true);
+    gatewaysOf(trial).forEach(it -> it.check(trial.after));
     Set<String> keys = trial.effectiveKeys();
     keys.addAll(derivedKeys(trial, stored));
     keys.addAll(next.reordered(stored));
@@ -101,7 +101,14 @@ final class LiveEnvironment {
   }
 
   private boolean isReloaded(String key) {
-    return refreshes && ROUTES.matcher(key).matches();
+    return refreshes && gateways.stream().anyMatch(it -> it.follows(key));
+  }
+
+  /** Returns the gateways whose routes a change can affect. */
+  private List<GatewayRoutes> gatewaysOf(TrialEnvironment trial) {
+    return trial.keysBelow(ConfigurationPropertyName.of(GatewayRoutes.PREFIX)).isEmpty()
+        ? List.of()
+        : gateways;
   }
 
   /** Returns whether the application uses the present value of a key. */
@@ -188,6 +195,7 @@ final class LiveEnvironment {
    */
   void apply(Loading.Result next, boolean isCandidate, Runnable onValid) {
     TrialEnvironment trial = trial(next);
+    gatewaysOf(trial).forEach(it -> it.check(trial.after));
     Check check = new Check(trial, beans, imported.asked, objects, false);
     mask.add(next.environment());
     onValid.run();
@@ -241,10 +249,17 @@ final class LiveEnvironment {
       change.run();
       return;
     }
-    CompletableFuture<Void> refreshed = completedFuture(null);
+    CompletableFuture<?> refreshed = completedFuture(null);
     try {
       if (refreshes) {
-        CloudRefresh.run(context, change);
+        Runnable refresh = () -> CloudRefresh.run(context, change);
+        // An application is either reactive or has servlets.
+        Optional<GatewayRoutes> gateway = gatewaysOf(trial).stream().findFirst();
+        if (gateway.isPresent()) {
+          refreshed = gateway.get().during(refresh);
+        } else {
+          refresh.run();
+        }
       } else {
         change.run();
       }
@@ -252,6 +267,7 @@ final class LiveEnvironment {
       LOG.error("The configuration has changed, but the refresh of the beans has failed.", e);
       refreshed = CompletableFuture.failedFuture(e);
     }
+    beans.getBeanProvider(PlaceholderUser.class).forEach(PlaceholderUser::reread);
     LOG.info("{}: {}", message, keys);
     if (!unproven.isEmpty()) {
       LOG.info(

@@ -1,7 +1,7 @@
 package io.quorate.spring.config;
 
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.ConfigZnodes;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

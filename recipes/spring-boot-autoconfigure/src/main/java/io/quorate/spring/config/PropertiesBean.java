@@ -76,6 +76,11 @@ record PropertiesBean(
     return beans.getMergedBeanDefinition(name).getFactoryMethodName() != null;
   }
 
+  /** Returns whether only the object, which a lazy bean lacks so far, would show its properties. */
+  boolean hasUnknownClass() {
+    return type == Object.class || Modifier.isAbstract(type.getModifiers());
+  }
+
   /** Returns whether a new object can only keep its values to itself. */
   boolean isPlain() {
     BeanDefinition definition = beans.getMergedBeanDefinition(name);
@@ -85,6 +90,7 @@ record PropertiesBean(
     boolean hasConstructor =
         Stream.of(type.getDeclaredConstructors()).anyMatch(it -> it.getParameterCount() == 0);
     return !isResource()
+        && !hasUnknownClass()
         && !hasStaticVariable()
         && (isValueObject() || (hasConstructor && !usesBeans));
   }

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import io.quorate.recipes.config.internal.reader.Application;
 import io.quorate.recipes.config.internal.reader.ConfigReader;
 import io.quorate.recipes.config.internal.reader.Origin;
 import io.quorate.recipes.config.internal.reader.Values;
-import io.quorate.recipes.internal.ConfigZnodes;
-import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.async.Waits;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

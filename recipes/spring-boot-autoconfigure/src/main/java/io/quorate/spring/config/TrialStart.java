@@ -5,7 +5,7 @@ import io.quorate.recipes.config.internal.protocol.Verdict;
 import io.quorate.recipes.config.internal.reader.Application;
 import io.quorate.recipes.config.internal.reader.ConfigReader;
 import io.quorate.recipes.config.internal.reader.Values;
-import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.async.Waits;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;

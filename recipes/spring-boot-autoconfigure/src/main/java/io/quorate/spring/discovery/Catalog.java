@@ -7,7 +7,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
 import io.quorate.recipes.discovery.internal.Roster;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.recipes.internal.disk.CopyFile;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
 import io.quorate.recipes.discovery.TrafficOverride;
 import io.quorate.recipes.discovery.internal.Roster;
-import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.quorate.spring.discovery;
 
-import io.quorate.recipes.internal.FitnessWatch;
+import io.quorate.recipes.internal.process.FitnessWatch;
 import io.quorate.spring.internal.Actuator;
 import java.time.Duration;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.quorate.spring.discovery;
 import io.quorate.client.QuorateClient;
 import io.quorate.grpc.QuorateNameResolverProvider;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.internal.OwnAddress;
+import io.quorate.recipes.internal.process.OwnAddress;
 import io.quorate.spring.QuorateProperties;
 import io.quorate.spring.internal.OptionalBeans;
 import java.util.HashMap;

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
-import org.springframework.core.io.ByteArrayResource;
 
 /**
  * Goal: a document can be stored exactly if Spring Boot can load it. Method: gives all pairs of
@@ -51,6 +50,9 @@ class DocumentSyntaxTest {
     List<String> differences = new ArrayList<>();
     for (String first : lines) {
       for (Charset charset : List.of(ISO_8859_1, UTF_16, UTF_16LE)) {
+        if (charset.equals(UTF_16LE) && loader instanceof PropertiesPropertySourceLoader) {
+          continue; // Without a mark, Spring Boot would load nonsense.
+        }
         if (!agree(loader, first.getBytes(charset))) {
           differences.add(first + " in " + charset);
         }
@@ -65,7 +67,8 @@ class DocumentSyntaxTest {
 
   private static boolean agree(PropertySourceLoader loader, byte[] data) {
     String key = "shop." + loader.getFileExtensions()[0];
-    Throwable theirs = catchThrowable(() -> loader.load(key, new ByteArrayResource(data)));
+    Snapshot.Value value = new Snapshot.Value(new String(data, ISO_8859_1), false);
+    Throwable theirs = catchThrowable(() -> loader.load(key, new ZnodeResource(key, value)));
     Throwable ours = catchThrowable(() -> Documents.check(key, null, data));
     return theirs == null ? ours == null : ours instanceof DocumentSyntaxException;
   }

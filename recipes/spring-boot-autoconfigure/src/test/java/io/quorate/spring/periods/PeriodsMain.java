@@ -1,7 +1,10 @@
 package io.quorate.spring.periods;
 
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.recipes.postgres.PostgresServer;
 import io.quorate.server.embedded.EmbeddedEnsemble;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,16 +15,22 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
  * Runs three {@link Schedulers} under faults, and counts the lost and the doubled periods. Kills
  * and freezes hit the process that has last run the job of each side in turn.
+ *
+ * <p>The first applications have the libraries of the older build that the system property {@code
+ * quorate.olderBuild} names. The first two faults replace them with those of this build.
  */
 public final class PeriodsMain {
   private static final Duration FAULT = Duration.ofSeconds(15);
@@ -74,11 +83,14 @@ public final class PeriodsMain {
   private boolean run(Duration length) throws IOException, InterruptedException {
     jdbc.execute(Schedulers.TABLES);
     for (int i = 0; i < PROCESSES; i++) {
-      startOne();
+      startOne(olderClassPath());
     }
     long first = awaitAllSides();
+    requireRunners(JobZnodes.RUNNER + "[0-9a-f]+");
     long end = first + length.toSeconds();
     List<Map.Entry<String, Fault>> faults = new ArrayList<>();
+    faults.add(
+        Map.entry("kill a runner of Quorate", () -> kill(runnerOf(Schedulers.SIDES.get(0)))));
     faults.add(Map.entry("a rolling deployment", this::deploy));
     faults.add(Map.entry("the database is lost", this::loseDatabase));
     faults.add(Map.entry("all servers of Quorate are lost", this::loseServers));
@@ -93,6 +105,7 @@ public final class PeriodsMain {
       fault.getValue().strike();
       last = awaitAllSides();
     }
+    requireRunners(JobZnodes.NEW_RUNNER + ".+");
     boolean passed = true;
     for (String side : Schedulers.SIDES) {
       List<Long> rows =
@@ -110,6 +123,17 @@ public final class PeriodsMain {
       passed &= !side.equals("Quorate") || lost + doubled == 0;
     }
     return passed;
+  }
+
+  /** The names of the runners show which libraries the applications really use. */
+  private void requireRunners(String pattern) throws InterruptedException {
+    try (QuorateClient client = servers.client("judge")) {
+      List<String> runners = new ArrayList<>(client.children("/jobs/tick").names());
+      runners.removeIf(name -> !name.startsWith(JobZnodes.RUNNER));
+      if (runners.isEmpty() || !runners.stream().allMatch(name -> name.matches(pattern))) {
+        throw new IllegalStateException("Expected runners like " + pattern + ", found " + runners);
+      }
+    }
   }
 
   /** Waits until each side has run a period that is still in the future, and returns its second. */
@@ -176,7 +200,27 @@ public final class PeriodsMain {
     servers.ids().forEach(servers::restart);
   }
 
+  /** Replaces the libraries of this build. The application and all other libraries stay. */
+  private static String olderClassPath() {
+    Path build =
+        Path.of(
+            Objects.requireNonNull(System.getProperty("quorate.olderBuild"), "quorate.olderBuild"));
+    List<String> modules =
+        List.of("core-client/client", "recipes/recipes", "recipes/spring-boot-autoconfigure");
+    Stream<String> rest =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(
+                entry -> modules.stream().noneMatch(it -> entry.endsWith(it + "/target/classes")));
+    return Stream.concat(
+            modules.stream().map(it -> build.resolve(it + "/target/classes").toString()), rest)
+        .collect(Collectors.joining(File.pathSeparator));
+  }
+
   private void startOne() throws IOException {
+    startOne(System.getProperty("java.class.path"));
+  }
+
+  private void startOne(String classPath) throws IOException {
     Path log = logs.resolve("application-" + ++starts + ".log");
     Process process =
         new ProcessBuilder(
@@ -185,7 +229,7 @@ public final class PeriodsMain {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                System.getProperty("java.class.path"),
+                classPath,
                 Schedulers.class.getName(),
                 "--quorate.connect=" + servers.connectString(),
                 "--spring.autoconfigure.exclude=",

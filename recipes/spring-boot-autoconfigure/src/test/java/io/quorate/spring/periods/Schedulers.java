@@ -90,12 +90,7 @@ public class Schedulers {
   static class QuorateJob {
     @Autowired private JdbcTemplate jdbc;
 
-    @ScheduledJob(
-        path = "/jobs/tick",
-        cron = EACH_SECOND,
-        catchUp = 1_000,
-        retries = 1_000,
-        retryDelay = "1s")
+    @ScheduledJob(path = "/jobs/tick", cron = EACH_SECOND, catchUp = 1_000)
     @Fenced(idleTimeout = "10s")
     public void run(JobRun run) {
       work(jdbc, SIDES.get(0), run.plannedTime());

@@ -78,12 +78,12 @@ class ModulePathTest {
             package billing;
             class Spy {
               io.quorate.data.internal.WriteOp operation;
-              io.quorate.recipes.internal.lock.LockQueue queue;
+              io.quorate.recipes.lock.internal.LockQueue queue;
             }
             """);
 
     assertThat(compile(source))
-        .contains("io.quorate.data.internal", "io.quorate.recipes.internal.lock")
+        .contains("io.quorate.data.internal", "io.quorate.recipes.lock.internal")
         .contains("not.def.access.not.exported", "2 errors");
   }
 

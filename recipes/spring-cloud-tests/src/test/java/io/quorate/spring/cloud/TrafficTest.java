@@ -14,7 +14,7 @@ import io.quorate.recipes.discovery.Strategy;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
-import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.io.IOException;

@@ -39,6 +39,7 @@ final class Ensemble implements AutoCloseable {
           "-XX:G1HeapRegionSize=4m",
           "-XX:MaxGCPauseMillis=50",
           "-XX:+PerfDisableSharedMem",
+          "-XX:+ExitOnOutOfMemoryError",
           "-XX:MaxInlineLevel=9",
           "-XX:InlineSmallCode=1000",
           "-XX:FreqInlineSize=150");

@@ -16,6 +16,18 @@ final class JavaExample extends SimpleJavaFileObject {
   private static final Pattern TYPE = Pattern.compile("(?m)^(?:public )?(?:class|record) (\\w+)");
   private static final Pattern OTHER_LIBRARY =
       Pattern.compile("// (Curator|Redisson|Hazelcast|jetcd)\n");
+  private static final Pattern OF_A_QUEUE = Pattern.compile("Webhook|WorkQueue|\\bhooks\\.");
+
+  /** {@code Reader} cannot name a queue, because it must also compile with format 1. */
+  private static final String QUEUE_HEADER =
+      """
+      import io.quorate.recipes.queue.*;
+      class %1$s_reader extends Reader {
+        record Webhook(String invoice) {}
+        WorkQueue<Webhook> hooks;
+      }
+      class %1$s extends %1$s_reader\
+      """;
 
   /** A name such as {@code docs/api.md 2}, for the second Java block of that page. */
   final String name;
@@ -83,7 +95,8 @@ final class JavaExample extends SimpleJavaFileObject {
                 .formatted(code.replaceAll("\"(n1|127\\.0\\.0\\.1):2181,[^\"]*\"", "servers"))
             : code.replace("{ ... }", "{}");
     String className = name.replaceAll("\\W", "_");
-    String source = "%sclass %s extends Reader {\n%s\n}".formatted(imports, className, members);
+    String header = OF_A_QUEUE.matcher(code).find() ? QUEUE_HEADER : "class %1$s extends Reader";
+    String source = "%s%s {\n%s\n}".formatted(imports, header.formatted(className), members);
     return new JavaExample(name, className, isStatements, source);
   }
 

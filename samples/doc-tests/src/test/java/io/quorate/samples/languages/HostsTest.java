@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.recipes.config.Recipients;
+import io.quorate.recipes.config.Releases;
+import io.quorate.recipes.config.Rollout;
 import io.quorate.recipes.config.Secrets;
+import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.samples.clients.ClientLibraries;
@@ -264,6 +267,34 @@ class HostsTest {
     assertThat(late).matches("\\d+ 2 \\d");
     output.addAll(Examples.awaitSuccess(server));
     assertQuiet();
+  }
+
+  /** It reproduces an open fault: the rollout can still demand a restart for a good value. */
+  @Tag("long")
+  @Test
+  void gunicorn_thatRecyclesItsWorkers_passesTheStages() throws Exception {
+    server =
+        run(
+            "python3 -m gunicorn --no-control-socket --bind=127.0.0.1:$PORT --workers=2 --preload"
+                + " --max-requests=20 recycled");
+    Releases releases = java.releases(folder);
+    ServerProcesses.await("three readers", () -> releases.readersAsync().join().size() == 3);
+    for (int limit = 2; limit < 4; limit++) {
+      Rollout rollout =
+          releases
+              .draft()
+              .put("limit", Integer.toString(limit).getBytes(UTF_8))
+              .rollout()
+              .deadline(TIMEOUT)
+              .restartTimeout(Duration.ofSeconds(1))
+              .stages(Stages.parse("1,100%").observe(Duration.ofSeconds(4)))
+              .start();
+      while (!rollout.awaitAsync().isDone()) {
+        exchange();
+      }
+
+      assertThat(rollout.await().succeeded()).as("%s", rollout.status().lines()).isTrue();
+    }
   }
 
   @Test

@@ -5,15 +5,12 @@ import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.connection.ConnectString;
 import io.quorate.data.internal.Credential;
 import io.quorate.server.cli.io.CliContext;
-import io.quorate.server.cli.io.CommandFailure;
-import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.FailureMessages;
+import io.quorate.server.cli.io.LimitedInput;
+import io.quorate.text.SavedText;
 import io.quorate.tls.Certificates;
 import io.quorate.tls.TlsFiles;
-import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -172,7 +169,11 @@ public final class ClientOptions implements AutoCloseable {
     List<Credential> logins = new ArrayList<>(credentials());
     Path token = tokenFile();
     if (token != null) {
-      logins.add(0, new Credential(Credential.TOKEN, read(token)));
+      logins.add(
+          0,
+          new Credential(
+              Credential.TOKEN,
+              SavedText.decode(LimitedInput.read(token)).strip().getBytes(StandardCharsets.UTF_8)));
     }
     logins.stream()
         .filter(Credential::isLogin)
@@ -184,6 +185,13 @@ public final class ClientOptions implements AutoCloseable {
     boolean takesVariable =
         !hasLoginOption() && context.auth().isEmpty() && !context.tokenFile().isEmpty();
     return takesVariable ? Path.of(context.tokenFile()) : tokenFile;
+  }
+
+  /** Returns whether the user has a credential, a token or a certificate. */
+  public boolean hasLogin() {
+    return !credentials().isEmpty()
+        || tokenFile() != null
+        || (!tls.isEmpty() && TlsFiles.at(Path.of(tls)).certificate() != null);
   }
 
   /** Such an option replaces the login of the environment, which is often that of the admin. */
@@ -217,7 +225,7 @@ public final class ClientOptions implements AutoCloseable {
       credentials.add(credential(text, "--auth"));
     }
     if (authFile != null) {
-      String lines = new String(read(authFile), StandardCharsets.UTF_8);
+      String lines = SavedText.decode(LimitedInput.read(authFile));
       lines
           .lines()
           .filter(line -> !line.isBlank())
@@ -240,15 +248,6 @@ public final class ClientOptions implements AutoCloseable {
     }
     return new Credential(
         text.substring(0, colon), text.substring(colon + 1).getBytes(StandardCharsets.UTF_8));
-  }
-
-  /** Reads a file that the user has named. */
-  public static byte[] read(Path file) {
-    try {
-      return Files.readAllBytes(file);
-    } catch (IOException e) {
-      throw new CommandFailure(ExitCodes.USAGE, file + ": " + FailureMessages.reason(e));
-    }
   }
 
   public String servers() {

@@ -3,6 +3,7 @@ package io.quorate.server.cli.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.LimitedInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,9 @@ public final class DataInput {
     if (file == null) {
       return null;
     }
-    return file.equals("-") ? context.in().readAllBytes() : ClientOptions.read(Path.of(file));
+    return file.equals("-")
+        ? LimitedInput.readStandardInput(context)
+        : LimitedInput.read(Path.of(file));
   }
 
   public String path() {

@@ -13,11 +13,12 @@ import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigBindException;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Stages;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
-import io.quorate.recipes.internal.ConfigZnodes;
 import io.quorate.recipes.leader.LeaderLatch;
+import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.cli.io.CliContext;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -47,6 +48,7 @@ final class DemoShop implements AutoCloseable {
   private static final int LEAKED_SESSIONS_MAX = 12;
   private static final int CATALOGS = 6;
   private static final int POOL_NEEDED = 5;
+  private static final String RETIRED_URL = "https://customer-0.example/old-orders";
   private static final String POOL = "/config/try-a-rollout.properties";
   private static final String POOL_TEXT =
       """
@@ -70,6 +72,9 @@ final class DemoShop implements AutoCloseable {
   /** The configuration of the shop. */
   public record Checkout(
       int itemsMax, int timeoutMillis, boolean expressDelivery, String currency) {}
+
+  /** An item of the queue of the shop. */
+  public record Webhook(String url, int order) {}
 
   /** Runs one instance of the application. It returns when the application fails. */
   private interface Application {
@@ -97,6 +102,7 @@ final class DemoShop implements AutoCloseable {
     for (int i = 1; i <= CATALOGS; i++) {
       keepRunning("catalog on node" + i, this::serveCatalog);
     }
+    keepRunning("webhooks on node1", this::sendWebhooks);
     keepRunning("packer on node1", this::pack);
     keepRunning("packer on node2", this::pack);
   }
@@ -224,6 +230,30 @@ final class DemoShop implements AutoCloseable {
         pause(0.3, 1.2);
       }
       pause(0.2, 2);
+    }
+  }
+
+  private void sendWebhooks(Quorate quorate, String name) throws InterruptedException {
+    WorkQueue<Webhook> hooks =
+        quorate
+            .queue("/queues/webhooks", Webhook.class)
+            .maxAttempts(2)
+            .backoff(Duration.ofMillis(200), Duration.ofSeconds(1));
+    hooks.consumer(threads, item -> send(item.value())).concurrency(2).start();
+    WorkQueue<Webhook> retired = hooks.withKey("customer-0");
+    retired.withId("order-1").put(new Webhook(RETIRED_URL, 1));
+    retired.put(new Webhook("https://customer-0.example/orders", 2));
+    for (int order = 3; ; order++) {
+      String customer = "customer-" + random(1, 5);
+      hooks.withKey(customer).put(new Webhook("https://" + customer + ".example/orders", order));
+      pause(0.3, 1.5);
+    }
+  }
+
+  private static void send(Webhook hook) throws IOException, InterruptedException {
+    pause(0.1, 0.6);
+    if (hook.url().equals(RETIRED_URL)) {
+      throw new IOException(hook.url() + " answers 410 Gone");
     }
   }
 

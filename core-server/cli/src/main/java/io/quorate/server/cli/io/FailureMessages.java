@@ -7,7 +7,7 @@ import io.quorate.client.RequestTooLargeException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.config.DocumentSyntaxException;
-import io.quorate.recipes.internal.ValueWrites;
+import io.quorate.recipes.config.internal.protocol.ValueWrites;
 import io.quorate.server.backup.BackupException;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.storage.StorageException;

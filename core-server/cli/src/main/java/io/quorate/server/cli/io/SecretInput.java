@@ -1,7 +1,8 @@
 package io.quorate.server.cli.io;
 
-import io.quorate.recipes.Codec;
+import io.quorate.text.SavedText;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.util.Objects;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -39,6 +40,10 @@ public final class SecretInput {
         return "";
       }
     }
-    return Codec.TEXT.decode(context.in().readAllBytes());
+    try {
+      return SavedText.decodeUnicode(LimitedInput.readStandardInput(context));
+    } catch (CharacterCodingException e) {
+      throw new CommandFailure("expected UTF-8 on standard input, found other bytes");
+    }
   }
 }

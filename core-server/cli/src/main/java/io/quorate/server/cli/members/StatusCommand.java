@@ -1,13 +1,18 @@
 package io.quorate.server.cli.members;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.data.internal.ServerStatus;
 import io.quorate.data.internal.Zxid;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
+import io.quorate.recipes.config.internal.protocol.ConfigTenants;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
+import io.quorate.server.config.ConfigException;
 import io.quorate.server.status.Observation;
 import io.quorate.server.status.UpgradeState;
 import io.quorate.server.zookeeper.config.ZooCfg;
@@ -20,12 +25,13 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate status}. It needs no session, so it also works without a quorum. */
+/** {@code quorate status}. It also works without a quorum. */
 @Command(
     name = "status",
     header = "Show all servers and their problems",
@@ -107,16 +113,43 @@ public final class StatusCommand extends Subcommand {
             .filter(UpgradeState::isPending)
             .map(pending -> pending.describe() + ". " + pending.advice());
     upgrade.ifPresent(lines::add);
+    if (survey.alarms().isEmpty() && !display.watches() && quorate.client.hasLogin()) {
+      lines.addAll(sharedDocuments());
+    }
     return new Ensemble(survey.statuses(), upgrade.orElse(""), survey.alarms(), lines);
+  }
+
+  /** Tenants need logins. Only this step opens a session, so its failure is no alarm. */
+  private List<String> sharedDocuments() throws InterruptedException {
+    try {
+      QuorateClient client = quorate.client.connect();
+      return client.join(ConfigTenants.stillShared(client, ConfigZnodes.DEFAULT_ROOT)).stream()
+          .map(TextTable::printable)
+          .toList();
+    } catch (QuorateException e) {
+      quorate.remark("The documents of tenants were not checked: " + e.getMessage());
+      return List.of();
+    }
   }
 
   private Standbys standbys(Path file) throws InterruptedException {
     Path dataDir = ZooCfg.dataDirIn(file);
     List<String> lines = Readiness.await(dataDir, quorate.client.timeout());
-    return new Standbys(
-        lines.isEmpty()
-            ? List.of("No standby has reported in " + dataDir + ". Start it, or read its log.")
-            : lines);
+    if (!lines.isEmpty()) {
+      return new Standbys(lines);
+    }
+    String silence = "No standby has reported in " + dataDir + ". Start it, or read its log.";
+    return new Standbys(Stream.concat(Stream.of(silence), problemsOf(file)).toList());
+  }
+
+  /** Returns what would keep a standby from starting. */
+  private Stream<String> problemsOf(Path file) {
+    try {
+      var unused = ZooCfg.read(file, context().environment());
+      return Stream.of();
+    } catch (ConfigException e) {
+      return String.valueOf(e.getMessage()).lines();
+    }
   }
 
   private static List<String> row(Observation answer) {

@@ -1,9 +1,9 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.internal.lock.Break;
-import io.quorate.recipes.internal.lock.Claim;
-import io.quorate.recipes.internal.lock.GrantedRequest;
+import io.quorate.recipes.lock.internal.Break;
+import io.quorate.recipes.lock.internal.Claim;
+import io.quorate.recipes.lock.internal.GrantedRequest;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;

@@ -12,10 +12,11 @@ import io.quorate.recipes.config.StoredValue;
 import io.quorate.recipes.config.ValueChange;
 import io.quorate.recipes.config.internal.format.ConfigLayout;
 import io.quorate.recipes.config.internal.format.Documents;
-import io.quorate.recipes.internal.ValueWrites;
+import io.quorate.recipes.config.internal.protocol.Texts;
+import io.quorate.recipes.config.internal.protocol.ValueWrites;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
-import io.quorate.server.cli.znode.TenantConfig;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -50,12 +51,17 @@ final class ConfigApply {
   @Option(
       names = "--prune",
       description =
-          "Also delete configuration that did not come from the folder, and accept a folder with"
-              + " entirely new files. The values of other programs stay.")
+          "Also delete configuration that did not come from this folder of this repository. The"
+              + " values of other programs stay.")
   private boolean prune;
 
-  int run(QuorateCommand quorate) throws InterruptedException {
-    ConfigFolder.Content content = folder.read(ConfigFolder.warnings(quorate));
+  @Option(
+      names = "--uncommitted",
+      description = "Release the files on the disk instead of those of the Git commit.")
+  private boolean uncommitted;
+
+  int run(QuorateCommand quorate) throws IOException, InterruptedException {
+    FolderContent content = folder.read(uncommitted, ConfigFolder.warnings(quorate));
     Releases releases = quorate.recipes().releases(folder.root());
     QuorateClient client = quorate.client.connect();
     LastApply last = LastApply.read(client, folder.root());
@@ -74,56 +80,59 @@ final class ConfigApply {
   }
 
   private int apply(
-      QuorateCommand quorate, Releases releases, ConfigFolder.Content content, LastApply last)
-      throws InterruptedException {
-    List<String> applied = last.zxids().keySet().stream().filter(folder::includes).toList();
-    if (!prune
-        && applied.size() >= WRONG_FOLDER_VALUES_MIN
-        && applied.stream().noneMatch(content.files()::containsKey)) {
-      throw ConfigFolder.refused(
-          "The folder has none of the "
-              + applied.size()
-              + " values of the last apply to "
-              + folder.root()
-              + ". Check the folder and --root, or delete these values with --prune.");
+      QuorateCommand quorate, Releases releases, FolderContent content, LastApply last)
+      throws IOException, InterruptedException {
+    GitCheckout git = content.git();
+    boolean isOtherSource =
+        !last.source().commit().isEmpty() && (git == null || !git.continues(last.source()));
+    if (!prune) {
+      refuseDeletionsOfOthers(
+          content, last, isOtherSource || (git != null && git.isCopyOf(last.source())));
     }
     SortedMap<String, StoredValue> stored = releases.readableValues();
     QuorateClient client = quorate.client.connect();
     last.refuseNesting(client, stored.keySet());
+
     SortedSet<String> keys = new TreeSet<>(content.files().keySet());
     keys.addAll(last.zxids().keySet());
     keys.removeIf(key -> !folder.includes(key));
-    Set<String> present = ConfigFolder.belowRoot(stored).keySet();
-    Set<String> foreign =
-        Set.copyOf(client.join(ValueWrites.foreign(client, folder.root(), present)));
-    List<String> others =
-        present.stream()
-            .filter(key -> folder.includes(key) && !keys.contains(key) && !foreign.contains(key))
+    List<String> unlisted =
+        ConfigFolder.belowRoot(stored).keySet().stream()
+            .filter(key -> folder.includes(key) && !last.matches(key, stored.get(key)))
             .toList();
-    String subject = content.git().subject();
+    Set<String> foreign =
+        Set.copyOf(client.join(ValueWrites.foreign(client, folder.root(), unlisted)));
+    List<String> others =
+        unlisted.stream().filter(key -> !keys.contains(key) && !foreign.contains(key)).toList();
+
+    String subject = content.subject();
     Draft draft =
         releases
             .draft()
-            .commit(content.git().commit())
+            .commit(content.commit())
             .message(subject.length() > SUBJECT_CHARS_MAX ? "" : subject);
     SortedMap<String, Long> next = new TreeMap<>(last.zxids());
     List<String> conflicts = new ArrayList<>();
+    List<String> adopted = new ArrayList<>();
     for (String key : keys) {
       StoredValue value = stored.get(key);
       byte[] data = content.files().get(key);
-      boolean differs = !Arrays.equals(data, value == null ? null : value.data());
+      if (Arrays.equals(data, value == null ? null : value.data())) {
+        next.compute(key, (same, old) -> value == null ? null : value.stat().mzxid());
+        adopted.addAll(foreign.contains(key) ? List.of(key) : List.of());
+        continue;
+      }
       draft.expect(key, value == null ? null : value.stat());
       if (data == null) {
         draft.delete(key);
         next.remove(key);
       } else {
         draft.put(key, data);
-        if (differs) {
-          TenantConfig.warnIfShared(quorate, releases.pathOf(key));
-        }
-        next.put(key, differs || value == null ? LastApply.NOW : value.stat().mzxid());
+        next.put(key, LastApply.NOW);
       }
-      if (differs && !last.matches(key, value) && !last.isReverted(releases, key, value, data)) {
+      boolean replacesOthers = isOtherSource && value != null && data != null;
+      if (replacesOthers
+          || (!last.matches(key, value) && !last.isReverted(releases, key, value, data))) {
         conflicts.add(releases.pathOf(key));
       }
     }
@@ -132,7 +141,7 @@ final class ConfigApply {
           key -> draft.delete(key).expect(key, Objects.requireNonNull(stored.get(key)).stat()));
     }
 
-    Op remember = last.replaceWith(next);
+    Op remember = last.replaceWith(next, content.source());
     List<ValueChange> planned = draft.with(remember).changes();
     List<ConfigDiff> changes = ConfigDiff.of(releases, planned);
     List<String> unmanaged = prune ? List.of() : others.stream().map(releases::pathOf).toList();
@@ -142,28 +151,58 @@ final class ConfigApply {
     if (!conflicts.isEmpty() && !overwrite && !options.isDryRun()) {
       options.report(quorate, plan, null);
       throw ConfigFolder.refused(
-          "This would overwrite changes that did not come from the folder: "
-              + String.join(", ", conflicts)
-              + ". Copy them into the folder, or discard them with --overwrite.");
+          "This would overwrite changes that did not come from the folder: %s. %sCopy them into the folder, or discard them with --overwrite."
+              .formatted(
+                  String.join(", ", conflicts),
+                  isOtherSource ? "The last apply came from " + last.source() + ". " : ""));
     }
-    for (String key : keys) {
+    if (!options.isDryRun()) {
       // The release does not write a value that equals its file.
-      if (!options.isDryRun()
-          && foreign.contains(key)
-          && Arrays.equals(
-              content.files().get(key), Objects.requireNonNull(stored.get(key)).data())) {
+      for (String key : adopted) {
         releases.adopt(key);
       }
+      boolean isFirstCommit = last.source().commit().isEmpty() && !content.commit().isEmpty();
+      if (changes.isEmpty()
+          && (!next.equals(last.zxids()) || isFirstCommit || (isOtherSource && git != null))) {
+        client.multi(remember); // the folder has caught up with other changes
+      }
     }
-    if (changes.isEmpty() && !options.isDryRun() && !next.equals(last.zxids())) {
-      client.multi(remember); // the folder has caught up with other changes
-    }
-    if (!content.git().commit().isEmpty()) {
+    if (git != null && content.isCommit()) {
       Stream<String> commits =
           releases.list().stream().map(Release::commit).filter(it -> !it.isEmpty());
-      options.excuse(content.git().trailers(commits.findFirst().orElse("")));
+      options.excuse(git.trailers(commits.findFirst().orElse("")));
     }
     return options.report(quorate, plan, options.release(quorate, releases, draft));
+  }
+
+  /** A value may be missing from the folder because it has never been there. */
+  private void refuseDeletionsOfOthers(FolderContent content, LastApply last, boolean isOtherSource)
+      throws IOException, InterruptedException {
+    List<String> applied = last.zxids().keySet().stream().filter(folder::includes).toList();
+    List<String> missing = applied.stream().filter(it -> !content.files().containsKey(it)).toList();
+    GitCheckout git = content.git();
+    String advice = " Check the folder and --root, or delete these values with --prune.";
+    if (isOtherSource && !missing.isEmpty()) {
+      throw ConfigFolder.refused(
+          "%s has values from another source (%s), which this folder lacks: %s. Each repository needs its own root.%s"
+              .formatted(folder.root(), last.source(), Texts.list(missing), advice));
+    }
+    if (!last.source().commit().isEmpty()) {
+      return;
+    }
+    if (git != null && content.isCommit()) {
+      for (String key : missing) {
+        if (!git.hasHad(key)) {
+          throw ConfigFolder.refused(
+              "The last apply stored %s, but no commit of this checkout has removed that file.%s"
+                  .formatted(key, advice));
+        }
+      }
+    } else if (applied.size() >= WRONG_FOLDER_VALUES_MIN && missing.equals(applied)) {
+      throw ConfigFolder.refused(
+          "The folder has none of the %d values of the last apply to %s.%s"
+              .formatted(applied.size(), folder.root(), advice));
+    }
   }
 
   /**

@@ -9,10 +9,11 @@ import io.quorate.recipes.config.Release;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.RolloutStatus;
 import io.quorate.recipes.config.Stages;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
+import io.quorate.recipes.config.internal.protocol.ConfigTenants;
 import io.quorate.recipes.config.internal.protocol.Texts;
-import io.quorate.recipes.internal.ConfigZnodes;
-import io.quorate.recipes.internal.ValueWrites;
-import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.config.internal.protocol.ValueWrites;
+import io.quorate.recipes.internal.znodes.ZnodeReader;
 import io.quorate.server.cli.command.DataInput;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
@@ -20,7 +21,6 @@ import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
-import io.quorate.server.cli.znode.TenantConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -120,7 +120,6 @@ public record ConfigCommand(QuorateCommand quorate) {
       throws IOException, InterruptedException {
     byte[] data = input.required(quorate.context());
     Releases releases = releases(input.path());
-    TenantConfig.warnIfShared(quorate, releases.root());
     return options.run(quorate, releases, releases.draft().put("", data));
   }
 
@@ -145,12 +144,13 @@ public record ConfigCommand(QuorateCommand quorate) {
         "quorate config apply config-repo/ --stages 1,zone=a --observe 2m"
       },
       description = {
-        "Shows the difference, asks the running processes, and stores all files in one release with"
-            + " their Git commit. Deletes the values whose files were removed.",
-        "Refuses to overwrite a change that others made since the last apply. Skips hidden files,"
-            + " documentation and files that Git ignores."
+        "Shows the difference, asks the running processes, and stores all files in one release. In"
+            + " Git, these are the files of the commit. Deletes the values whose files were"
+            + " removed.",
+        "Refuses to overwrite a change that others made since the last apply, and to delete the"
+            + " values of another repository. Skips hidden files and documentation."
       })
-  int apply(@Mixin ConfigApply apply) throws InterruptedException {
+  int apply(@Mixin ConfigApply apply) throws IOException, InterruptedException {
     return apply.run(quorate);
   }
 
@@ -231,7 +231,9 @@ public record ConfigCommand(QuorateCommand quorate) {
   int rollback(
       @Parameters(index = "0", paramLabel = "PATH") String path,
       @Parameters(index = "1", paramLabel = "RELEASE") long number,
-      @Option(names = "--undo", description = "Revert only this release, and keep later ones.")
+      @Option(
+              names = "--undo",
+              description = "Revert only this release, and keep later ones, also in the same file.")
           boolean undo,
       @Mixin ReleaseOptions options)
       throws InterruptedException {
@@ -251,17 +253,24 @@ public record ConfigCommand(QuorateCommand quorate) {
       header = "Show which process runs which release",
       footer = {"quorate config status", "quorate config status /config/shop.yml --watch"},
       description =
-          "Lists the running readers and rollouts of the values at or below a path. The exit code"
-              + " is 1 if a reader rejects the stored values, or keeps those of another ensemble.")
+          "Lists the running readers and rollouts of the values at or below a path, and the"
+              + " documents of tenants that all clients can read. The exit code is 1 if a reader"
+              + " rejects the stored values, or keeps those of another ensemble.")
   int status(
       @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: /config")
           @Nullable String path,
       @Mixin Display display)
       throws InterruptedException {
     Releases releases = readable(path == null ? ConfigZnodes.DEFAULT_ROOT : path);
+    QuorateClient client = quorate.client.connect();
     ConfigStatus last =
         display.show(
-            quorate.context(), () -> new ConfigStatus(releases.readers(), releases.rollouts()));
+            quorate.context(),
+            () ->
+                new ConfigStatus(
+                    releases.readers(),
+                    releases.rollouts(),
+                    client.join(ConfigTenants.stillShared(client, releases.root()))));
     return last.hasRejection() && !display.watches() ? ExitCodes.FAILED : ExitCodes.OK;
   }
 

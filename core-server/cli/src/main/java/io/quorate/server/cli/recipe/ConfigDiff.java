@@ -1,13 +1,11 @@
 package io.quorate.server.cli.recipe;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.ValueChange;
 import io.quorate.server.cli.io.TextTable;
+import io.quorate.text.SavedText;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +45,7 @@ record ConfigDiff(String path, String action, List<String> diff) {
   }
 
   private static List<String> split(byte @Nullable [] value) {
-    if (value == null) {
-      return List.of();
-    }
-    String text = new String(value, UTF_8);
-    return (text.contains("\uFFFD") ? new String(value, ISO_8859_1) : text).lines().toList();
+    return value == null ? List.of() : SavedText.decode(value).lines().toList();
   }
 
   Stream<String> lines() {

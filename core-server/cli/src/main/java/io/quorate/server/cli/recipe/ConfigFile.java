@@ -2,17 +2,14 @@ package io.quorate.server.cli.recipe;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.quorate.server.cli.io.FailureMessages;
-import io.quorate.server.cli.io.PrivateFiles;
+import io.quorate.server.cli.io.ReplacedFile;
 import io.quorate.server.cli.supervision.FileGuard;
 import io.quorate.server.config.Platform;
 import io.quorate.server.storage.file.RealDisk;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -21,7 +18,6 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 
 /**
@@ -29,16 +25,16 @@ import java.util.UUID;
  * crash. A marker beside it records that a reload is due, so that a restart cannot skip one.
  */
 final class ConfigFile {
-  private static final int LINKS_MAX = 40;
-
   private final Path file;
+  private final ReplacedFile replaced;
   private final Path marker;
   private final Path backup;
   private final String checkPrefix;
 
   ConfigFile(Path path) throws IOException {
     file = path.toAbsolutePath();
-    Path target = target();
+    replaced = new ReplacedFile(file);
+    Path target = replaced.target();
     String prefix = "." + target.getFileName() + ".quorate-";
     marker = target.resolveSibling(prefix + "reload");
     backup = target.resolveSibling(prefix + "stored");
@@ -47,7 +43,7 @@ final class ConfigFile {
 
   /** Fails now if a later change could not be written. */
   void checkWritable() throws IOException {
-    prepare(target(), new byte[0], next -> {});
+    replaced.prepare(replaced.target(), new byte[0], next -> {});
   }
 
   /** Fails if all users of the machine could read a secret in the file. */
@@ -55,32 +51,27 @@ final class ConfigFile {
     if (!Platform.isWindows()
         && Files.exists(file)
         && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
-      throw failure("the value contains a secret, but all users can read the file. Run chmod o-r");
+      throw replaced.failure(
+          "the value contains a secret, but all users can read the file. Run chmod o-r");
     }
   }
 
   boolean contains(byte[] content) throws IOException {
-    Path target = target();
+    Path target = replaced.target();
     return Files.exists(target)
         && Files.size(target) == content.length
         && Arrays.equals(Files.readAllBytes(target), content);
   }
 
   void replace(byte[] content) throws IOException {
-    Path target = target();
-    prepare(target, content, next -> install(next, target));
+    Path target = replaced.target();
+    replaced.prepare(target, content, next -> install(next, target));
   }
 
   private void install(Path next, Path target) throws IOException {
     FileChannel.open(marker, StandardOpenOption.CREATE, StandardOpenOption.WRITE, NOFOLLOW_LINKS)
         .close();
-    try {
-      Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
-    } catch (FileSystemException e) {
-      throw failure(
-          FailureMessages.reason(e) + ". If the file is a mount, mount its directory instead");
-    }
-    RealDisk.syncNames(directoryOf(target));
+    replaced.install(next, target);
   }
 
   /**
@@ -88,14 +79,14 @@ final class ConfigFile {
    */
   FileGuard backUp(Duration silence, List<String> reload, Duration reloadTimeout)
       throws IOException {
-    Path target = target();
+    Path target = replaced.target();
     try (InputStream old = Files.newInputStream(target, NOFOLLOW_LINKS)) {
-      prepare(
+      replaced.prepare(
           target,
           old.readAllBytes(),
           next -> Files.move(next, backup, StandardCopyOption.ATOMIC_MOVE));
     }
-    RealDisk.syncNames(directoryOf(backup));
+    RealDisk.syncNames(ReplacedFile.directoryOf(backup));
     return new FileGuard(backup, target, marker, silence, reload, reloadTimeout);
   }
 
@@ -103,7 +94,7 @@ final class ConfigFile {
   boolean restore() throws IOException {
     boolean exists = Files.isRegularFile(backup, NOFOLLOW_LINKS);
     if (exists) {
-      install(backup, target());
+      install(backup, replaced.target());
     }
     return exists;
   }
@@ -118,7 +109,8 @@ final class ConfigFile {
    */
   Path writeForCheck(byte[] content) throws IOException {
     Path copy = marker.resolveSibling(checkPrefix + UUID.randomUUID());
-    prepare(target(), content, next -> Files.move(next, copy, StandardCopyOption.ATOMIC_MOVE));
+    replaced.prepare(
+        replaced.target(), content, next -> Files.move(next, copy, StandardCopyOption.ATOMIC_MOVE));
     return copy;
   }
 
@@ -126,7 +118,8 @@ final class ConfigFile {
   void deleteOldChecks() throws IOException {
     try (DirectoryStream<Path> copies =
         Files.newDirectoryStream(
-            directoryOf(marker), it -> it.getFileName().toString().startsWith(checkPrefix))) {
+            ReplacedFile.directoryOf(marker),
+            it -> it.getFileName().toString().startsWith(checkPrefix))) {
       for (Path copy : copies) {
         Files.deleteIfExists(copy);
       }
@@ -139,83 +132,5 @@ final class ConfigFile {
 
   void reloaded() throws IOException {
     Files.deleteIfExists(marker);
-  }
-
-  private interface Use {
-    void accept(Path next) throws IOException;
-  }
-
-  /** Writes the next file in a private directory, where nobody can open it too early. */
-  private void prepare(Path target, byte[] content, Use use) throws IOException {
-    Path directory;
-    try {
-      directory = Files.createTempDirectory(directoryOf(target), ".quorate-");
-    } catch (FileSystemException e) {
-      throw failure("cannot write in " + directoryOf(target) + ": " + FailureMessages.reason(e));
-    }
-    Path next = directory.resolve("next");
-    try {
-      boolean exists = Files.exists(target, NOFOLLOW_LINKS);
-      if (exists && !Platform.isWindows()) {
-        // Only a copy also keeps an access control list and a security label.
-        Files.copy(target, next, StandardCopyOption.COPY_ATTRIBUTES, NOFOLLOW_LINKS);
-        if (!Files.readAttributes(next, "unix:uid,gid,isRegularFile", NOFOLLOW_LINKS)
-            .equals(Files.readAttributes(target, "unix:uid,gid,isRegularFile"))) {
-          throw failure("cannot keep its owner and its group. Run as its owner or as root");
-        }
-        PrivateFiles.restrict(next);
-      } else {
-        PrivateFiles.create(next);
-      }
-      try (FileChannel written =
-          FileChannel.open(next, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-        Channels.newOutputStream(written).write(content);
-        if (exists) {
-          String permissions = Platform.isWindows() ? "acl:acl" : "unix:mode";
-          Files.setAttribute(next, permissions, Files.getAttribute(target, permissions));
-        }
-        written.force(true);
-      }
-      use.accept(next);
-    } finally {
-      Files.deleteIfExists(next);
-      Files.deleteIfExists(directory);
-    }
-  }
-
-  /** Follows symbolic links, also to a file that does not exist yet. */
-  private Path target() throws IOException {
-    Path target = file;
-    for (int links = 0; Files.isSymbolicLink(target); links++) {
-      if (links == LINKS_MAX) {
-        throw failure("too many symbolic links");
-      }
-      Path link = target;
-      target = link.resolveSibling(Files.readSymbolicLink(link));
-      // Otherwise a user who can write in the directory could make root replace any file.
-      Object owner = ownerOf(link);
-      if (!owner.equals(0)
-          && !owner.equals(
-              ownerOf(Files.exists(target, NOFOLLOW_LINKS) ? target : directoryOf(target)))) {
-        throw failure("the link " + link + " must belong to root or to the owner of " + target);
-      }
-    }
-    if (Files.exists(target) && !Files.isRegularFile(target)) {
-      throw failure("expected a regular file, found a directory or a device");
-    }
-    return target;
-  }
-
-  private static Object ownerOf(Path path) throws IOException {
-    return Files.getAttribute(
-        path, Platform.isWindows() ? "owner:owner" : "unix:uid", NOFOLLOW_LINKS);
-  }
-
-  private static Path directoryOf(Path path) {
-    return Objects.requireNonNullElse(path.getParent(), path);
-  }
-
-  private FileSystemException failure(String reason) {
-    return new FileSystemException(file.toString(), null, reason);
   }
 }

@@ -1,9 +1,7 @@
 package io.quorate.server.cli.recipe;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorate.recipes.config.StoredValue;
-import io.quorate.recipes.internal.ConfigZnodes;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.FailureMessages;
@@ -17,10 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -32,9 +28,6 @@ import picocli.CommandLine.Parameters;
 
 /** The folder of {@code config apply} and {@code config export}, with one file for each value. */
 final class ConfigFolder {
-  /** Far more than fits into a release. It protects the heap from a wrong folder. */
-  private static final int BYTES_MAX = 16 << 20;
-
   /** Files at the top of a repository that are no configuration. */
   private static final Pattern PROJECT_FILE =
       Pattern.compile(
@@ -55,11 +48,6 @@ final class ConfigFolder {
       paramLabel = "GLOB",
       description = "Ignore matching files, folders and values, such as 'jobs' or '**.sh'.")
   private List<String> excludes = new ArrayList<>();
-
-  private long bytes;
-
-  /** The content of each file by its key. */
-  record Content(Path folder, SortedMap<String, byte[]> files, GitCheckout git) {}
 
   String root() {
     return root;
@@ -85,14 +73,17 @@ final class ConfigFolder {
     return false;
   }
 
-  Content read(Consumer<String> warn) throws InterruptedException {
+  /**
+   * @param takesUncommitted whether to read the disk instead of the commit
+   */
+  FolderContent read(boolean takesUncommitted, Consumer<String> warn) throws InterruptedException {
     try {
       Path folder = current();
       if (!Files.isDirectory(folder)) {
         throw refused(directory + " is not a folder. Use 'quorate config set' for one file.");
       }
-      Content content = new Content(folder, new TreeMap<>(), GitCheckout.of(folder, warn));
-      read(folder, "", content, new HashSet<>());
+      FolderContent content =
+          new FolderReader(folder, this::includes, takesUncommitted, warn).read();
       if (!folder.equals(current())) {
         throw refused(directory + " was replaced while it was read. Try again.");
       }
@@ -101,64 +92,15 @@ final class ConfigFolder {
       }
       return content;
     } catch (IOException e) {
-      throw refused("Cannot read " + FailureMessages.describe(e) + ".");
+      throw refused("Cannot read " + directory + ": " + FailureMessages.describe(e) + ".");
     }
-  }
-
-  private void read(Path folder, String prefix, Content content, Set<Path> ancestors)
-      throws IOException {
-    if (!ancestors.add(folder)) {
-      throw refused(prefix + " is a link to a folder that contains it.");
-    }
-    GitCheckout git = content.git();
-    for (Path entry : entries(folder)) {
-      String key = prefix + entry.getFileName();
-      if (!includes(key) || git.ignores(entry, content.folder())) {
-        continue;
-      }
-      // Otherwise a pull request could print the credentials of its CI job.
-      Path file = entry.toRealPath();
-      if (!file.startsWith(git.top())) {
-        throw refused(key + " is a link that leaves the files of " + git.top() + ".");
-      }
-      if (git.ignores(file, content.folder()) || isHidden(content.folder().relativize(file))) {
-        throw refused(key + " is a link to a hidden or ignored file.");
-      }
-      bytes += key.length() + (Files.isDirectory(file) ? 0 : Files.size(file));
-      if (bytes > BYTES_MAX) {
-        throw refused(directory + " is too large at " + key + ". Use --exclude for other files.");
-      }
-      if (Files.isDirectory(file)) {
-        read(file, key + "/", content, ancestors);
-      } else if (Files.isRegularFile(file)) {
-        byte[] data = Files.readAllBytes(file);
-        if (hasPublicKey(entry) || hasPublicKey(file) || isPrivateKey(data)) {
-          throw refused(key + " looks like a private key. Move it out of the folder.");
-        }
-        content.files().put(key, data);
-      } else {
-        throw refused(key + " is not a regular file.");
-      }
-    }
-    ancestors.remove(folder);
   }
 
   /** Names with two dots lead to a parent, or to a version of a ConfigMap. */
-  private static boolean isHidden(Path relative) {
+  static boolean isHidden(Path relative) {
     return StreamSupport.stream(relative.spliterator(), false)
         .map(Path::toString)
         .anyMatch(name -> ConfigZnodes.isSkipped(name) && !name.startsWith(".."));
-  }
-
-  private static boolean hasPublicKey(Path file) {
-    return Files.exists(file.resolveSibling(file.getFileName() + ".pub"));
-  }
-
-  /** Recognises a JSON Web Key, as {@code config keygen} writes it, and PEM. */
-  private static boolean isPrivateKey(byte[] data) {
-    String text = new String(data, UTF_8).strip();
-    return (text.startsWith("{") && text.contains("\"kty\"") && text.contains("\"d\""))
-        || text.lines().anyMatch(it -> it.startsWith("-----BEGIN ") && it.contains("PRIVATE KEY"));
   }
 
   /** Kubernetes replaces all files of a ConfigMap at once, by changing the link {@code ..data}. */

@@ -3,7 +3,7 @@ package io.quorate.server.cli.recipe;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.internal.protocol.Policies;
-import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.TextTable;
 import java.util.ArrayList;

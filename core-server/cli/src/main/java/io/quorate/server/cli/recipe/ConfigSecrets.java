@@ -3,9 +3,9 @@ package io.quorate.server.cli.recipe;
 import io.quorate.recipes.config.DecryptionException;
 import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.Secrets;
-import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
+import io.quorate.server.cli.io.LimitedInput;
 import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.cli.io.SecretInput;
 import java.io.IOException;
@@ -61,7 +61,7 @@ final class ConfigSecrets {
     Recipients readers = Recipients.read(recipients);
     Map<ConfigFile, byte[]> changed = new LinkedHashMap<>();
     for (Path file : files) {
-      byte[] before = ClientOptions.read(file);
+      byte[] before = LimitedInput.read(file);
       try {
         byte[] after = secrets.decrypt(file.toString(), before, readers::encrypt);
         if (!Arrays.equals(before, after)) {

@@ -9,8 +9,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The output of {@code quorate config status}. */
-record ConfigStatus(List<ReaderStatus> readers, List<RolloutStatus> rollouts)
+/**
+ * The output of {@code quorate config status}.
+ *
+ * @param shared sentences about the documents of tenants that all clients can read
+ */
+record ConfigStatus(List<ReaderStatus> readers, List<RolloutStatus> rollouts, List<String> shared)
     implements Display.View {
   private static final List<String> HEADINGS =
       List.of("PROCESS", "APPLICATION", "LABELS", "PATH", "RELEASE", "STATE");
@@ -25,9 +29,11 @@ record ConfigStatus(List<ReaderStatus> readers, List<RolloutStatus> rollouts)
 
   @Override
   public List<String> lines() {
-    return Stream.concat(
+    return Stream.of(
             TextTable.lines(HEADINGS, readers, ConfigStatus::row).stream(),
-            rollouts.stream().flatMap(ConfigStatus::describe))
+            rollouts.stream().flatMap(ConfigStatus::describe),
+            shared.stream().map(TextTable::printable))
+        .flatMap(lines -> lines)
         .toList();
   }
 

@@ -16,7 +16,7 @@ import io.quorate.recipes.config.internal.protocol.Verdict;
 import io.quorate.recipes.config.internal.reader.Application;
 import io.quorate.recipes.config.internal.reader.ConfigReader;
 import io.quorate.recipes.config.internal.reader.Values;
-import io.quorate.recipes.internal.Backoff;
+import io.quorate.recipes.internal.async.Backoff;
 import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;

@@ -1,124 +1,180 @@
 package io.quorate.server.cli.recipe;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The state of a folder in Git.
+ * A folder in a working tree of Git.
  *
- * @param top the top of the working tree; the folder itself if it is in none
- * @param commit ends with -dirty if the folder can differ from it; empty without a commit
- * @param subject the first line of the commit's message; empty if the folder is dirty
- * @param ignored the ignored files and directories of the whole working tree
+ * @param prefix the path of the folder in the repository; empty, or with a final slash
+ * @param head the id of the commit; empty before the first one
+ * @param remote the address of the origin without its scheme and login; empty if there is none
  */
-record GitCheckout(Path top, String commit, String subject, List<Path> ignored) {
-  static GitCheckout of(Path folder, Consumer<String> warn)
-      throws IOException, InterruptedException {
-    Path top = folder;
-    while (top != null && !Files.exists(top.resolve(".git"))) {
-      top = top.getParent();
-    }
-    if (top == null) {
-      return new GitCheckout(folder, "", "", List.of());
-    }
-    try {
-      List<Path> ignored =
-          Stream.of(
-                  git(top, "status --porcelain -z --no-renames -uall --ignored=matching")
-                      .split("\0", -1))
-              .filter(line -> line.startsWith("!! "))
-              .map(line -> line.substring(3))
-              .map(top::resolve)
-              .toList();
-      String[] head =
-          git(folder, "log -1 --no-show-signature --format=%H%n%s --ignore-missing HEAD --")
-              .split("\n", -1);
-      if (head[0].isEmpty()) {
-        return new GitCheckout(top, "", "", ignored);
-      }
-      // A link can lead to a changed file outside the folder.
-      boolean isClean =
-          !git(folder, "ls-files").isEmpty()
-              && git(folder, "status --porcelain -uno").isEmpty()
-              && git(folder, "ls-files -o --exclude-standard").isEmpty();
-      return isClean
-          ? new GitCheckout(top, head[0], head[1], ignored)
-          : new GitCheckout(top, head[0] + "-dirty", "", ignored);
-    } catch (IOException e) {
-      if (hasIgnoreFile(top, folder)) {
-        throw ConfigFolder.refused(
-            "Cannot evaluate .gitignore: "
-                + e.getMessage()
-                + ". Install Git and check 'git status', or apply a copy from 'git archive'.");
-      }
-      warn.accept("The commit is unknown: " + e.getMessage());
-      return new GitCheckout(top, "", "", List.of());
-    }
+record GitCheckout(
+    Path top, Path folder, String prefix, String head, String subject, String remote) {
+  /** Returns the top of the working tree that has a folder. */
+  static Optional<Path> topOf(Path folder) {
+    return Stream.iterate(folder, Objects::nonNull, Path::getParent)
+        .filter(it -> Files.exists(it.resolve(".git")))
+        .findFirst();
+  }
+
+  static GitCheckout of(Path top, Path folder) throws IOException, InterruptedException {
+    GitCommands git = new GitCommands(folder);
+    String[] head =
+        git.text(
+                "log",
+                "-1",
+                "--no-show-signature",
+                "--format=%H%n%s",
+                "--ignore-missing",
+                "HEAD",
+                "--")
+            .split("\n", 2);
+    return new GitCheckout(
+        top,
+        folder,
+        git.text("rev-parse", "--show-prefix"),
+        head[0],
+        head.length > 1 ? head[1] : "",
+        addressOf(git.text("config", "--default=", "--get", "remote.origin.url")));
+  }
+
+  /** Returns one text for the addresses of a repository over SSH and HTTPS, without a token. */
+  static String addressOf(String url) {
+    boolean hasScheme = url.matches("\\w[\\w+]*://.*");
+    return url.replaceFirst("^\\w[\\w+]*://", "")
+        .replaceFirst("^[^/]*@", "")
+        .replaceFirst(hasScheme ? "^([^/:]*):\\d*/" : "^([^/:]*):/?", "$1/")
+        .replaceFirst("[?#].*", "")
+        .replaceFirst("(?<!/)/++$", "")
+        .replaceFirst("/?\\.git$", "");
+  }
+
+  GitCommands git() {
+    return new GitCommands(folder);
+  }
+
+  /** Returns the repository as its clones know it, and the folder in it. */
+  LastApply.Source source() {
+    return new LastApply.Source(remote.isEmpty() ? top.toString() : remote, prefix, head);
+  }
+
+  /** Returns whether an earlier apply came from this folder of this repository. */
+  boolean continues(LastApply.Source earlier) throws IOException, InterruptedException {
+    // A shallow clone lacks the earlier commit.
+    return earlier.folder().equals(prefix)
+        && ((!remote.isEmpty() && remote.equalsIgnoreCase(earlier.repository()))
+            || git().hasCommit(earlier.commit()));
+  }
+
+  /**
+   * Returns whether an earlier apply came from another hosted repository, even with this history.
+   */
+  boolean isCopyOf(LastApply.Source earlier) {
+    return isHosted(remote)
+        && isHosted(earlier.repository())
+        && !remote.equalsIgnoreCase(earlier.repository());
+  }
+
+  /** A host has more than the one letter of a drive, and begins with neither a slash nor a dot. */
+  private static boolean isHosted(String address) {
+    return address.matches("\\w[\\w.-]+/.*");
+  }
+
+  /** Returns whether a commit of this branch has changed or removed a file of the folder. */
+  boolean hasHad(String key) throws IOException, InterruptedException {
+    return !git().text("--literal-pathspecs", "rev-list", "-1", "HEAD", "--", key).isEmpty();
+  }
+
+  /** Returns the state of each tracked file that differs from the commit, by its whole path. */
+  Map<String, String> changes() throws IOException, InterruptedException {
+    Map<String, String> states = new TreeMap<>();
+    git()
+        .forEach(
+            line -> states.put(line.substring(3), line.substring(0, 2)),
+            "status",
+            "--porcelain",
+            "-z",
+            "--no-renames",
+            "-uno",
+            "--ignore-submodules=untracked");
+    return states;
+  }
+
+  /** Returns the files and folders of the folder that Git neither tracks nor ignores. */
+  List<String> untracked() throws IOException, InterruptedException {
+    List<String> keys = new ArrayList<>();
+    git()
+        .forEach(
+            keys::add,
+            "ls-files",
+            "-z",
+            "-o",
+            "--exclude-standard",
+            "--directory",
+            "--no-empty-directory");
+    return keys;
+  }
+
+  /** Returns the ignored files and directories of the whole working tree. */
+  List<Path> ignored() throws IOException, InterruptedException {
+    List<Path> paths = new ArrayList<>();
+    git()
+        .forEach(
+            line -> {
+              if (line.startsWith("!! ")) {
+                paths.add(top.resolve(line.substring(3)));
+              }
+            },
+            "status",
+            "--porcelain",
+            "-z",
+            "--no-renames",
+            "-uall",
+            "--ignored=matching");
+    return paths;
+  }
+
+  /** Returns the submodules and the files of a sparse checkout that the folder lacks. */
+  List<String> leftOut() throws IOException, InterruptedException {
+    List<String> keys = new ArrayList<>();
+    git()
+        .forEach(
+            line -> {
+              String key = line.substring(line.indexOf('\t') + 1);
+              if (line.startsWith(CommitFiles.SUBMODULE, 2)
+                  ? !Files.exists(folder.resolve(key).resolve(".git"))
+                  : line.startsWith("S") && !Files.exists(folder.resolve(key))) {
+                keys.add(key);
+              }
+            },
+            "ls-files",
+            "-z",
+            "-t",
+            "-s");
+    return keys;
   }
 
   /**
    * Returns the values of the trailers {@code Without-Evidence} of the commits that are new in this
    * release. If Git does not have the last released commit, only the newest one counts.
    */
-  List<String> trailers(String released) throws InterruptedException {
-    String last = released.replace("-dirty", "");
-    if (!commit.matches("\\p{XDigit}++") || commit.equals(last)) {
+  List<String> trailers(String released) throws IOException, InterruptedException {
+    String last = released.replace(FolderContent.DIRTY, "");
+    if (head.equals(last)) {
       return List.of();
     }
-    String log =
-        "log --no-show-signature --format=%(trailers:key=Without-Evidence,valueonly,unfold) ";
-    try {
-      boolean isKnown =
-          last.matches("\\p{XDigit}{40,64}")
-              && !git(top, "rev-list -1 --ignore-missing " + last + " --").isEmpty();
-      return git(top, log + (isKnown ? last + "..HEAD" : "-1 HEAD") + " --").lines().toList();
-    } catch (IOException e) {
-      throw ConfigFolder.refused("Cannot read the commit messages: " + e.getMessage() + ".");
-    }
-  }
-
-  /** A folder that is ignored as a whole comes from a build, so its own files count. */
-  boolean ignores(Path file, Path folder) {
-    return ignored.stream()
-        .anyMatch(it -> file.startsWith(it) && !(folder.startsWith(it) && file.startsWith(folder)));
-  }
-
-  private static boolean hasIgnoreFile(Path top, Path folder) throws IOException {
-    try (Stream<Path> below = Files.walk(folder)) {
-      Stream<Path> above =
-          Stream.iterate(folder, it -> it != null && it.startsWith(top), Path::getParent);
-      return Stream.concat(above, below).anyMatch(it -> Files.exists(it.resolve(".gitignore")));
-    } catch (UncheckedIOException e) {
-      throw new IOException(e.getMessage(), e);
-    }
-  }
-
-  private static String git(Path folder, String arguments)
-      throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(List.of("git", "--no-optional-locks", "-c", "core.fsmonitor=false"));
-    command.addAll(List.of(arguments.split(" ", -1)));
-    ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
-    // In a Git hook, these can name another repository.
-    List.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE").forEach(builder.environment()::remove);
-    Process git = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    try (InputStream out = git.getInputStream()) {
-      String text = new String(out.readAllBytes(), UTF_8);
-      if (git.waitFor() != 0) {
-        throw new IOException("'git " + arguments + "' failed in " + folder);
-      }
-      return text;
-    } finally {
-      git.destroy();
-    }
+    String format = "--format=%(trailers:key=Without-Evidence,valueonly,unfold)";
+    String range = git().hasCommit(last) ? last + "..HEAD" : "HEAD^!";
+    return git().text("log", "--no-show-signature", format, range, "--").lines().toList();
   }
 }

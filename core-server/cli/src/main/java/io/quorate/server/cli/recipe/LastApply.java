@@ -16,6 +16,10 @@ import io.quorate.recipes.config.StoredValue;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.protocol.AppliedValues;
 import io.quorate.recipes.internal.report.Reports;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +29,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +38,54 @@ import org.jspecify.annotations.Nullable;
  * neither a rollback nor the limit of the history affects the list.
  *
  * @param stat of the attachment; null before the first apply
- * @param unknownFields the lines of the list that a newer build has added
+ * @param fields the lines of the list with its {@link Source}, and those of newer builds
  * @param zxids the last change of each value
  */
 record LastApply(
     String root,
     String path,
     @Nullable ZnodeStat stat,
-    List<String> unknownFields,
+    List<String> fields,
     SortedMap<String, Long> zxids) {
   /** Stands for the zxid of the transaction that writes the list, which is not known before. */
   static final long NOW = 0;
+
+  /**
+   * Where the files came from. All texts are empty for a folder outside of Git.
+   *
+   * @param folder the path in the repository
+   */
+  record Source(String repository, String folder, String commit) {
+    static final Source UNKNOWN = new Source("", "", "");
+
+    private static final List<String> NAMES = List.of("/repository ", "/folder ", "/commit ");
+
+    private List<String> toFields() {
+      List<String> texts = List.of(repository, folder, commit);
+      return IntStream.range(0, NAMES.size())
+          .filter(i -> !texts.get(i).isEmpty())
+          .mapToObj(i -> NAMES.get(i) + URLEncoder.encode(texts.get(i), StandardCharsets.UTF_8))
+          .toList();
+    }
+
+    @Override
+    public String toString() {
+      return repository + (folder.isEmpty() ? "" : ", folder " + folder);
+    }
+  }
+
+  Source source() {
+    List<String> texts = Source.NAMES.stream().map(this::field).toList();
+    return new Source(texts.get(0), texts.get(1), texts.get(2));
+  }
+
+  private String field(String name) {
+    return fields.stream()
+        .filter(line -> line.startsWith(name))
+        .map(line -> URLDecoder.decode(line.substring(name.length()), StandardCharsets.UTF_8))
+        .findFirst()
+        .orElse("");
+  }
 
   static LastApply read(QuorateClient client, String root) throws InterruptedException {
     String path = pathOf(client, root);
@@ -146,8 +188,11 @@ record LastApply(
   }
 
   /** Returns an operation that fails if another apply was faster. */
-  Op replaceWith(SortedMap<String, Long> next) {
-    byte[] data = new AppliedValues(next, unknownFields).encode();
+  Op replaceWith(SortedMap<String, Long> next, Source source) {
+    List<String> lines = new ArrayList<>(fields);
+    lines.removeIf(line -> Source.NAMES.stream().anyMatch(line::startsWith));
+    lines.addAll(source.toFields());
+    byte[] data = new AppliedValues(next, lines).encode();
     return stat == null ? Op.create(path, data) : Op.set(path, data, stat.version());
   }
 }

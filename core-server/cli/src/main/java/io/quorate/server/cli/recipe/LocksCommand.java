@@ -1,10 +1,11 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.recipes.LockRequest;
-import io.quorate.recipes.internal.ZnodeReader;
-import io.quorate.recipes.internal.lock.LockQueue;
-import io.quorate.recipes.internal.lock.QueueInspector;
 import io.quorate.recipes.internal.report.SickCandidate;
+import io.quorate.recipes.internal.report.StandbyReports;
+import io.quorate.recipes.internal.znodes.ZnodeReader;
+import io.quorate.recipes.lock.internal.LockQueue;
+import io.quorate.recipes.lock.internal.QueueInspector;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
@@ -46,7 +47,8 @@ public final class LocksCommand extends Subcommand {
       long waiters,
       List<LockQueue.Pause> pauses,
       List<String> warnings,
-      List<SickCandidate> sick) {
+      List<SickCandidate> sick,
+      List<String> standbys) {
     static Optional<Lock> at(ZnodeReader tree, String path) {
       List<LockRequest> requests = QueueInspector.describe(tree, path);
       LockQueue queue = LockQueue.inspect(tree, path);
@@ -70,7 +72,12 @@ public final class LocksCommand extends Subcommand {
               QueueInspector.waiting(queue, requests),
               pauses,
               queue.warnings(),
-              SickCandidate.read(tree, path)));
+              SickCandidate.read(tree, path),
+              queue.kind() != LockQueue.Kind.ELECTION
+                  ? List.of()
+                  : StandbyReports.read(tree, path).stream()
+                      .map(it -> it.signed(it.value()))
+                      .toList()));
     }
 
     /** Returns a sentence for each pause, warning and unhealthy candidate. */
@@ -86,6 +93,11 @@ public final class LocksCommand extends Subcommand {
       warnings.forEach(text -> lines.add("Warning: " + path + ": " + text));
       sick.forEach(
           it -> lines.add("%s: %s is unhealthy: %s".formatted(path, it.id(), it.reason())));
+      if (!standbys.isEmpty()) {
+        lines.add(
+            "%s: %d further participants with lower ranks stand by."
+                .formatted(path, standbys.size()));
+      }
       return lines.stream().map(TextTable::printable).toList();
     }
 

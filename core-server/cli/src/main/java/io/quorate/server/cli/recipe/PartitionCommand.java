@@ -2,7 +2,7 @@ package io.quorate.server.cli.recipe;
 
 import io.quorate.recipes.group.internal.Division;
 import io.quorate.recipes.group.internal.ItemList;
-import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.internal.znodes.ZnodeReader;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.TextTable;

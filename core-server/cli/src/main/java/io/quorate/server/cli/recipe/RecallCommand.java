@@ -1,7 +1,7 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.internal.lock.GrantedRequest;
+import io.quorate.recipes.lock.internal.GrantedRequest;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;

@@ -15,4 +15,9 @@ final class RecipeList {
   void show(QuorateCommand quorate, RecipeSearch.Kind<?> kind) throws InterruptedException {
     kind.show(quorate, path, display);
   }
+
+  <T> void show(QuorateCommand quorate, RecipeSearch.Kind<T> kind, RecipeSearch.Printer<T> printer)
+      throws InterruptedException {
+    kind.show(quorate, path, display, printer);
+  }
 }

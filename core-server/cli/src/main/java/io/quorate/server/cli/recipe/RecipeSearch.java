@@ -5,9 +5,9 @@ import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.RemoteTree;
-import io.quorate.recipes.internal.ZnodeReader;
-import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.znodes.RemoteTree;
+import io.quorate.recipes.internal.znodes.ZnodeReader;
+import io.quorate.recipes.lock.internal.LockQueue;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
@@ -29,7 +29,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The locks, jobs or configurations at and below a path. The recipes recognise their own znodes.
+ * The locks, jobs, queues or configurations at and below a path. The recipes recognise their own
+ * znodes.
  *
  * @param exists whether the path exists
  * @param found in the order of their paths
@@ -56,8 +57,13 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
       return of(quorate.client.connect(), root, this);
     }
 
-    /** Fails if the root does not exist. With --watch it may come and go. */
     void show(QuorateCommand quorate, String root, Display display) throws InterruptedException {
+      show(quorate, root, display, it -> it.listing(it.found(), table.apply(it.found())));
+    }
+
+    /** Fails if the root does not exist. With --watch it may come and go. */
+    void show(QuorateCommand quorate, String root, Display display, Printer<T> printer)
+        throws InterruptedException {
       display.show(
           quorate.context(),
           () -> {
@@ -65,13 +71,21 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
             if (!search.exists() && !display.watches()) {
               throw new CommandFailure("znode " + root + " does not exist");
             }
-            List<String> lines = new ArrayList<>(table.apply(search.found()));
-            for (String path : search.unreadable()) {
-              lines.add(TextTable.printable(INCOMPLETE.formatted(path)));
-            }
-            return new Listing(search.found(), search.unreadable(), lines);
+            return printer.listingOf(search);
           });
     }
+  }
+
+  /** Makes the output of a search, and may read more for it. */
+  interface Printer<T> {
+    Listing listingOf(RecipeSearch<T> search) throws InterruptedException;
+  }
+
+  /** Returns a table with a warning for each part of the tree that was not searched. */
+  Listing listing(List<?> items, List<String> table) {
+    List<String> lines = new ArrayList<>(table);
+    unreadable.forEach(path -> lines.add(TextTable.printable(INCOMPLETE.formatted(path))));
+    return new Listing(items, unreadable, lines);
   }
 
   record Listing(List<?> items, List<String> unreadable, @JsonIgnore List<String> lines)
@@ -92,7 +106,7 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
     SortedSet<String> unreadable = new TreeSet<>();
     Set<String> locks = new HashSet<>();
     RequestWindow window = new RequestWindow();
-    Subtree.Walk walk = new Subtree(client, root).walk(unreadable::add);
+    Subtree.Walk walk = new Subtree(client, root).walkAroundItems(unreadable::add);
     try {
       for (String next = walk.next(); next != null; next = walk.next()) {
         boolean isRequest =

@@ -9,7 +9,7 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.group.ZnodeTakenException;
 import io.quorate.recipes.internal.Numbers;
-import io.quorate.recipes.internal.OwnAddress;
+import io.quorate.recipes.internal.process.OwnAddress;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.supervision.ChildProcess;
 import io.quorate.server.cli.supervision.SupervisingCommand;

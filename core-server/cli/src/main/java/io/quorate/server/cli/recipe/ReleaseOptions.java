@@ -278,11 +278,17 @@ final class ReleaseOptions {
       List<String> news =
           status.lines().stream().skip(printed.getAndSet(status.lines().size())).toList();
       news.forEach(line -> say(quorate, line));
-      if (status.phase() == RolloutStatus.Phase.ENDED && !status.missingEvidence().isEmpty()) {
+      // A key that a process reads at its start, such as a password, must be tried by a restart.
+      List<String> excusable =
+          status.missingEvidence().stream()
+              .filter(it -> !status.unprovenKeys().contains(it))
+              .toList();
+      if (status.phase() == RolloutStatus.Phase.ENDED && !excusable.isEmpty()) {
         say(
             quorate,
-            "If that is intended, repeat the command with --without-evidence "
-                + String.join(" --without-evidence ", status.missingEvidence()));
+            "Check the spelling, and that the code which reads it is running. To store it untried,"
+                + " repeat the command with --without-evidence "
+                + String.join(" --without-evidence ", excusable));
       }
       if (status.phase() == RolloutStatus.Phase.WAITING && !news.isEmpty()) {
         say(

@@ -1,11 +1,15 @@
 package io.quorate.server.cli.recipe;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
-import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.znodes.RemoteTree;
+import io.quorate.recipes.job.internal.JobState;
+import io.quorate.recipes.job.internal.JobStatus;
+import io.quorate.recipes.job.internal.JobZnodes;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.Display;
@@ -26,7 +30,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Prints the holders of a lock, a read-write lock, a semaphore or an election, then the"
           + " waiters in the order in which they came. QUEUED counts the further calls that wait"
-          + " inside a client.",
+          + " inside a client. For a job, it names the process of the present run.",
       "Also prints the requests of Curator, kazoo and go-zookeeper, and warns if requests on the"
           + " path do not exclude each other."
     })
@@ -81,8 +85,12 @@ public final class WhoCommand extends Subcommand {
 
   /**
    * @param lock null if the path has no requests
+   * @param job null unless the path is that of a job
    */
-  record Requests(LocksCommand.@Nullable Lock lock, @JsonIgnore List<String> lines)
+  record Requests(
+      LocksCommand.@Nullable Lock lock,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobStatus job,
+      @JsonIgnore List<String> lines)
       implements Display.View {}
 
   @Override
@@ -96,6 +104,15 @@ public final class WhoCommand extends Subcommand {
     client.sync();
     LocksCommand.Lock lock =
         client.join(RemoteTree.read(client, tree -> LocksCommand.Lock.at(tree, path))).orElse(null);
+    JobStatus job =
+        lock != null
+            ? null
+            : client
+                .join(RemoteTree.read(client, tree -> JobZnodes.statusAt(tree, path)))
+                .orElse(null);
+    if (job != null) {
+      return new Requests(null, job, List.of(TextTable.printable(describe(job))));
+    }
     List<String> lines =
         new ArrayList<>(
             lock == null || lock.requests().isEmpty()
@@ -103,6 +120,15 @@ public final class WhoCommand extends Subcommand {
                     "Nobody holds or waits for " + path + LocksCommand.hint(quorate, path) + ".")
                 : TextTable.lines(HEADINGS, lock.requests(), Request::row));
     lines.addAll(lock == null ? List.of() : lock.remarks());
-    return new Requests(lock, lines);
+    return new Requests(lock, null, lines);
+  }
+
+  private static String describe(JobStatus job) {
+    JobState.Attempt open = job.state().open();
+    if (open == null || job.runningSinceMillis() == 0) {
+      return "The job %1$s is not running. See quorate job show %1$s.".formatted(job.path());
+    }
+    return "%2$s runs the job %1$s since %3$s. To end that run, use quorate job cancel %1$s."
+        .formatted(job.path(), open.runner(), Display.time(job.runningSinceMillis()));
   }
 }

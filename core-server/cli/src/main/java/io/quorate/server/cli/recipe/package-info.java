@@ -1,5 +1,5 @@
 /**
- * Commands for locks, elections, jobs, configuration and services.
+ * Commands for locks, elections, jobs, queues, configuration and services.
  *
  * <h2>Folders</h2>
  *

@@ -7,7 +7,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.job.internal.JobFailures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -92,7 +93,9 @@ record AclEdits(QuorateClient client) {
             .getAclAsync(path)
             .thenCompose(
                 old -> {
-                  List<Acl> acl = edit.apply(old.acl());
+                  List<Acl> edited = edit.apply(old.acl());
+                  List<Acl> acl =
+                      JobFailures.isCauseAt(path) ? JobFailures.restrict(edited) : edited;
                   return acl.equals(old.acl())
                       ? CompletableFuture.completedFuture(old.stat())
                       : client.setAclAsync(path, acl, old.stat().aversion());

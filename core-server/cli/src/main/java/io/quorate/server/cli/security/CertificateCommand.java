@@ -113,7 +113,7 @@ public record CertificateCommand(QuorateCommand quorate) {
     for (String name : names == null ? holdersOf(EnsembleFiles.CERTIFICATE, files) : names) {
       String file = name + "/" + EnsembleFiles.CERTIFICATE;
       try {
-        renewed.put(file, authority.renew(Files.readString(files.root.resolve(file)), expiry));
+        renewed.put(file, authority.renew(EnsembleFiles.textOf(files.root.resolve(file)), expiry));
       } catch (IllegalArgumentException e) {
         String next = files.has(EnsembleFiles.FORMER) ? "Repeat step 2" : "Nothing was changed";
         throw new CommandFailure(files.root.resolve(file) + ": " + e.getMessage() + ". " + next);
@@ -171,7 +171,8 @@ public record CertificateCommand(QuorateCommand quorate) {
     for (String name : holdersOf(EnsembleFiles.CERTIFICATE, files)) {
       String file = name + "/" + EnsembleFiles.CERTIFICATE;
       Authority.Issued issued =
-          authority.replace(Files.readString(files.root.resolve(file)), files.expiry(authority));
+          authority.replace(
+              EnsembleFiles.textOf(files.root.resolve(file)), files.expiry(authority));
       files.write(name + "/tls.key", issued.key());
       files.write(file, issued.certificate());
     }

@@ -3,6 +3,7 @@ package io.quorate.server.cli.security;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.security.Authority;
+import io.quorate.text.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,8 +87,7 @@ final class EnsembleFiles {
     }
     try {
       return new Authority(
-          Files.readString(directory.resolve("ca.crt")),
-          Files.readString(directory.resolve("ca.key")));
+          textOf(directory.resolve("ca.crt")), textOf(directory.resolve("ca.key")));
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(directory + ": " + e.getMessage());
     }
@@ -101,7 +101,7 @@ final class EnsembleFiles {
   String trusted() throws IOException {
     StringBuilder all = new StringBuilder();
     for (String each : List.of(AUTHORITY, NEXT, FORMER)) {
-      all.append(has(each) ? Files.readString(root.resolve(each).resolve("ca.crt")) : "");
+      all.append(has(each) ? textOf(root.resolve(each).resolve("ca.crt")) : "");
     }
     return all.toString();
   }
@@ -145,5 +145,9 @@ final class EnsembleFiles {
     Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
     Path temporary = PrivateFiles.createTemporary(directory, "new");
     Files.move(Files.writeString(temporary, text), file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  static String textOf(Path file) throws IOException {
+    return SavedText.decode(Files.readAllBytes(file));
   }
 }

@@ -8,7 +8,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.server.access.Access;
 import io.quorate.server.access.AclRules;
 import io.quorate.server.access.AclText;
@@ -72,6 +72,7 @@ public record TenantCommand(QuorateCommand quorate) {
       String path,
       String config,
       String service,
+      List<String> profiles,
       List<String> owners,
       List<String> readers,
       List<String> others,
@@ -97,6 +98,7 @@ public record TenantCommand(QuorateCommand quorate) {
       rows.add(List.of("path", path));
       rows.add(List.of("config", config));
       rows.add(List.of("service", service));
+      profiles.forEach(profile -> rows.add(List.of("profile", profile)));
       owners.forEach(owner -> rows.add(List.of("owner", owner)));
       readers.forEach(reader -> rows.add(List.of("reader", reader)));
       others.forEach(other -> rows.add(List.of("other", other)));
@@ -119,9 +121,9 @@ public record TenantCommand(QuorateCommand quorate) {
       header = "Add a tenant, or further owners and readers",
       footer = "quorate tenant add billing --owner user:billing --reader user:reports",
       description = {
-        "The owners get /NAME for locks, elections and data. They can read /config/NAME, and"
-            + " register the service NAME. Every client can read the rest of /config, and find"
-            + " services.",
+        "The owners get /NAME for locks, elections and data, and can register the service NAME."
+            + " Only they can read /config/NAME, NAME.yml and the documents of its profiles. Every"
+            + " client can read the rest of /config, and find services.",
         "For an existing tenant, the command adds the owners and readers, also to existing znodes."
             + " It is safe to repeat.",
         "An identity is SCHEME:ID, for example user:billing or x509:CN=billing."
@@ -140,6 +142,15 @@ public record TenantCommand(QuorateCommand quorate) {
               description = "May read and watch /NAME. Repeat the option for several readers.")
           @Nullable List<String> readers,
       @Option(
+              names = "--profiles",
+              paramLabel = "NAMES",
+              split = ",",
+              description =
+                  "All profiles of the application, such as prod,staging. Then"
+                      + " /config/NAME-prod.yml is private, and NAME-api.yml belongs to another"
+                      + " application.")
+          @Nullable List<String> profiles,
+      @Option(
               names = "--znodes",
               paramLabel = "N",
               description = "Maximum number of znodes; default " + ZNODES + " for a new tenant.")
@@ -154,6 +165,8 @@ public record TenantCommand(QuorateCommand quorate) {
     List<Identity> ownerIds = owners.stream().map(it -> identity("--owner", it)).toList();
     List<Identity> readerIds =
         readers == null ? List.of() : readers.stream().map(it -> identity("--reader", it)).toList();
+    List<String> profileNames =
+        profiles == null ? List.of() : profiles.stream().map(TenantCommand::profile).toList();
     long znodesMax = znodes == null ? NONE : limit("--znodes", Quantity.NUMBER, znodes);
     long bytesMax =
         bytes == null
@@ -163,6 +176,7 @@ public record TenantCommand(QuorateCommand quorate) {
     tenant.add(
         ownerIds,
         readerIds,
+        profileNames,
         old -> {
           QuotaLimits base = old.equals(QuotaLimits.parse(null)) ? DEFAULT_LIMITS : old;
           return new QuotaLimits(
@@ -300,6 +314,7 @@ public record TenantCommand(QuorateCommand quorate) {
         path,
         tenant.config(),
         tenant.service(),
+        tenant.profiles(),
         owners,
         identities(acl, Acl.READ),
         acl.stream()
@@ -337,6 +352,15 @@ public record TenantCommand(QuorateCommand quorate) {
               + argument
               + "'. Slashes, commas, file names and the names application, config, services and"
               + " zookeeper are reserved");
+    }
+    return name;
+  }
+
+  private static String profile(String text) {
+    String name = text.strip();
+    if (!name.matches("[\\p{L}\\p{N}][\\p{L}\\p{N}_.+@-]*")) {
+      throw new IllegalArgumentException(
+          "--profiles: expected names such as prod,staging, found '" + text + "'");
     }
     return name;
   }

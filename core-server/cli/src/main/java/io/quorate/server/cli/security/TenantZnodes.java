@@ -15,20 +15,26 @@ import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.internal.format.ConfigLayout;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
+import io.quorate.recipes.config.internal.protocol.ConfigTenants;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
-import io.quorate.recipes.internal.ConfigZnodes;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.server.access.Access;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.znode.Subtree;
-import io.quorate.server.cli.znode.TenantConfig;
 import io.quorate.server.statemachine.QuotaLimits;
 import io.quorate.server.tree.SystemPaths;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The three subtrees of a tenant: its own, its service and its configuration. See ADR 0026.
@@ -68,7 +74,7 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
   }
 
   private String marker() {
-    return namespace + TenantConfig.markerOf(name);
+    return ZnodePath.child(config(), ConfigTenants.MARKER);
   }
 
   String service() {
@@ -76,7 +82,7 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
   }
 
   String config() {
-    return namespace + TenantConfig.folderOf(name);
+    return ZnodePath.child(configRoot(), name);
   }
 
   boolean exists() throws InterruptedException {
@@ -94,11 +100,13 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
   /**
    * Creates the tenant, or adds owners and readers to it.
    *
+   * @param profiles are added to those that the tenant has
    * @param limits gets the limits of a subtree, and returns the new ones
    */
   void add(
       List<Identity> owners,
       List<Identity> readers,
+      List<String> profiles,
       UnaryOperator<QuotaLimits> limits,
       Consumer<String> warnings)
       throws InterruptedException {
@@ -106,6 +114,7 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
     if (isNew && exists(path())) {
       throw refused(path() + " exists already and is not a tenant", "Choose another name");
     }
+    List<String> documents = documents(profiles, true);
     // A container ends with its last instance, and the owner could not create it again.
     if (exists(service()) && client.getLifetime(service()).container()) {
       try {
@@ -121,14 +130,16 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
     }
     createNamespace();
     for (String folder : SHARED) {
-      share(namespace + folder, isNew, warnings);
+      share(namespace + folder, isNew, documents, warnings);
     }
-    if (isNew && !configuration().isEmpty()) {
+    List<String> existing = new ArrayList<>(documents);
+    existing.addAll(exists(config()) ? List.of(config()) : List.of());
+    if (isNew && !existing.isEmpty()) {
       warnings.accept(
           "only the tenant and the clients in the ACL of %s keep their access to %s."
-              .formatted(configRoot(), String.join(", ", configuration())));
+              .formatted(configRoot(), String.join(", ", existing)));
     }
-    addConfig(grants(Acl.READ, owners), isNew);
+    addConfig(grants(Acl.READ, owners), profiles, isNew);
     addService(grants(REGISTER, owners), isNew, limits);
     if (isNew) { // last, because it marks the other steps as complete
       create(
@@ -157,7 +168,8 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
   }
 
   /** An existing folder can contain secrets, so its children get no new readers by accident. */
-  private void share(String folder, boolean isNew, Consumer<String> warnings)
+  private void share(
+      String folder, boolean isNew, List<String> documents, Consumer<String> warnings)
       throws InterruptedException {
     if (!exists(folder)) {
       List<Acl> acl = with(client.getAcl(ZnodePath.parent(folder)).acl(), Acl.READ_ONLY);
@@ -174,7 +186,10 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
       String path = ZnodePath.child(folder, child);
       if (folder.equals(configRoot()) && isForEveryApplication(child)) {
         new AclEdits(client).subtree(path, acl -> acl.equals(old) ? shared : acl);
-      } else if (!child.startsWith(".") && !TenantConfig.belongsTo(name, child)) {
+      } else if (!child.startsWith(".")
+          && !path.equals(config())
+          && !path.equals(service())
+          && !documents.contains(path)) {
         closed.add(path);
       }
     }
@@ -188,11 +203,12 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
   }
 
   private static boolean isForEveryApplication(String child) {
-    return TenantConfig.belongsTo(EVERY_APPLICATION, child)
-        || ConfigLayout.documentName(child).startsWith(EVERY_APPLICATION + "-");
+    return child.split(",", 2)[0].equals(EVERY_APPLICATION)
+        || (ConfigLayout.documentName(child) + "-").startsWith(EVERY_APPLICATION + "-");
   }
 
-  private void addConfig(List<Acl> grants, boolean isNew) throws InterruptedException {
+  private void addConfig(List<Acl> grants, List<String> profiles, boolean isNew)
+      throws InterruptedException {
     List<Acl> inherited = client.getAcl(configRoot()).acl();
     // A client that has taken the name earlier loses it.
     UnaryOperator<List<Acl>> hide =
@@ -205,22 +221,80 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
           Op.create(config(), null, CreateOptions.DEFAULT.withAcl(hide.apply(inherited))),
           Op.startHistory(config()));
     }
-    boolean isMarked = exists(marker());
-    for (String path : configuration()) {
-      // An admin can have shared single values in the folder since.
-      boolean isPrivate = !isNew && isMarked && path.equals(config());
-      new AclEdits(client).subtree(path, isPrivate ? acl -> with(acl, grants) : hide);
+    // An admin can have shared single values in the folder since.
+    boolean isPrivate = !isNew && exists(marker());
+    new AclEdits(client).subtree(config(), isPrivate ? acl -> with(acl, grants) : hide);
+    if (!isPrivate) {
+      reserveDeletedValues();
     }
-    if (!isMarked) {
-      client.create(marker(), null);
+
+    // The marks come first, so that no writer adds a shared document behind the search.
+    for (String mark :
+        Stream.concat(Stream.of(marker()), profiles.stream().map(it -> marker() + "/" + it))
+            .toList()) {
+      if (!exists(mark)) {
+        client.create(mark, null);
+      }
+    }
+    List<Acl> own = withoutAnyone(client.getAcl(config()).acl());
+    for (String path : documents(List.of(), false)) {
+      // The history of a deleted document has the readers of the nearest znode.
+      client.join(ConfigTenants.reserve(client, exists(path) ? Map.of() : Map.of(path, own)));
+      new AclEdits(client).subtree(path, acl -> with(hide.apply(acl), own));
     }
   }
 
-  private List<String> configuration() throws InterruptedException {
-    return children(configRoot()).stream()
-        .filter(child -> TenantConfig.belongsTo(name, child))
-        .map(child -> ZnodePath.child(configRoot(), child))
-        .toList();
+  /** Without a znode, a rollback would give a deleted value of the folder its old readers. */
+  private void reserveDeletedValues() throws InterruptedException {
+    for (String key : keysInHistory()) {
+      String path = ZnodePath.pathOf(configRoot(), key);
+      if (key.startsWith(name + "/") && !exists(path)) {
+        client.create(path, null, CreateOptions.DEFAULT.withParents());
+      }
+    }
+  }
+
+  private SortedSet<String> keysInHistory() throws InterruptedException {
+    SortedSet<String> keys = new TreeSet<>();
+    if (exists(configRoot())) {
+      new Releases(client, configRoot()).list().forEach(release -> keys.addAll(release.keys()));
+    }
+    return keys;
+  }
+
+  /** Returns the profiles that have been declared. */
+  List<String> profiles() throws InterruptedException {
+    return children(marker());
+  }
+
+  /**
+   * Returns the tenant's documents beside its folder, also those that are only in the history.
+   *
+   * @param further profiles that are not stored yet
+   * @param refusesDoubt whether to fail if the owner of a document is unknown
+   */
+  private List<String> documents(List<String> further, boolean refusesDoubt)
+      throws InterruptedException {
+    SortedSet<String> names = new TreeSet<>(children(configRoot()));
+    keysInHistory().forEach(key -> names.add(key.split("/", 2)[0]));
+    names.removeIf(child -> !child.startsWith(name));
+    ConfigTenants tenants = client.join(ConfigTenants.read(client, configRoot(), names));
+    tenants
+        .profiles()
+        .put(
+            name, Stream.concat(profiles().stream(), further.stream()).collect(Collectors.toSet()));
+    List<String> paths = new ArrayList<>();
+    for (String child : names) {
+      String path = ZnodePath.child(configRoot(), child);
+      ConfigTenants.Owner owner =
+          tenants.ownerOf(child).filter(it -> it.tenant().equals(name)).orElse(null);
+      if (owner != null && owner.isCertain()) {
+        paths.add(path);
+      } else if (owner != null && refusesDoubt) {
+        throw new CommandFailure(ConfigTenants.doubt(path, name) + " Nothing was changed.");
+      }
+    }
+    return paths;
   }
 
   private void addService(List<Acl> grants, boolean isNew, UnaryOperator<QuotaLimits> limits)
@@ -349,10 +423,15 @@ record TenantZnodes(QuorateClient client, String namespace, String name) {
   }
 
   private void removeConfig() throws InterruptedException {
-    for (String path : configuration()) {
+    List<String> paths = new ArrayList<>(documents(List.of(), false));
+    paths.add(config());
+    for (String path : exists(configRoot()) ? paths : List.<String>of()) {
       List<Acl> inherited = client.getAcl(configRoot()).acl();
       new AclEdits(client)
           .subtree(path, acl -> withoutAnyone(acl.stream().filter(inherited::contains).toList()));
+    }
+    for (String profile : profiles()) {
+      deleteIfEmpty(marker() + "/" + profile);
     }
     deleteIfEmpty(marker());
     deleteIfEmpty(config());

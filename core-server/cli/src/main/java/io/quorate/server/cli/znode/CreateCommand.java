@@ -6,6 +6,7 @@ import io.quorate.client.NodeExistsException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.config.internal.protocol.ConfigTenants;
 import io.quorate.server.access.AclText;
 import io.quorate.server.cli.command.DataInput;
 import io.quorate.server.cli.command.Subcommand;
@@ -120,9 +121,10 @@ public final class CreateCommand extends Subcommand {
       QuorateClient connected,
       String path,
       byte @Nullable [] data,
-      CreateOptions options,
+      CreateOptions wanted,
       boolean parents)
       throws InterruptedException {
+    CreateOptions options = connected.join(ConfigTenants.optionsFor(connected, path, wanted));
     try {
       return connected.create(path, data, options).path();
     } catch (NoNodeException e) {

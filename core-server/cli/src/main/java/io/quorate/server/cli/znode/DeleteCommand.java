@@ -8,9 +8,11 @@ import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.lock.DeletionGuard;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
+import io.quorate.recipes.config.internal.protocol.ConfigTenants;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.report.Reports;
+import io.quorate.recipes.lock.internal.DeletionGuard;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
@@ -18,6 +20,7 @@ import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -67,6 +70,7 @@ public final class DeleteCommand extends Subcommand {
     }
     Subtree subtree = new Subtree(quorate.client.connect(), path);
     requireNoPolicy(subtree);
+    requireNoTenant(subtree.client());
     subtree.requireNoHolder();
     quorate.remark("deleted " + subtree.delete());
     return ExitCodes.OK;
@@ -89,6 +93,27 @@ public final class DeleteCommand extends Subcommand {
       return client.childrenPage(path, "", CHILDREN_TO_CHECK).names();
     } catch (NoAuthException e) {
       return List.of();
+    }
+  }
+
+  /** A tenant that has lost its folder would get shared values. */
+  private void requireNoTenant(QuorateClient client) throws InterruptedException {
+    List<String> folders = new ArrayList<>();
+    if (path.endsWith(ConfigZnodes.DEFAULT_ROOT)) {
+      client.children(path).names().forEach(name -> folders.add(ZnodePath.child(path, name)));
+    } else if (ZnodePath.parent(path).endsWith(ConfigZnodes.DEFAULT_ROOT)) {
+      folders.add(path);
+    }
+    for (String folder : folders) {
+      String marker = ZnodePath.child(folder, ConfigTenants.MARKER);
+      if (client
+          .join(Futures.orIf(NoAuthException.class, client.existsAsync(marker), Optional.empty()))
+          .isPresent()) {
+        throw new CommandFailure(
+            ("%s keeps the configuration of the tenant %s private, and nothing was deleted. Use"
+                    + " quorate config delete for each value, or quorate tenant remove first")
+                .formatted(folder, ZnodePath.name(folder)));
+      }
     }
   }
 

@@ -3,7 +3,7 @@ package io.quorate.server.cli.znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.lock.internal.LockQueue;
 import io.quorate.server.cli.io.Display;
 import java.time.Instant;
 import java.util.List;

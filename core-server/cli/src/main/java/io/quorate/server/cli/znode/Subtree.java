@@ -10,9 +10,11 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.lock.DeletionGuard;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.job.internal.JobFailures;
+import io.quorate.recipes.lock.internal.DeletionGuard;
+import io.quorate.recipes.queue.internal.QueueReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -31,12 +33,17 @@ public record Subtree(QuorateClient client, String root) {
 
   /** Returns a walk that fails at the first znode that the client may not read. */
   public Walk walk() {
-    return new Walk(null);
+    return new Walk(null, false);
   }
 
   /** Returns a walk that skips the subtrees below the root that the client may not read. */
   public Walk walk(Consumer<String> unreadable) {
-    return new Walk(unreadable);
+    return new Walk(unreadable, false);
+  }
+
+  /** As above, but also skips the folders of queues, which can have millions of items. */
+  public Walk walkAroundItems(Consumer<String> unreadable) {
+    return new Walk(unreadable, true);
   }
 
   /** The paths of the subtree in name order, parents first. */
@@ -44,9 +51,11 @@ public record Subtree(QuorateClient client, String root) {
     private final Deque<Listing> stack = new ArrayDeque<>(List.of(list(root, "")));
 
     private final @Nullable Consumer<String> unreadable;
+    private final boolean skipsItems;
     private boolean hasChildren;
 
-    private Walk(@Nullable Consumer<String> unreadable) {
+    private Walk(@Nullable Consumer<String> unreadable, boolean skipsItems) {
+      this.skipsItems = skipsItems;
       this.unreadable = unreadable;
     }
 
@@ -66,6 +75,11 @@ public record Subtree(QuorateClient client, String root) {
           requireBelowRoot(listing.path(), e);
           continue;
         } catch (NoAuthException e) {
+          // A reader of a job sees the names of its causes, which have no children.
+          if (JobFailures.isCauseAt(listing.path()) && !listing.path().equals(root)) {
+            hasChildren = false;
+            return listing.path();
+          }
           if (unreadable == null || listing.path().equals(root)) {
             throw e;
           }
@@ -75,8 +89,9 @@ public record Subtree(QuorateClient client, String root) {
         if (page.more()) {
           stack.push(list(listing.path(), page.last()));
         }
-        for (int i = page.names().size() - 1; i >= 0; i--) {
-          stack.push(list(ZnodePath.child(listing.path(), page.names().get(i)), ""));
+        List<String> names = skipsItems ? QueueReader.withoutFolders(page.names()) : page.names();
+        for (int i = names.size() - 1; i >= 0; i--) {
+          stack.push(list(ZnodePath.child(listing.path(), names.get(i)), ""));
         }
         if (listing.after().isEmpty()) {
           hasChildren = !page.names().isEmpty();
@@ -114,7 +129,7 @@ public record Subtree(QuorateClient client, String root) {
   /** Fails if {@link #delete} would stop at a holder that this client can see now. */
   public void requireNoHolder() throws InterruptedException {
     Deque<CompletableFuture<?>> checks = new ArrayDeque<>();
-    Walk walk = walk(unreadable -> {});
+    Walk walk = walkAroundItems(unreadable -> {});
     try {
       for (String path = walk.next(); path != null; path = walk.next()) {
         if (DeletionGuard.applies(path)) {

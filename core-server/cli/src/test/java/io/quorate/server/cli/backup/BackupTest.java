@@ -5,12 +5,14 @@ import static io.quorate.server.cli.io.ExitCodes.OK;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLoss;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.Zxid;
+import io.quorate.recipes.atomic.IdAllocator;
 import io.quorate.recipes.config.Release;
 import io.quorate.recipes.config.Releases;
 import io.quorate.server.QuorateServer;
@@ -23,6 +25,7 @@ import io.quorate.server.cli.FileAssertions;
 import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.node.CapturedState;
 import io.quorate.server.statemachine.StateDefect;
+import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.transport.Await;
 import java.io.InputStream;
@@ -117,6 +120,28 @@ class BackupTest extends BackupFixture {
     lost.get(30, TimeUnit.SECONDS); // before the timeout of the session
     assertThat(holder.exists("/held")).isEmpty();
     assertThat(holder.sessionId()).isGreaterThan(session);
+  }
+
+  @Test
+  void idsThatTheBackupHasMissed_doNotRepeat() throws Exception {
+    startEnsemble("old", 1);
+    Quorate old = Quorate.on(client(1));
+    IdAllocator kept = old.ids("/ids/orders", 1);
+    assertThat(kept.next()).isEqualTo(1);
+    String file = backup(1);
+    long missedOrder = kept.next();
+    long missedInvoice = old.ids("/ids/invoices", 1).next();
+    closeClients();
+    stopAll();
+
+    run(OK, "restore", file, "--data-dir", path("new-1"));
+    startEnsemble("new", 1);
+
+    Quorate restored = Quorate.on(client(1));
+    long order = restored.ids("/ids/orders", 1).next();
+    assertThat(order).isGreaterThan(missedOrder);
+    assertThat(restored.ids("/ids/orders", 1).next()).isEqualTo(order + 1);
+    assertThat(restored.ids("/ids/invoices", 1).next()).isGreaterThan(missedInvoice);
   }
 
   @Test
@@ -233,6 +258,9 @@ class BackupTest extends BackupFixture {
   @Test
   void downloadThatIsNotConfirmed_doesNotCountAsABackup() throws Exception {
     startEnsemble("old", 1);
+    Await.until(
+        "the first entry, which raises the version",
+        () -> server(1).status().more().stateVersion() == StateMachine.VERSION);
     Path lastBackup = directory.resolve("old-1").resolve("last-backup");
     URLConnection download = URI.create(url(1) + "/backup").toURL().openConnection();
     download.setRequestProperty("Authorization", "Bearer secret-of-ops");

@@ -229,8 +229,13 @@ class Format1Test {
     }
 
     Map<String, Long> after = rowsOf(database);
-    assertThat(after.keySet()).isEqualTo(before.keySet()).hasSize(4);
-    after.forEach((key, token) -> assertThat(token).as(key).isGreaterThan(before.get(key)));
+    assertThat(before).hasSize(4);
+    before.forEach((key, token) -> assertThat(after.get(key)).as(key).isGreaterThan(token));
+    assertThat(after.keySet())
+        .filteredOn(key -> !before.containsKey(key))
+        .allMatch(key -> key.matches("/jobs/invoices/job-(known|unknown|from-\\d|until-\\d)"));
+    assertThat(after.get("/jobs/invoices/job-unknown"))
+        .isEqualTo(before.get("/jobs/invoices/job-state"));
     assertThat(after.get("/jobs/invoices/job-state")).isEqualTo(committed.get().toEpochMilli());
   }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.zookeeper.CreateMode.PERSISTENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.DataLimits;
@@ -13,16 +12,12 @@ import io.quorate.recipes.config.Release;
 import io.quorate.recipes.config.Secrets;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.server.cli.CommandRun;
-import io.quorate.server.cli.ProgramFixture;
 import io.quorate.server.cli.launcher.Directories;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
@@ -34,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: the commands make whole releases and lose no change. Method: folders and one server. */
 @Tag("slow")
-class ConfigCommandTest extends ProgramFixture {
+class ConfigCommandTest extends ConfigFixture {
   private static final String UNCHANGED = "No value differs. Nothing was changed.\n";
 
   /** See breser/git2consul#94 and #184, and bitsofinfo/files-to-consul-kv#1. */
@@ -266,8 +261,7 @@ class ConfigCommandTest extends ProgramFixture {
 
   @Test
   void trailerOfACommit_excusesItsKeys_forThatReleaseOnly() throws Exception {
-    String commit =
-        "-c user.name=a -c user.email=a@example.com -c commit.gpgsign=false commit -qam Change";
+    String commit = "commit -qam Change";
     String staged = "--stages 1 --observe 0s";
     write("shop,prod/limit", "1");
     git("init -q");
@@ -334,32 +328,35 @@ class ConfigCommandTest extends ProgramFixture {
     Files.createSymbolicLink(file("a.yml"), Path.of("../shared.yml"));
     git("init -q");
     git("add .");
-    git("-c user.name=a -c user.email=a@example.com -c commit.gpgsign=false commit -qm First");
+    git("commit -qm First");
     String commit = git("rev-parse HEAD");
     apply(0, "");
     assertThat(values()).containsOnlyKeys("a.yml");
     assertThat(run(0, "history @")).contains(commit.substring(0, 10) + " ", "First");
 
     write("untracked", "1");
-    apply(0, "");
+    assertThat(apply(0, "")).contains("not committed: untracked", UNCHANGED);
+    apply(0, "--uncommitted");
     Files.delete(file("untracked"));
     write("../shared.yml", "a: 2");
-    apply(0, "");
-
+    assertThat(apply(1, "")).contains("differ from the commit: shared.yml", "--uncommitted");
+    apply(0, "--uncommitted");
     assertThat(quorate.releases(path).list())
         .map(Release::commit)
         .containsExactly(commit + "-dirty", commit + "-dirty", commit);
+
     Files.createSymbolicLink(file("b"), Path.of("../.git/config"));
-    apply(1, "--dry-run");
+    apply(1, "--dry-run --uncommitted");
   }
 
   @Test
   void leak_ofIgnoredFiles_isPreventedWhenGitFails() throws Exception {
     write("../.git", "broken", "a", "1");
-    assertThat(apply(0, "")).contains("commit is unknown");
+    assertThat(apply(1, "")).contains("Cannot ask Git", "--uncommitted");
+    apply(0, "--uncommitted");
     for (String rules : List.of("../.gitignore", ".gitignore", "sub/.gitignore")) {
       write(rules, "local", "sub/local", "hunter2");
-      assertThat(apply(1, "")).contains("Install Git").doesNotContain("hunter2");
+      assertThat(apply(1, "--uncommitted")).contains("Git is installed").doesNotContain("hunter2");
       Files.delete(file(rules));
     }
   }
@@ -370,8 +367,9 @@ class ConfigCommandTest extends ProgramFixture {
     git("init -q");
     apply(0, "");
     git("add .gitignore");
-    git("-c user.name=a -c user.email=a@example.com -c commit.gpgsign=false commit -qm First");
-    apply(0, "");
+    git("commit -qm First");
+    assertThat(apply(1, "")).contains("The commit has no file in");
+    apply(0, "--uncommitted");
     assertThat(values()).containsOnlyKeys("a", "sub/b");
 
     write("../.gitignore", "config/", "generated", "1");
@@ -385,6 +383,10 @@ class ConfigCommandTest extends ProgramFixture {
     write("../.gitignore", "local\nout/", "a", "1", "../id.pub", "", target, "hunter2");
     git("init -q");
     Files.createSymbolicLink(file("x"), Path.of(target));
+    assertThat(apply(1, "")).doesNotContain("hunter2");
+
+    git("add .");
+    git("commit -qm First");
     assertThat(apply(1, "")).doesNotContain("hunter2");
   }
 
@@ -462,52 +464,5 @@ class ConfigCommandTest extends ProgramFixture {
     assertThat(values()).isEqualTo(Map.of("limits", "{\"max\":200}", "other", "1"));
     run(0, "purge @/limits");
     run(1, "get @/limits 1");
-  }
-
-  private QuorateClient client() {
-    return quorate.client();
-  }
-
-  private Path file(String key) {
-    return directory.resolve("config").resolve(key).normalize();
-  }
-
-  private void write(String... keysAndTexts) throws IOException {
-    for (int i = 0; i < keysAndTexts.length; i += 2) {
-      Files.createDirectories(file(keysAndTexts[i] + "/.."));
-      Files.writeString(file(keysAndTexts[i]), keysAndTexts[i + 1]);
-    }
-  }
-
-  private Map<String, String> values() throws InterruptedException {
-    Map<String, String> texts = new TreeMap<>();
-    quorate
-        .releases(path)
-        .values()
-        .forEach((key, value) -> texts.put(key, new String(value.data(), UTF_8)));
-    return texts;
-  }
-
-  private String apply(int expected, String options) {
-    return run(expected, "apply DIR --root @ " + options);
-  }
-
-  /** Runs a subcommand in which @ stands for the root, and returns all its output. */
-  private String run(int expected, String line) {
-    String[] words =
-        Stream.of(("config " + line).split(" "))
-            .map(word -> word.replace("@", path).replace("DIR", file("").toString()))
-            .toArray(String[]::new);
-    CommandRun run = CommandRun.of(ensemble.connectString(), words);
-    assertThat(run.exitCode()).as("%s: %s%s", line, run.out(), run.err()).isEqualTo(expected);
-    return run.out() + (line.contains("--json") ? "" : run.err());
-  }
-
-  private String git(String line) throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(("git " + line).split(" "));
-    builder.environment().keySet().removeIf(variable -> variable.startsWith("GIT_"));
-    Process git = builder.directory(directory.toFile()).start();
-    assertThat(exitCode(git)).as(line).isZero();
-    return new String(git.getInputStream().readAllBytes(), UTF_8).strip();
   }
 }

@@ -11,7 +11,7 @@ import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ReaderStatus;
 import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.RolloutStatus;
-import io.quorate.recipes.internal.ReleaseLabel;
+import io.quorate.recipes.config.internal.protocol.ReleaseLabel;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.ProgramFixture;
 import io.quorate.server.cli.io.ExitCodes;

@@ -8,7 +8,7 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.lock.internal.RequestNames;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.supervision.Watchdog;

@@ -14,17 +14,22 @@ import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.job.RecurringJob;
+import io.quorate.recipes.job.Schedule;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.Acquirable;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
+import java.io.IOException;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,6 +90,57 @@ class RecipeCommandsTest {
       assertThat(succeed("job", "show", "--json", "/jobs/report"))
           .contains("\"isPaused\":false", "\"ending\":\"SUCCEEDED\"");
     }
+  }
+
+  @Test
+  void job_showsAFailure_repeatsIt_andCancelsAHangingRun() throws InterruptedException {
+    String night = "2020-01-02T00:00:00Z";
+    BlockingQueue<String> behaviours = new LinkedBlockingQueue<>(List.of("fail"));
+    try (RecurringJob job =
+        ann.job(
+                "/jobs/night",
+                Schedule.inZone(
+                    ZoneOffset.UTC,
+                    after ->
+                        after.getYear() > 2020
+                            ? null
+                            : after.toLocalDate().plusDays(1).atStartOfDay()),
+                task -> new Thread(task).start(),
+                run -> {
+                  if (behaviours.take().equals("fail")) {
+                    throw new IOException("disk \033[31mfull");
+                  }
+                })
+            .maxAttempts(1)
+            .start()) {
+      ensemble.await("the job", () -> succeed("job", "ls").contains("/jobs/night"));
+      assertThat(run("job", "run", "/jobs/night", "2020-01-02").err()).contains("with its offset");
+      assertThat(run("job", "run", "/jobs/night", "2999-01-01T00:00Z").err())
+          .contains("has not reached");
+      assertThat(run("job", "cancel", "/jobs/night").err()).contains("no run to cancel");
+
+      succeed("job", "run", "/jobs/night", "2020-01-02T01:00+01:00");
+      ensemble.await("the failure", () -> succeed("job", "ls").contains("has failed"));
+      assertThat(succeed("job", "show", "/jobs/night"))
+          .contains("Failed: " + night, "java.io.IOException: disk", "at " + getClass().getName())
+          .doesNotContain("\033");
+
+      succeed("job", "run", "/jobs/night", night);
+      ensemble.await("the run", () -> succeed("who", "/jobs/night").contains("ann runs the job"));
+      assertThat(succeed("job", "cancel", "/jobs/night")).contains("is cancelled");
+      assertThat(succeed("job", "dismiss", "/jobs/night")).contains(night);
+      assertThat(succeed("job", "show", "/jobs/night"))
+          .contains("Skipped: " + night)
+          .doesNotContain("has failed");
+
+      behaviours.addAll(List.of("work", "work"));
+      succeed("job", "run", "/jobs/night", night + "..2020-01-03T12:00Z");
+      ensemble.await(
+          "both runs",
+          () -> succeed("job", "ls", "/jobs/night").matches("(?s).* idle +succeeded 2020-01-03.*"));
+      assertThat(run("job", "run", "/jobs/night", night).err()).contains("Nothing runs");
+    }
+    succeed("delete", "-r", "/jobs/night");
   }
 
   @Test

@@ -21,7 +21,7 @@ import io.quorate.recipes.discovery.DrainResult;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.internal.Callers;
-import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.config.Environment;
 import io.quorate.server.embedded.FreePorts;
@@ -75,6 +75,7 @@ class InstalledApplicationsTest {
       import io.quorate.recipes.config.*;
       import io.quorate.recipes.discovery.*;
       import io.quorate.recipes.job.*;
+      import io.quorate.recipes.queue.*;
       import java.time.*;
 
       public class Readme {
@@ -93,10 +94,13 @@ class InstalledApplicationsTest {
         void writeInvoices(Object connection, Instant day) {}
         void start(Grant term) { calls.add("elected"); }
         void stop() {}
+        record Webhook(String url) {}
+        Webhook hook = new Webhook("/paid");
+        void record(Object connection, Webhook hook) {}
         void resize(int max) { calls.add("max " + max); }
         String send(java.net.URI uri) { calls.add(uri.toString()); return "ok"; }
 
-        public void run(Quorate quorate) throws Exception { %s %s %s %s %s }
+        public void run(Quorate quorate) throws Exception { %s %s %s %s %s %s }
       }
       """;
 
@@ -209,7 +213,7 @@ class InstalledApplicationsTest {
     List<String> examples = new ArrayList<>(blocks(readme, "java"));
     examples.removeIf(example -> example.startsWith("@Locked"));
     examples.replaceAll(example -> example.replaceFirst("Quorate quorate = .*", ""));
-    assertThat(examples).hasSize(5);
+    assertThat(examples).hasSize(6);
     Path folder = Files.createDirectory(root.resolve("classes of " + name));
     Path source =
         Files.writeString(folder.resolve("Readme.java"), PROGRAM.formatted(examples.toArray()));

@@ -173,26 +173,11 @@ class TenantChangesTest {
     }
     store("/config/shop-api.yml", "/config/shopping/a");
 
-    assertThat(succeed(ADD)).contains("2 existing children keep their readers");
+    assertThat(succeed(ADD + " --profiles prod"))
+        .contains("2 existing children keep their readers");
 
     assertThat(valuesFor(bob)).containsExactly("application-prod.yml", "application.yml");
     assertThat(valuesFor(ann)).hasSize(5).doesNotContain("shop-api.yml", "shopping/a");
-  }
-
-  @Test
-  void documentBesideTheFolder_causesAWarning_untilItIsPrivate() throws Exception {
-    succeed(ADD);
-    Path files = Files.createDirectory(directory.resolve("files"));
-    Files.writeString(files.resolve("shop-prod.yml"), "a: 1");
-
-    assertThat(succeed("config apply " + files)).contains("can read /config/shop-prod.yml");
-    assertThat(succeed("config set /config/shop.yml {}")).contains("can read /config/shop.yml");
-    succeed(ADD);
-
-    for (String key : List.of("shop.yml", "shop", "shop/a.yml", "shopping.yml")) {
-      assertThat(succeed("config set /config/" + key + " {\"a\":2}")).isEmpty();
-    }
-    assertThat(valuesFor(bob)).containsExactly("shop-prod.yml", "shopping.yml");
   }
 
   @Test

@@ -21,7 +21,7 @@ import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.group.SetPartitioner;
-import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import io.quorate.recipes.job.JobRun;
 import io.quorate.recipes.job.RecurringJob;
 import io.quorate.server.cli.CommandRun;
@@ -97,6 +97,20 @@ class TenantTest {
                 ready(member::await);
               }),
           entry(
+              "queue",
+              (q, path) -> {
+                q.queue(path, String.class).withKey("k").withId("i").put("x");
+                q.queue(path, String.class).poll(LONG).retry("once");
+              }),
+          entry(
+              "group", (q, path) -> ready(q.group(path, Codec.TEXT).join("a", "b").start()::await)),
+          entry("atomicLong", (q, path) -> q.atomicLong(path).incrementAndGet()),
+          entry("atomicValue", (q, path) -> q.atomicValue(path, Codec.TEXT, "a").set("b")),
+          entry("ids", (q, path) -> q.ids(path, 10).next()),
+          entry("countDownLatch", (q, path) -> q.countDownLatch(path, 2).countDown()),
+          entry("barrier", (q, path) -> q.barrier(path).set()),
+          entry("doubleBarrier", (q, path) -> q.doubleBarrier(path, 1).enter(LONG)),
+          entry(
               "job",
               (q, path) -> {
                 CompletableFuture<JobRun> ran = new CompletableFuture<>();
@@ -108,7 +122,7 @@ class TenantTest {
                 }
               }));
 
-  private static final Set<String> CREATE_NOTHING = Set.of("treeCache", "discover");
+  private static final Set<String> CREATE_NOTHING = Set.of("nearCache", "treeCache", "discover");
 
   private EmbeddedEnsemble ensemble;
   private QuorateClient admin;
@@ -337,6 +351,35 @@ class TenantTest {
     assertThat(run("bob", "config show " + root + namespace).err()).contains("not permitted");
     assertThat(run("admin", "tenant remove -r " + name).err()).isEmpty();
     assertThat(run("reader", "config show /" + name).err()).contains("not permitted");
+  }
+
+  @Test
+  void causeOfAFailedJob_isOnlyForItsOwners_alsoAfterANewReader() {
+    run("admin", "tenant add night --owner user:ann --reader user:reader");
+    try (Quorate ann = Quorate.on(client("ann", "/night"));
+        RecurringJob job =
+            ann.job(
+                    "/job",
+                    Duration.ofMillis(50),
+                    ForkJoinPool.commonPool(),
+                    run -> {
+                      throw new IOException("password=secret");
+                    })
+                .retries(1, Duration.ofHours(1))
+                .start()) {
+      ensemble.await("the cause", () -> run("ann", "job show /night/job").out().contains("secret"));
+
+      run("admin", "tenant add night --owner user:ann --reader user:bob");
+
+      assertThat(run("admin", "job show /night/job").out()).contains("secret");
+      for (String reader : List.of("reader", "bob")) {
+        assertThat(run(reader, "job show /night/job").out())
+            .contains("Only the owners")
+            .doesNotContain("secret");
+        assertThat(run(reader, "job cancel /night/job").err()).contains("not permitted");
+      }
+    }
+    assertThat(run("admin", "tenant remove -r night").err()).isEmpty();
   }
 
   @Test

@@ -634,7 +634,8 @@ class SuccessionTest {
           Files.readString(file)
               .replace("server.%d=127.0.0.1".formatted(id), "server.%d=0.0.0.0".formatted(id))
               .replace("server.2=127.0.0.1", "server.2=localhost")
-              .replace("server.3", "server.1000"));
+              .replace("server.3", "server.1000")
+              .concat("\nquorate.peer.secret=correct horse battery staple\n"));
       servers.put(id, CommandRun.begin("", "server", "--zoo-cfg", file.toString()));
     }
 

@@ -129,7 +129,8 @@ export async function call(method, body, authorization) {
     return result;
   } catch {
     if (isProbe) setOffline(true);
-    const unknown = method.startsWith('v1/') || method === 'publish' ? ' It may have made the change.' : '';
+    const unknown =
+      method.startsWith('v1/') || ['publish', 'repair'].includes(method) ? ' It may have made the change.' : '';
     return { problem: `This server does not answer.${unknown}`, transient: true };
   }
 }

@@ -12,6 +12,7 @@ import { Job, Jobs, Partitioner, Partitioners } from './jobs.js';
 import { Leaders, Lock, Locks } from './locks.js';
 import { Overview } from './overview.js';
 import { EditingSwitch, Heading, Icon, Notice, RECIPES, html, number, to } from './parts.js';
+import { DeadLetter, Queue, Queues } from './queues.js';
 import { Rollout } from './rollouts.js';
 import { SearchBox } from './search.js';
 import { Service, Services } from './services.js';
@@ -42,6 +43,9 @@ const VIEWS = new Map([
   ['leader', [Lock, 'leaders']],
   ['jobs', [Jobs, 'jobs']],
   ['job', [Job, 'jobs']],
+  ['queues', [Queues, 'queues']],
+  ['queue', [Queue, 'queues']],
+  ['letter', [DeadLetter, 'queues']],
   ['partitions', [Partitioners, 'partitions']],
   ['partitioner', [Partitioner, 'partitions']],
   ['services', [Services, 'services']],

@@ -31,9 +31,9 @@ const PERIODS = [
   ['360', 'Last 6 hours'],
 ];
 const TRAFFIC = [
-  ['', 'Without lock traffic'],
+  ['', 'Without lock and queue traffic'],
   ['events', 'Only events of services and jobs'],
-  ['shown', 'With lock traffic'],
+  ['shown', 'With lock and queue traffic'],
 ];
 const RECENT_MAX = 8;
 const RECENT_EVERY_MILLIS = 4000;

@@ -26,13 +26,24 @@ const TRAFFIC = {
   WEIGHT: 'The weight applies until the instance restarts. Leave it empty to restore the instance’s own weight.',
 };
 
+const QUEUE = {
+  PAUSE: 'No consumer takes an item until you resume the queue. Running items finish, and puts go on.',
+  RESUME: 'The consumers take items again.',
+  PURGE: 'This deletes all waiting items for good, also the delayed ones. Running items and dead letters stay.',
+  RETRY: 'The item is delivered again, with all its attempts.',
+  RETRY_ALL: 'All dead letters are delivered again, with all their attempts.',
+  DELETE: 'This deletes the item for good. The next item of its key becomes ready.',
+  DELETE_ALL: 'This deletes all dead letters for good. The next items of their keys become ready.',
+};
+
 export function EditDialog({ edit }) {
+  if (edit.action === 'QUEUE') return html`<${QueueDialog} edit=${edit} />`;
   if (edit.action in TRAFFIC) return html`<${TrafficDialog} edit=${edit} />`;
   return html`<${['RECALL', 'BREAK'].includes(edit.action) ? LockDialog : DataDialog} edit=${edit} />`;
 }
 
 /** Asks before an edit. The button has the title of the edit, and sends the request. */
-function Confirmation({ edit: { title, path }, request, isBlocked, children }) {
+function Confirmation({ edit: { title, path, next }, request, isBlocked, children }) {
   const dialog = useRef();
   const [{ problem, busy }, setState] = useState({});
   useEffect(() => {
@@ -48,6 +59,7 @@ function Confirmation({ edit: { title, path }, request, isBlocked, children }) {
     if (problem) return;
     dialog.current.close();
     announce(`Done: ${title}, ${path}`);
+    if (next) location.hash = next;
     reload();
   }
 
@@ -62,6 +74,15 @@ function Confirmation({ edit: { title, path }, request, isBlocked, children }) {
       </p>
     </form>
   </dialog>`;
+}
+
+/** An edit is { title, change, path, id, next }, where next is the address to show afterwards. */
+function QueueDialog({ edit }) {
+  const { change, path, id } = edit;
+  return html`<${Confirmation} edit=${edit} request=${['repair', { action: change, path, id }]}>
+    ${id && html`<p class="path">${id}</p>`}
+    <p>${QUEUE[change]}</p>
+  <//>`;
 }
 
 /** An edit is { title, action, path, weight, isLast }, with the path of an instance. */

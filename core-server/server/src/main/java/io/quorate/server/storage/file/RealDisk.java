@@ -11,7 +11,9 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -25,10 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files in a real directory, which is locked against other servers. A new directory gets mode
- * 0700; an existing one keeps its mode.
+ * 0700. An existing one loses the permissions of other users, and keeps those of its group.
  */
 public final class RealDisk implements Disk, AutoCloseable {
   static final String LOCK = "lock";
+
+  private static final int OTHERS = 0007;
+  private static final int STICKY = 01000;
 
   private final Path root;
 
@@ -63,6 +68,7 @@ public final class RealDisk implements Disk, AutoCloseable {
         channel.close();
         throw new StorageException(directory + " is in use by another server");
       }
+      hide(root);
       return new RealDisk(root, channel);
     } catch (AccessDeniedException e) {
       throw new StorageException(
@@ -163,6 +169,43 @@ public final class RealDisk implements Disk, AutoCloseable {
     }
   }
 
+  /**
+   * The root of a volume can belong to another user, or be shared like {@code /tmp}. So the
+   * directories with the data are closed too.
+   */
+  private static void hide(Path root) throws IOException {
+    try (DirectoryStream<Path> histories =
+        Files.newDirectoryStream(
+            root, it -> Layout.historyIdOf(it.getFileName().toString()) >= 0)) {
+      for (Path history : histories) {
+        // Data of another user, who has given our group access, can be closed only at the root.
+        if (!closeToOthers(history) && !closeToOthers(root)) {
+          throw new StorageException(
+              "all users can read %s, and this process may not change that. Run chmod o-rwx on it"
+                  .formatted(history));
+        }
+      }
+    }
+    var unused = closeToOthers(root);
+  }
+
+  /** Returns whether other users have no access to a directory now. */
+  private static boolean closeToOthers(Path directory) throws IOException {
+    if (!directory.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      return true;
+    }
+    int mode = (int) Files.getAttribute(directory, "unix:mode");
+    if ((mode & OTHERS) == 0 || (mode & STICKY) != 0) {
+      return (mode & OTHERS) == 0;
+    }
+    try {
+      Files.setAttribute(directory, "unix:mode", mode & ~OTHERS);
+      return true;
+    } catch (FileSystemException e) {
+      return false;
+    }
+  }
+
   /** Refuses names outside the directory. */
   private Path path(String name) {
     Path path = root.resolve(name).normalize();
@@ -194,7 +237,7 @@ public final class RealDisk implements Disk, AutoCloseable {
 
   @Override
   public void createDirectory(String name) throws IOException {
-    Files.createDirectories(changing(name));
+    var unused = closeToOthers(Files.createDirectories(changing(name)));
   }
 
   @Override

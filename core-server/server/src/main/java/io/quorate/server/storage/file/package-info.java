@@ -28,8 +28,8 @@
  * new file is written as {@code .tmp}, synced and renamed, and then the directory is synced. {@code
  * quorate check DATA_DIR} examines the directory of a stopped server.
  *
- * <p>A directory that the server creates has mode 0700. An existing one keeps its owner and mode,
- * because container volumes need that. The operator must make sure that other users cannot read it.
+ * <p>A directory that the server creates has mode 0700. An existing one loses the permissions of
+ * other users. It keeps its owner and its group, because container volumes need that.
  *
  * <h2>Superblock</h2>
  *

@@ -76,7 +76,11 @@ final class MemoryAccount {
       return 0;
     }
     return write.op() instanceof WriteOp.Multi multi
-        ? multi.ops().stream().mapToInt(op -> Math.max(1, op.acl().size())).sum()
-        : write.op().acl().size();
+        ? multi.ops().stream().mapToInt(op -> Math.max(1, parts(op))).sum()
+        : parts(write.op());
+  }
+
+  private static int parts(WriteOp op) {
+    return op instanceof WriteOp.Move move ? move.ranges().size() : op.acl().size();
   }
 }

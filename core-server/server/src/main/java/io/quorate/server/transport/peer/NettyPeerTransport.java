@@ -29,6 +29,7 @@ import io.quorate.tls.TlsHandshake;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +67,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   final PeerLogger log;
   final PeerMeters meters;
   final TlsPort tls;
-  private final byte[] secret;
+  private final List<byte[]> secrets;
   private final EventLoops loops;
   private final FaultHandler faults;
   private final PeerDialler dialler;
@@ -83,6 +84,9 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
 
   /** Why the last handshake with a member has failed, unless a link was up since. */
   private final Map<Integer, String> refusals = new ConcurrentHashMap<>();
+
+  /** The index of the secret with which each peer was dialled last, unless a link was up since. */
+  private final Map<Integer, Integer> handshakes = new HashMap<>();
 
   private @Nullable PeerInbox inbox;
   private @Nullable Channel listener;
@@ -102,8 +106,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     this.self = security.config().serverId();
     this.config = security.config().ensemble();
     this.tls = security.peerTls();
-    Secret configured = this.config.secret();
-    this.secret = configured == null ? new byte[0] : configured.bytes();
+    this.secrets = config.acceptedSecrets().stream().map(Secret::bytes).toList();
     this.loops = loops;
     this.loop = loops.next();
     this.clock = clock;
@@ -260,7 +263,8 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     unauthenticated.add(channel);
     Runnable begin =
         () ->
-            begin(channel, PeerHandshake.acceptor(self, secret, nonce(), this::dialsItself), false);
+            begin(
+                channel, PeerHandshake.acceptor(self, secrets, nonce(), this::dialsItself), false);
     if (tls.mode() == Need.OFF) {
       begin.run();
       return;
@@ -283,7 +287,8 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
 
   private void dialled(Channel channel, int peer, boolean useTls, PeerLink link) {
     channels.add(channel);
-    Runnable begin = () -> begin(channel, PeerHandshake.dialler(self, peer, secret, nonce()), true);
+    Runnable begin =
+        () -> begin(channel, PeerHandshake.dialler(self, peer, nextSecret(peer), nonce()), true);
     if (!useTls) {
       begin.run();
       return;
@@ -298,6 +303,11 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
           link.handshakeFailed(true);
         });
     limitTls(channel, peer);
+  }
+
+  /** The dialler proves first, so it tries one secret in each handshake until a link is up. */
+  private byte[] nextSecret(int peer) {
+    return secrets.get(handshakes.merge(peer, 0, (last, first) -> (last + 1) % secrets.size()));
   }
 
   /** Closes a connection whose first byte or TLS handshake takes too long. */
@@ -372,6 +382,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     public void authenticated(PeerConnection connection) {
       unauthenticated.remove(connection.channel());
       refusals.remove(connection.peer());
+      handshakes.remove(connection.peer());
       links.values().removeIf(link -> link.isStranger() && !link.isUp());
       if (!links.containsKey(connection.peer())
           && links.values().stream().filter(PeerLink::isStranger).count() >= STRANGERS_MAX) {

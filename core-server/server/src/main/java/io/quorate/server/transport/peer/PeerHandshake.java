@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntPredicate;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -58,7 +59,7 @@ final class PeerHandshake {
   }
 
   private final int self;
-  private final byte[] secret;
+  private final List<byte[]> secrets;
   private final byte[] ownNonce;
   private final IntPredicate dialsItself;
   private final boolean dials;
@@ -66,15 +67,24 @@ final class PeerHandshake {
   /** The next message of the other side; null after the last one. */
   private @Nullable Kind expected;
 
+  /** The first of the secrets, until the other side has proven one. */
+  private byte[] secret;
+
   private int peer;
   private byte[] peerNonce = {};
   private boolean authenticated;
 
   private PeerHandshake(
-      int self, int peer, byte[] secret, byte[] ownNonce, IntPredicate dialsItself, Kind expected) {
+      int self,
+      int peer,
+      List<byte[]> secrets,
+      byte[] ownNonce,
+      IntPredicate dialsItself,
+      Kind expected) {
     this.self = self;
     this.peer = peer;
-    this.secret = secret;
+    this.secrets = secrets;
+    this.secret = secrets.get(0);
     this.ownNonce = ownNonce;
     this.dialsItself = dialsItself;
     this.expected = expected;
@@ -83,16 +93,18 @@ final class PeerHandshake {
 
   /** The side that connects to {@code peer}. */
   static PeerHandshake dialler(int self, int peer, byte[] secret, byte[] nonce) {
-    return new PeerHandshake(self, peer, secret, nonce, id -> id == peer, Kind.CHALLENGE);
+    return new PeerHandshake(self, peer, List.of(secret), nonce, id -> id == peer, Kind.CHALLENGE);
   }
 
   /**
    * The side that accepts the connection.
    *
+   * @param secrets the dialler may prove any of them
    * @param dialsItself whether this server refuses the call of a server with that lower id
    */
-  static PeerHandshake acceptor(int self, byte[] secret, byte[] nonce, IntPredicate dialsItself) {
-    return new PeerHandshake(self, EnsembleMember.NOBODY, secret, nonce, dialsItself, Kind.HELLO);
+  static PeerHandshake acceptor(
+      int self, List<byte[]> secrets, byte[] nonce, IntPredicate dialsItself) {
+    return new PeerHandshake(self, EnsembleMember.NOBODY, secrets, nonce, dialsItself, Kind.HELLO);
   }
 
   /**
@@ -191,12 +203,17 @@ final class PeerHandshake {
   }
 
   private void authenticate(String label, ByteBuffer in) {
-    if (!MessageDigest.isEqual(mac(label), rest(in))) {
-      throw new LinkRefusedException(
-          LinkRefusal.WRONG_SECRET,
-          "server " + peer + " has a different shared secret than server " + self);
+    byte[] proof = rest(in);
+    for (byte[] each : secrets) {
+      secret = each;
+      if (MessageDigest.isEqual(mac(label), proof)) {
+        authenticated = true;
+        return;
+      }
     }
-    authenticated = true;
+    throw new LinkRefusedException(
+        LinkRefusal.WRONG_SECRET,
+        "server " + peer + " has a different shared secret than server " + self);
   }
 
   /** Encodes the id of the dialler and then that of the acceptor. */

@@ -11,6 +11,7 @@ import java.nio.channels.NonWritableChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,7 @@ class RealFileStorageTest extends FileStorageContract {
   /** A container volume may belong to root, and the server may only be in its group. */
   @Test
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no file modes")
-  void existingDirectory_keepsItsMode_alsoBehindALink() throws IOException {
+  void existingDirectory_isClosedToOthers_butNotToItsGroup_alsoBehindALink() throws IOException {
     Path volume = Files.createDirectory(directory.resolve("volume"));
     int groupWritableAndSetgid = 02775;
     Files.setAttribute(volume, "unix:mode", groupWritableAndSetgid);
@@ -64,8 +65,25 @@ class RealFileStorageTest extends FileStorageContract {
 
     RealDisk.open(link).close();
 
-    assertThat((int) Files.getAttribute(volume, "unix:mode") & 07777)
-        .isEqualTo(groupWritableAndSetgid);
+    assertThat((int) Files.getAttribute(volume, "unix:mode") & 07777).isEqualTo(02770);
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no file modes")
+  void sharedDirectory_keepsItsMode_andHidesTheData() throws IOException {
+    Path shared = Files.createDirectory(directory.resolve("tmp"));
+    Files.setAttribute(shared, "unix:mode", 01777);
+    Path old = Files.createDirectory(shared.resolve("history-1"));
+    Files.setAttribute(old, "unix:mode", 0755);
+
+    try (RealDisk disk = RealDisk.open(shared)) {
+      disk.createDirectory("history-2");
+    }
+
+    assertThat((int) Files.getAttribute(shared, "unix:mode") & 07777).isEqualTo(01777);
+    for (String name : List.of("history-1", "history-2")) {
+      assertThat((int) Files.getAttribute(shared.resolve(name), "unix:mode") & 0007).isZero();
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.base.InvariantViolation;
+import io.quorate.server.config.EnsembleConfig;
 import io.quorate.server.config.Secret;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.replication.EnsembleMember;
@@ -218,6 +219,40 @@ class NettyPeerTransportTest {
       one.expect("up 2");
       two.send(1, "found");
       one.expect("2: found");
+    }
+  }
+
+  /** Each of the two can be the one that dials. */
+  @ParameterizedTest
+  @CsvSource({
+    "1, " + EnsembleConfig.NO_SECRET,
+    "2, " + EnsembleConfig.NO_SECRET,
+    "1, ''",
+    "2, ''",
+    "1, of the ensemble",
+    "2, of the ensemble"
+  })
+  void optionalSecret_linksWithServersThatHaveItOrNone(int id, String ofTheOther) {
+    try (TestPeer adopting =
+            new TestPeer(TestPeer.config(id, "peer.secret.optional", "on"), faults);
+        TestPeer other =
+            new TestPeer(TestPeer.config(3 - id, "peer.secret", Secret.of(ofTheOther)), faults)) {
+      TestPeer.start(adopting, other);
+
+      adopting.expect("up " + other.id);
+      other.expect("up " + id);
+    }
+  }
+
+  @Test
+  void optionalSecret_stillRefusesAnotherOne() {
+    try (TestPeer one = new TestPeer(TestPeer.config(1, "peer.secret.optional", "on"), faults);
+        TestPeer two =
+            new TestPeer(TestPeer.config(2, "peer.secret", Secret.of("another")), faults)) {
+      TestPeer.start(one, two);
+
+      one.awaitRefusal(LinkRefusal.WRONG_SECRET);
+      assertThat(one.isQuiet()).isTrue();
     }
   }
 

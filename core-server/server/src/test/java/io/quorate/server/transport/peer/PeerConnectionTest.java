@@ -57,7 +57,8 @@ class PeerConnectionTest implements PeerConnection.Owner {
   void accept() {
     channel.freezeTime();
     PeerHandshake acceptor =
-        PeerHandshake.acceptor(1, TestPeer.SECRET, new byte[PeerHandshake.NONCE_BYTES], id -> true);
+        PeerHandshake.acceptor(
+            1, List.of(TestPeer.SECRET), new byte[PeerHandshake.NONCE_BYTES], id -> true);
     channel
         .pipeline()
         .addLast(
@@ -118,7 +119,8 @@ class PeerConnectionTest implements PeerConnection.Owner {
   void diallerThatRefusesTheLastMessage_isNotAuthenticated() {
     PeerHandshake handshake = RawPeer.dialler(2, 1, TestPeer.SECRET, 5);
     PeerHandshake acceptor =
-        PeerHandshake.acceptor(1, TestPeer.SECRET, new byte[PeerHandshake.NONCE_BYTES], id -> true);
+        PeerHandshake.acceptor(
+            1, List.of(TestPeer.SECRET), new byte[PeerHandshake.NONCE_BYTES], id -> true);
     PeerHandshake twin = RawPeer.dialler(2, 1, TestPeer.SECRET, 5);
     byte[] challenge = acceptor.received(twin.opening());
     byte[] accept = acceptor.received(twin.received(challenge));

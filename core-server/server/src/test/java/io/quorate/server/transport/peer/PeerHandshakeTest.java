@@ -28,7 +28,7 @@ class PeerHandshakeTest {
   }
 
   private static PeerHandshake acceptor(int self, byte[] secret) {
-    return PeerHandshake.acceptor(self, secret, nonce(2), ENSEMBLE);
+    return PeerHandshake.acceptor(self, List.of(secret), nonce(2), ENSEMBLE);
   }
 
   /** How the handshake refuses that message. */
@@ -74,7 +74,8 @@ class PeerHandshakeTest {
   })
   void link_usesTheNewestVersionOfBothSides(int ofDialler, int ofAcceptor, int agreed) {
     PeerHandshake dialler = PeerHandshake.dialler(3, 1, SECRET, nonce(1, ofDialler));
-    PeerHandshake acceptor = PeerHandshake.acceptor(1, SECRET, nonce(2, ofAcceptor), ENSEMBLE);
+    PeerHandshake acceptor =
+        PeerHandshake.acceptor(1, List.of(SECRET), nonce(2, ofAcceptor), ENSEMBLE);
 
     dialler.received(acceptor.received(dialler.received(acceptor.received(dialler.opening()))));
 
@@ -85,7 +86,7 @@ class PeerHandshakeTest {
   @Test
   void versionThatWasLoweredOnTheWay_failsTheProof() {
     PeerHandshake dialler = PeerHandshake.dialler(3, 1, SECRET, nonce(1, 2));
-    PeerHandshake acceptor = PeerHandshake.acceptor(1, SECRET, nonce(2, 2), ENSEMBLE);
+    PeerHandshake acceptor = PeerHandshake.acceptor(1, List.of(SECRET), nonce(2, 2), ENSEMBLE);
     byte[] lowered = PeerHandshake.dialler(3, 1, SECRET, nonce(1, 1)).opening();
 
     byte[] proof = dialler.received(acceptor.received(lowered));
@@ -149,7 +150,7 @@ class PeerHandshakeTest {
     byte[] hello = dialler.opening();
     byte[] proof = dialler.received(earlier.received(hello));
 
-    PeerHandshake later = PeerHandshake.acceptor(1, SECRET, nonce(3), ENSEMBLE);
+    PeerHandshake later = PeerHandshake.acceptor(1, List.of(SECRET), nonce(3), ENSEMBLE);
     later.received(hello);
     assertThat(refusalOf(later, proof)).isEqualTo(LinkRefusal.WRONG_SECRET);
   }

@@ -74,7 +74,8 @@ public final class PeerPortTarget implements FuzzTarget {
   public boolean run(FuzzInput input) {
     Heard heard = new Heard();
     PeerHandshake acceptor =
-        PeerHandshake.acceptor(1, TestPeer.SECRET, new byte[PeerHandshake.NONCE_BYTES], id -> true);
+        PeerHandshake.acceptor(
+            1, List.of(TestPeer.SECRET), new byte[PeerHandshake.NONCE_BYTES], id -> true);
     UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(false);
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.config().setAllocator(memory);

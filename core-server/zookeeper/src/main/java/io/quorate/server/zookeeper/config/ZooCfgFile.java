@@ -1,8 +1,8 @@
 package io.quorate.server.zookeeper.config;
 
+import io.quorate.text.SavedText;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class ZooCfgFile {
     if (Files.size(file) > FILE_BYTES_MAX) {
       throw new IOException("expected at most " + FILE_BYTES_MAX + " bytes, found more");
     }
-    return parse(file, Files.readString(file, StandardCharsets.ISO_8859_1), true);
+    return parse(file, SavedText.decode(Files.readAllBytes(file)), true);
   }
 
   /**

@@ -3,11 +3,11 @@ package io.quorate.server.zookeeper.config;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.config.EnsembleConfig;
 import io.quorate.server.config.HostPort;
-import io.quorate.server.config.Need;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
+import io.quorate.text.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,7 +97,7 @@ final class ZooCfgServers {
       // Start scripts of containers append a line at each start. ZooKeeper reads the first one.
       id =
           Files.exists(file)
-              ? Files.readString(file).lines().findFirst().orElse("").strip()
+              ? SavedText.decode(Files.readAllBytes(file)).lines().findFirst().orElse("").strip()
               : withoutFile;
     } catch (IOException e) {
       cfg.wrong("myid", "a readable file " + file, e.toString());
@@ -193,8 +193,8 @@ final class ZooCfgServers {
   }
 
   /**
-   * Sets the same known secret on all servers if the file has none. ZooKeeper's servers do not
-   * authenticate each other, but the protocol between Quorate's servers needs a secret.
+   * Sets the same known secret on all servers if the file has none. That is enough only on loopback
+   * or with TLS between the servers.
    */
   void giveSecret() {
     boolean isGiven = cfg.given("peer.secret") != null || cfg.given("peer.secret.file") != null;
@@ -203,14 +203,6 @@ final class ZooCfgServers {
       return;
     }
     cfg.give("peer.secret", EnsembleConfig.NO_SECRET, "server.*");
-    boolean usesTls = Need.REQUIRED.toString().equals(cfg.given("peer.tls"));
-    if (!usesTls && servers.stream().anyMatch(server -> !server.peer().address().isLoopback())) {
-      cfg.note(
-          "NO SECRET between the servers, as with ZooKeeper: a program that can connect to their"
-              + " ports can replace all data. Set "
-              + ZooCfg.OURS
-              + "peer.secret.file=FILE to the same secret on each server");
-    }
   }
 
   /** Returns the settings of both files that define ZooKeeper's members and quorums. */

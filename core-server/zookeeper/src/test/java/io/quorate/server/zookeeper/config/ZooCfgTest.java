@@ -31,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests configuration files from real ZooKeeper installations. */
 class ZooCfgTest {
+  private static final String SECRET = "quorate.peer.secret=correct horse battery staple\n";
+
   @TempDir private Path directory;
 
   private ZooCfg.Translated read(String text, Map<String, String> properties) throws IOException {
@@ -264,6 +266,7 @@ class ZooCfgTest {
             some.thing=else
             auth.operators=user:backup
             quorate.log.kept.bytes=1MiB
+            quorate.peer.secret=correct horse battery staple
             """
                 .formatted(directory, directory),
             Map.of(
@@ -284,7 +287,7 @@ class ZooCfgTest {
                 client.port = 2182
                 peer.bind = zoo2
                 ensemble.servers = 1@zoo1:2888, 2@zoo2:2888, 3@[fd00::3]:2888, 4@zoo4:2888:observer
-                peer.secret = this ensemble has no secret
+                peer.secret = correct horse battery staple
                 session.timeout.min = 1s
                 session.timeout.max = 60s
                 election.timeout = 333ms
@@ -302,9 +305,8 @@ class ZooCfgTest {
     assertThat(translated.config().founds()).isFalse();
     assertThat(translated.zooKeeperLog()).isEqualTo(directory.resolve("log"));
     assertThat(translated.notes())
-        .hasSize(8)
+        .hasSize(7)
         .anyMatch(note -> note.endsWith("its name is quorate.auth.operators"))
-        .anyMatch(note -> note.startsWith("NO SECRET between the servers"))
         .anyMatch(note -> note.contains("the first of its two ports for other servers: zoo2:2888"))
         .anyMatch(note -> note.contains(":15: ssl.keyStore.location is not used: it needs secure"))
         .anyMatch(note -> note.contains(":16: some.thing is not used: neither"))
@@ -372,7 +374,7 @@ class ZooCfgTest {
                 absolute("/tls/peer.p12"), null, "of the peers", absolute("/tls/peers.pem"), ""));
     assertThat(String.join("\n", translated.notes()))
         .contains("is reduced to [TLSv1.2]")
-        .doesNotContain("NO SECRET", "is not used", "of the peers");
+        .doesNotContain("is not used", "of the peers");
   }
 
   @Test
@@ -506,7 +508,8 @@ class ZooCfgTest {
         server.1=zoo1.headless:2888:3888;2181
         server.2=%s:2888:3888;2181
         server.3=zoo3.headless:2888:3888;2181
-        """;
+        """
+            + SECRET;
     Path own = directory.resolve("zoo.cfg");
     ZooCfgFiles.write(own, file.formatted(directory, "0.0.0.0"));
     ServerConfig config = ZooCfg.read(own, Map.of(), new Environment(Map.of(), hostName)).config();
@@ -519,6 +522,22 @@ class ZooCfgTest {
     assertThat(config.zooKeeper().clientAddresses())
         .as("addresses that every client can use")
         .hasSize(hostName.isEmpty() ? 0 : 3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"zoo1, zoo2", "127.0.0.1, zoo2", "0.0.0.0, 127.0.0.1"})
+  void serversBeyondLoopback_needASecret(String own, String other) throws IOException {
+    Files.writeString(directory.resolve("myid"), "1");
+    String file =
+        "dataDir=%s\nclientPort=1\nserver.1=%s:2:3\nserver.2=%s:4:5\n"
+            .formatted(directory, own, other);
+
+    assertThatThrownBy(() -> read(file))
+        .isInstanceOf(ConfigException.class)
+        .message()
+        .containsOnlyOnce("quorate.peer.secret.file=FILE")
+        .contains("quorate.peer.secret.optional=on");
+    assertThat(read(file + SECRET).config().authenticatesPeers()).isTrue();
   }
 
   @Test
@@ -542,8 +561,8 @@ class ZooCfgTest {
       throws IOException {
     Files.writeString(directory.resolve("myid"), myid + "\n" + myid + "\n");
     ServerConfig config =
-        read("dataDir=%s\nclientPort=1\nserver.%s=a:2:3\nserver.%s=b:2:3\nserver.%s=c:2:3\n"
-                .formatted(directory, one, two, three))
+        read("dataDir=%s\nclientPort=1\nserver.%s=a:2:3\nserver.%s=b:2:3\nserver.%s=c:2:3\n%s"
+                .formatted(directory, one, two, three, SECRET))
             .config();
 
     assertThat(config.ensemble().servers())

@@ -31,7 +31,10 @@ class ZooCfgWordsTest {
     Files.writeString(directory.resolve("myid"), "1");
     String common =
         "dataDir=%s\nstandaloneEnabled=false\nserver.1=n1:2888:3888;2181\n".formatted(directory);
-    Path file = ZooCfgFiles.write(directory.resolve("zoo.cfg"), common + text);
+    Path file =
+        ZooCfgFiles.write(
+            directory.resolve("zoo.cfg"),
+            common + "quorate.peer.secret=correct horse battery staple\n" + text);
     return ZooCfg.read(file, properties, new Environment(Map.of(), "n1")).config().zooKeeper();
   }
 

@@ -45,6 +45,7 @@ class ZooImageTest {
   private ZooCfg.Translated read(String... variables) {
     Map<String, String> all = new HashMap<>();
     all.put("ZOO_CONF_DIR", directory.toString());
+    all.put("QUORATE_PEER_SECRET", "correct horse battery staple");
     for (String variable : variables) {
       all.put(variable.split("=", 2)[0], variable.split("=", 2)[1]);
     }

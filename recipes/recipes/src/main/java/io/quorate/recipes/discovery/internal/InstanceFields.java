@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.stored.StoredFormat;
+import io.quorate.text.SavedText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -104,9 +105,7 @@ final class InstanceFields {
   private static JsonParser parserOf(byte[] bytes) throws IOException {
     for (byte each : bytes) {
       if (each <= 0) {
-        String text = Codec.TEXT.decode(bytes);
-        // Some editors begin a file with a byte order mark.
-        return JSON.createParser(text.substring(text.startsWith("\uFEFF") ? 1 : 0));
+        return JSON.createParser(SavedText.withoutMark(Codec.TEXT.decode(bytes)));
       }
     }
     return JSON.createParser(bytes);

@@ -35,7 +35,7 @@ public final class InstancePayload {
   public static final int PORT_MAX = 65_535;
 
   /** Callers read the data of thousands of instances at once. */
-  static final int BYTES_MAX = 64 << 10;
+  public static final int BYTES_MAX = 64 << 10;
 
   private static final StoredFormat FORMAT =
       new StoredFormat("The instance", 1, "Register it again.");

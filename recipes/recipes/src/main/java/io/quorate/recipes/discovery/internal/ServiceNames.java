@@ -3,7 +3,7 @@ package io.quorate.recipes.discovery.internal;
 import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.recipes.internal.disk.CopyFile;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.quorate.recipes.CodecException;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
-import io.quorate.recipes.internal.ZnodeReader;
+import io.quorate.recipes.internal.znodes.ZnodeReader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;

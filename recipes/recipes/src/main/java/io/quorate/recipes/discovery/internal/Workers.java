@@ -8,7 +8,7 @@ import io.quorate.client.Znode;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -12,9 +12,10 @@
  *   <li>{@code ID@worker-TOKEN} is a further process with the same id, host and port. It adopts the
  *       {@code registration} of the instance, and keeps its own token in {@code process}.
  *   <li>{@code .quorate-missing/ID} is an instance whose session has expired. The servers delete it
- *       after its time to live, or when its id registers again. A new id also replaces a missing
- *       instance, unless it would then be the only instance. An instance that leaves deletes one,
- *       if at least as many registered instances as missing ones remain.
+ *       after its time to live, when its id registers again, or when another instance has its
+ *       address. A new id also replaces a missing instance, unless it would then be the only
+ *       instance. An instance that leaves deletes one, if at least as many registered instances as
+ *       missing ones remain.
  *   <li>{@code .quorate-overrides/ID} has an operator's {@code draining}, {@code weight}, {@code
  *       author} and {@code reason}. It applies only to the instance with the same {@code
  *       registration}.

@@ -4,31 +4,34 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.Znode;
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.Fitness;
-import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.ZnodeReader;
-import io.quorate.recipes.internal.lock.Claim;
+import io.quorate.recipes.internal.process.Fitness;
+import io.quorate.recipes.internal.znodes.RecipePaths;
+import io.quorate.recipes.internal.znodes.ZnodeReader;
+import io.quorate.recipes.lock.internal.Claim;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides items among members, as of one zxid. Pure.
+ * Divides items among members. A change of one owner takes constant time, apart from a logarithm.
+ * Not thread-safe.
  *
  * <p>The share of a member is the number of items divided by the number of members. If there is a
- * remainder, the oldest members get one item more. So a share depends only on the list of members.
- * When a member joins or leaves, only the items of its share move.
- *
- * @param members the ids of the members that get items, the oldest first
- * @param owners id of the owner by item. An owner can have left the members
+ * remainder, the oldest members get one item more. When a member joins or leaves, only the items of
+ * its share move. A member can limit its share, and the others then divide the rest. If all members
+ * have a limit, none counts.
  */
-public record Division(SortedSet<String> items, List<String> members, Map<String, String> owners) {
+public final class Division {
 
   /** The znode with the {@link ItemList}. */
   public static final String ITEMS = Claim.ITEMS;
@@ -44,23 +47,60 @@ public record Division(SortedSet<String> items, List<String> members, Map<String
 
   private static final int ID_BYTES_MAX = 3 * RecipePaths.NAME_CHARS_MAX;
 
+  /** Begins the name of a member's ephemeral znode with the most items that it wants. */
+  public static final String LIMIT = "limit-";
+
+  private final SortedSet<String> items;
+  private final SortedMap<String, String> owners = new TreeMap<>();
+  private final SortedSet<String> free;
+
+  /** The number of items by owner. */
+  private final Map<String, Integer> counts = new HashMap<>();
+
+  /** The znodes of the members and of their limits, by name. */
+  private final Map<String, Znode> seats = new HashMap<>();
+
+  /** By member, the oldest first; null after a change of the seats. */
+  private @Nullable Map<String, Integer> shares;
+
+  /** Creates a division without members and owners. */
+  public Division(SortedSet<String> items) {
+    this.items = items;
+    this.free = new TreeSet<>(items);
+  }
+
   /** Reads the members and the owners from the children of a partitioner's path, by their names. */
   public static Division of(SortedSet<String> items, Map<String, Znode> children) {
-    List<String> members = new ArrayList<>();
-    Map<String, String> owners = new TreeMap<>();
-    children.forEach(
-        (name, znode) -> {
-          if (name.startsWith(MEMBER)) {
-            members.add(name);
-          } else if (name.startsWith(ITEM) && items.contains(name.substring(ITEM.length()))) {
-            owners.put(name.substring(ITEM.length()), textOf(znode));
-          }
-        });
-    members.sort(
-        Comparator.comparingLong(it -> Objects.requireNonNull(children.get(it)).stat().czxid()));
-    List<String> able = Fitness.able(members, it -> textOf(children.get(it)));
-    return new Division(
-        items, able.stream().map(it -> it.substring(MEMBER.length())).toList(), owners);
+    Division division = new Division(items);
+    children.forEach(division::update);
+    return division;
+  }
+
+  /**
+   * Takes over one child of the partitioner's path.
+   *
+   * @param znode null if it was deleted
+   */
+  public void update(String name, @Nullable Znode znode) {
+    if (name.startsWith(MEMBER) || name.startsWith(LIMIT)) {
+      seats.compute(name, (same, old) -> znode);
+      shares = null;
+    } else if (name.startsWith(ITEM) && items.contains(name.substring(ITEM.length()))) {
+      setOwner(name.substring(ITEM.length()), znode == null ? null : textOf(znode));
+    }
+  }
+
+  private void setOwner(String item, @Nullable String owner) {
+    String earlier = owner == null ? owners.remove(item) : owners.put(item, owner);
+    if (earlier != null) {
+      counts.computeIfPresent(earlier, (same, count) -> count == 1 ? null : count - 1);
+    }
+    if (owner == null) {
+      free.add(item);
+    } else {
+      free.remove(item);
+      counts.merge(owner, 1, Integer::sum);
+    }
   }
 
   public static boolean isAt(ZnodeReader tree, String path) {
@@ -82,15 +122,76 @@ public record Division(SortedSet<String> items, List<String> members, Map<String
     return data == null ? "" : new String(data, UTF_8);
   }
 
-  /** Returns how many items a member should have; 0 if it is no member. */
-  public int share(String member) {
-    return share(members.indexOf(member));
+  public SortedSet<String> items() {
+    return items;
   }
 
-  private int share(int place) {
-    return place < 0
-        ? 0
-        : items.size() / members.size() + (place < items.size() % members.size() ? 1 : 0);
+  /** Returns the id of the owner by item. An owner can have left the members. */
+  public SortedMap<String, String> owners() {
+    return new TreeMap<>(owners);
+  }
+
+  /** Returns the items without an owner, in order. */
+  public List<String> free() {
+    return List.copyOf(free);
+  }
+
+  public boolean isFree(String item) {
+    return free.contains(item);
+  }
+
+  /** Returns the ids of the members that get items, the oldest first. */
+  public List<String> members() {
+    return List.copyOf(shares().keySet());
+  }
+
+  /** Returns how many items a member should have; 0 if it is no member. */
+  public int share(String member) {
+    return shares().getOrDefault(member, 0);
+  }
+
+  /** Returns the shares by member, the oldest first. The result never changes. */
+  public Map<String, Integer> shares() {
+    if (shares == null) {
+      List<String> names =
+          seats.keySet().stream()
+              .filter(name -> name.startsWith(MEMBER))
+              .sorted(
+                  Comparator.comparingLong(
+                      it -> Objects.requireNonNull(seats.get(it)).stat().czxid()))
+              .toList();
+      List<String> able = Fitness.able(names, it -> textOf(seats.get(it)));
+      shares = divide(able.stream().map(it -> it.substring(MEMBER.length())).toList());
+    }
+    return shares;
+  }
+
+  private Map<String, Integer> divide(List<String> members) {
+    Map<String, Integer> all = new LinkedHashMap<>();
+    spread(items.size(), members, all);
+    List<String> unlimited = new ArrayList<>();
+    Map<String, Integer> limited = new HashMap<>();
+    all.forEach(
+        (member, share) -> {
+          String limit = textOf(seats.get(LIMIT + member));
+          if (limit.matches("\\d{1,9}")) {
+            limited.put(member, Math.min(share, Integer.parseInt(limit)));
+          } else {
+            unlimited.add(member);
+          }
+        });
+    if (!unlimited.isEmpty()) {
+      all.putAll(limited);
+      spread(items.size() - limited.values().stream().mapToInt(it -> it).sum(), unlimited, all);
+    }
+    return Collections.unmodifiableMap(all);
+  }
+
+  private static void spread(int count, List<String> members, Map<String, Integer> shares) {
+    for (int place = 0; place < members.size(); place++) {
+      shares.put(
+          members.get(place), count / members.size() + (place < count % members.size() ? 1 : 0));
+    }
   }
 
   /**
@@ -99,41 +200,19 @@ public record Division(SortedSet<String> items, List<String> members, Map<String
    * same item.
    */
   public List<String> meantFor(String member) {
-    int place = members.indexOf(member);
-    if (place < 0) {
-      return List.of();
-    }
-    Map<String, Integer> counts = counts();
-    int first = 0;
-    for (int i = 0; i < place; i++) {
-      first += lacks(i, counts);
-    }
-    List<String> free = free();
-    int from = Math.min(first, free.size());
-    return free.subList(from, Math.min(from + lacks(place, counts), free.size()));
+    int first =
+        shares().keySet().stream().takeWhile(it -> !it.equals(member)).mapToInt(this::lacks).sum();
+    return free.stream().skip(first).limit(lacks(member)).toList();
   }
 
-  /** Returns the items without an owner, in order. */
-  public List<String> free() {
-    List<String> free = new ArrayList<>(items);
-    free.removeIf(owners::containsKey);
-    return free;
-  }
-
-  private int lacks(int place, Map<String, Integer> counts) {
-    return Math.max(0, share(place) - counts.getOrDefault(members.get(place), 0));
-  }
-
-  private Map<String, Integer> counts() {
-    Map<String, Integer> counts = new HashMap<>();
-    owners.values().forEach(owner -> counts.merge(owner, 1, Integer::sum));
-    return counts;
+  private int lacks(String member) {
+    return Math.max(0, share(member) - counts.getOrDefault(member, 0));
   }
 
   /** Returns whether every member has its share. Then every item has an owner. */
   public boolean isDone() {
-    Map<String, Integer> counts = counts();
-    return !members.isEmpty()
-        && members.stream().allMatch(member -> counts.getOrDefault(member, 0) == share(member));
+    return !shares().isEmpty()
+        && shares().keySet().stream()
+            .allMatch(member -> counts.getOrDefault(member, 0) == share(member));
   }
 }

@@ -4,6 +4,8 @@
  * <ul>
  *   <li>{@code partition-items} has the names of the items, one in each line.
  *   <li>{@code member-ID} is ephemeral, and has the health of the member.
+ *   <li>{@code limit-ID} is ephemeral. A member whose listener has failed stores there how many
+ *       items it wants at most.
  *   <li>{@code item-NAME} is ephemeral, and has the id of the owner. Its czxid is the fencing
  *       token.
  * </ul>

@@ -2,7 +2,7 @@ package io.quorate.recipes.internal.disk;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.internal.ClientSpi;
-import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.async.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;

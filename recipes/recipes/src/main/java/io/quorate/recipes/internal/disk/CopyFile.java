@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.internal.ClientSpi;
 import io.quorate.recipes.UnreadableRecordException;
-import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.stored.StoredFormat;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -8,10 +8,10 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodeStat;
-import io.quorate.recipes.internal.Backoff;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.lock.Ephemeral;
-import io.quorate.recipes.internal.lock.Removal;
+import io.quorate.recipes.internal.async.Backoff;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.lock.internal.Ephemeral;
+import io.quorate.recipes.lock.internal.Removal;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -45,6 +45,7 @@ public final class Report<T> implements Subscription {
   private final QuorateClient client;
   private final Reports<T> reports;
   private final String subject;
+  private final String prefix;
   private final Supplier<T> state;
   private final Executor executor;
   private final Backoff backoff;
@@ -77,6 +78,13 @@ public final class Report<T> implements Subscription {
    * @param state returns the present content on any thread, and must not wait
    */
   public Report(QuorateClient client, Reports<T> reports, String subject, Supplier<T> state) {
+    this(client, reports, subject, "", state);
+  }
+
+  /** As above, for a znode whose name begins with a prefix. */
+  Report(
+      QuorateClient client, Reports<T> reports, String subject, String prefix, Supplier<T> state) {
+    this.prefix = prefix;
     this.client = client.spi().onIoThread().spi().withoutRequestTimeout();
     this.reports = reports;
     this.subject = subject;
@@ -179,7 +187,9 @@ public final class Report<T> implements Subscription {
     }
     String path =
         znode == null
-            ? reports.topic().entry(subject, HexFormat.of().toHexDigits(client.spi().nextLong()))
+            ? reports
+                .topic()
+                .entry(subject, prefix + HexFormat.of().toHexDigits(client.spi().nextLong()))
             : znode.path();
     CompletableFuture<ZnodeStat> answer =
         znode == null

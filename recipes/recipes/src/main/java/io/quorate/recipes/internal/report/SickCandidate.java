@@ -7,9 +7,9 @@ import io.quorate.client.Subscription;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.internal.ZnodeReader;
 import io.quorate.recipes.internal.stored.RecordCodec;
 import io.quorate.recipes.internal.stored.StoredFormat;
+import io.quorate.recipes.internal.znodes.ZnodeReader;
 import java.util.List;
 
 /**

@@ -13,6 +13,13 @@ public final class Topics {
   /** The reports of the unhealthy participants of an election. */
   public static final Attachments SICK = new Attachments(Attachments.Permission.READ, "sick");
 
+  /** The participants of a large election that wait outside its queue. */
+  public static final Attachments STANDBYS =
+      new Attachments(Attachments.Permission.READ, "standbys");
+
+  /** Each exists for a moment, and wakes the waiters of a large election. */
+  public static final Attachments BELLS = new Attachments(Attachments.Permission.READ, "bells");
+
   /** The proposals for a value, and the marks that approve or abort them. */
   public static final Attachments CANDIDATES =
       new Attachments(Attachments.Permission.WRITE, "candidates");

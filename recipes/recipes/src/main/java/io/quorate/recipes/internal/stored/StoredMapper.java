@@ -20,6 +20,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
+import io.quorate.text.SavedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
@@ -106,10 +107,8 @@ final class StoredMapper {
     return value;
   }
 
-  /** Some editors begin a file with a byte order mark. */
   static String textOf(byte[] data) {
-    String text = Codec.TEXT.decode(data);
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    return SavedText.withoutMark(Codec.TEXT.decode(data));
   }
 
   private static @Nullable String unknownWordIn(JsonProcessingException failure) {

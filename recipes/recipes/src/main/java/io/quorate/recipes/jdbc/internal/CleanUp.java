@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,9 +24,6 @@ public final class CleanUp {
 
   private static final String REMOVABLE =
       "(kind = 'lock' OR (kind = 'old' AND path NOT LIKE '#%' AND token > " + TIMES_END + "))";
-
-  /** MariaDB turns a longer list into a join. */
-  private static final int KEYS_MAX = 500;
 
   private final int keep;
   private final int oneIn;
@@ -59,15 +55,14 @@ public final class CleanUp {
   void runAlone(FenceTable table, IdleLimit idle) {
     Sql sql = table.sql;
     try {
-      if (sql.dialect().hasIdleLimit()) {
-        // At a stricter level, the scan would block or abort the transactions of the application.
-        sql.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
-        sql.execute(idle.statement(sql.dialect()));
-      }
-      run(table);
-      sql.connection().commit();
+      OwnTransactions.alone(
+          sql,
+          idle,
+          same -> {
+            run(table);
+            return true;
+          });
     } catch (SQLException e) {
-      sql.rollBack(e);
       report(sql, e);
     }
   }
@@ -178,9 +173,9 @@ public final class CleanUp {
     List<String> keys =
         rows.stream().filter(it -> it.token() <= atMost).map(Candidate::key).toList();
     String delete = sql.dialect().isMySql() ? "DELETE quorate_fence" : "DELETE";
-    for (int from = 0; from < keys.size(); from += KEYS_MAX) {
+    for (int from = 0; from < keys.size(); from += Sql.KEYS_MAX) {
       List<String> locked =
-          lock(sql, keys.subList(from, Math.min(keys.size(), from + KEYS_MAX)), atMost);
+          lock(sql, keys.subList(from, Math.min(keys.size(), from + Sql.KEYS_MAX)), atMost);
       if (!locked.isEmpty()) {
         sql.update(delete + from(sql, locked), locked.toArray());
       }
@@ -190,9 +185,7 @@ public final class CleanUp {
   /** InnoDB locks each row that it reads, so it must not choose a scan. */
   private static String from(Sql sql, List<String> keys) {
     return " FROM quorate_fence%s WHERE path IN (%s)"
-        .formatted(
-            sql.dialect().isMySql() ? " FORCE INDEX (PRIMARY)" : "",
-            String.join(", ", Collections.nCopies(keys.size(), "?")));
+        .formatted(sql.dialect().isMySql() ? " FORCE INDEX (PRIMARY)" : "", Sql.marks(keys.size()));
   }
 
   private void report(Sql sql, SQLException e) {

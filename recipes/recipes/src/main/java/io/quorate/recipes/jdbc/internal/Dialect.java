@@ -25,7 +25,8 @@ public enum Dialect {
   private static final String POSTGRESQL_KIND = "current_setting('quorate.kind')";
 
   private static final String NO_COLUMN = "42S22";
-  private static final Set<String> NULL_OR_CHECK_VIOLATED = Set.of("23502", "23513", "23514");
+  private static final String NULL_VIOLATED = "23502";
+  private static final Set<String> NULL_OR_CHECK_VIOLATED = Set.of(NULL_VIOLATED, "23513", "23514");
   private static final Set<Integer> MYSQL_NO_VALID_DEFAULT = Set.of(1364, 3819, 4025);
   private static final int SQLITE_CONSTRAINT = 19;
   private static final String POSTGRESQL_DEADLOCK = "40P01";
@@ -33,6 +34,7 @@ public enum Dialect {
   private static final String POSTGRESQL_CANCELLED = "57014";
   private static final String POSTGRESQL_NO_TABLE = "42P01";
   private static final int MYSQL_RECORD_CHANGED = 1020;
+  private static final int MYSQL_BAD_NULL = 1048;
   private static final int MYSQL_NO_TABLE = 1146;
   private static final int MYSQL_LOCK_TIMEOUT = 1205;
   private static final int MYSQL_NO_SAVEPOINT = 1305;
@@ -66,6 +68,26 @@ public enum Dialect {
 
   boolean hasIdleLimit() {
     return this == POSTGRESQL || isMySql();
+  }
+
+  /** Returns the type of a column for ASCII text in which case matters. */
+  String ascii(int length) {
+    return switch (this) {
+      case POSTGRESQL, SQLITE -> "VARCHAR(" + length + ")";
+      case MYSQL, MARIADB -> "VARCHAR(" + length + ") CHARACTER SET ascii COLLATE ascii_bin";
+      case H2 -> "VARCHAR_CASESENSITIVE(" + length + ")";
+    };
+  }
+
+  /** Returns the text that follows the columns in the definition of a table. */
+  String tableOptions() {
+    return isMySql() ? " ENGINE=InnoDB" : "";
+  }
+
+  /** Begins a deletion. InnoDB locks each row that it reads, so it must not choose a scan. */
+  String deleteByKey(String table) {
+    return (isMySql() ? "DELETE %1$s FROM %1$s FORCE INDEX (PRIMARY)" : "DELETE FROM %s")
+        .formatted(table);
   }
 
   /**
@@ -115,6 +137,15 @@ public enum Dialect {
     return switch (this) {
       case POSTGRESQL, H2 -> NULL_OR_CHECK_VIOLATED.contains(String.valueOf(e.getSQLState()));
       case MYSQL, MARIADB -> MYSQL_NO_VALID_DEFAULT.contains(e.getErrorCode());
+      case SQLITE -> e.getErrorCode() == SQLITE_CONSTRAINT;
+    };
+  }
+
+  /** Returns true if a column has refused the value NULL. */
+  boolean isNullRefused(SQLException e) {
+    return switch (this) {
+      case POSTGRESQL, H2 -> NULL_VIOLATED.equals(e.getSQLState());
+      case MYSQL, MARIADB -> e.getErrorCode() == MYSQL_BAD_NULL;
       case SQLITE -> e.getErrorCode() == SQLITE_CONSTRAINT;
     };
   }

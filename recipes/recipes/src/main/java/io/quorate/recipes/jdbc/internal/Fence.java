@@ -1,15 +1,22 @@
 package io.quorate.recipes.jdbc.internal;
 
+import static io.quorate.recipes.jdbc.internal.OwnTransactions.attempt;
+
+import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.jdbc.internal.FenceTable.Header;
+import io.quorate.recipes.jdbc.internal.FenceTable.Kind;
+import io.quorate.recipes.jdbc.internal.OwnTable.MissingTableException;
 import io.quorate.recipes.job.JobRun;
+import io.quorate.recipes.queue.Item;
+import io.quorate.recipes.queue.internal.ItemDelivery;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
-import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,31 +30,33 @@ import org.slf4j.LoggerFactory;
 public final class Fence {
   private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
 
-  /** With strict isolation, only one of the transactions that wait for a row wins each round. */
-  private static final int ATTEMPTS_MAX = 100;
-
-  /** The first failure to create the table can mean that another process is creating it. */
-  private static final int CREATIONS_MAX = 3;
-
   private final DataSource dataSource;
   private final IdleLimit idle;
   private final CleanUp cleanUp;
-  private final AtomicBoolean verified = new AtomicBoolean();
   private final AtomicBoolean hasKind = new AtomicBoolean(true);
+  private final OwnTable locks =
+      new OwnTable(
+          FenceTable.NAME,
+          Dialect::createTable,
+          sql -> TableSetup.verify(new FenceTable(sql, hasKind)));
+  private final OwnTable items =
+      new OwnTable(DoneTable.NAME, DoneTable::definition, DoneTable::verify);
+  private final DoneCleanUp doneCleanUp;
+  private volatile boolean hasTriedItems;
 
   public Fence(DataSource dataSource, IdleLimit idle, CleanUp cleanUp) {
     this.dataSource = dataSource;
     this.idle = idle;
     this.cleanUp = cleanUp;
+    this.doneCleanUp = new DoneCleanUp(dataSource, idle);
   }
 
-  private interface Attempt<T> {
-    T run(Sql sql) throws SQLException;
-  }
-
-  /** Creates and verifies the table on a borrowed connection, unless that has succeeded before. */
+  /**
+   * Creates and verifies the table of locks and jobs on a borrowed connection, unless that has
+   * succeeded before.
+   */
   public void prepare() throws SQLException {
-    if (!verified.get()) {
+    if (!locks.isVerified()) {
       try (Loan loan = new Loan(dataSource)) {
         prepare(loan);
         loan.succeeded();
@@ -55,43 +64,65 @@ public final class Fence {
     }
   }
 
-  /** Takes no Java lock, because the waiting threads would hold connections of the pool. */
-  private void prepare(TransactionOwner transactions) throws SQLException {
-    // H2 shows a new table before it has its primary key. Creating it waits for the creator.
-    Dialect dialect = attempt(transactions, Sql::dialect);
-    transactions.rollBack();
-    if (dialect == Dialect.H2) {
-      create(transactions, /* lastAttempt= */ false);
-    }
-    for (int creations = 1; ; creations++) {
-      try {
-        attempt(transactions, this::verify);
-        transactions.rollBack();
-        Header header = attempt(transactions, sql -> new FenceTable(sql, hasKind).header());
-        transactions.rollBack();
-        if (header.namespace() == Header.MISSING) {
-          change(transactions, TableSetup::writeHeader);
-        }
-        return;
-      } catch (MissingTableException missing) {
-        if (creations > CREATIONS_MAX) {
-          throw missing;
-        }
-        create(transactions, creations == CREATIONS_MAX);
+  /** Does the same for the table of items. */
+  public void prepareForItems() throws SQLException {
+    if (!items.isVerified()) {
+      try (Loan loan = new Loan(dataSource)) {
+        items.prepare(loan);
+        loan.succeeded();
       }
     }
   }
 
-  private static void create(TransactionOwner transactions, boolean lastAttempt)
-      throws SQLException {
-    try {
-      attempt(transactions, TableSetup::create);
-      transactions.commit();
-    } catch (SQLException e) {
-      if (lastAttempt) {
-        throw e;
-      }
+  /** Prepares both tables on one connection, but only logs a failure with that of items. */
+  public void prepareBoth() throws SQLException {
+    if (locks.isVerified() && hasTriedItems) {
+      return;
     }
+    try (Loan loan = new Loan(dataSource)) {
+      if (!locks.isVerified()) {
+        prepare(loan);
+      }
+      try {
+        items.prepare(loan);
+        loan.succeeded();
+      } catch (SQLException e) {
+        LOG.debug("The table quorate_done is not ready.", e);
+      }
+      hasTriedItems = true;
+    }
+  }
+
+  /** Prepares the table that a grant needs. */
+  public void prepareFor(Grant grant) throws SQLException {
+    if (deliveryOf(grant) == null) {
+      prepare();
+    } else {
+      prepareForItems();
+    }
+  }
+
+  private void prepare(TransactionOwner transactions) throws SQLException {
+    locks.prepare(transactions);
+    Header header = attempt(transactions, sql -> new FenceTable(sql, hasKind).header());
+    transactions.rollBack();
+    if (header.namespace() == Header.MISSING) {
+      // At SERIALIZABLE, InnoDB's readers hold the gap of one row while they wait for another.
+      // Their retries would starve a writer of both. The last row completes the header.
+      change(transactions, table -> table.raise(Floors.A, 0, Kind.KEPT));
+      change(transactions, table -> table.raise(Floors.B, 0, Kind.KEPT));
+      change(transactions, table -> table.raise(FenceTable.NAMESPACE, Header.UNCLAIMED, Kind.KEPT));
+    }
+  }
+
+  /** Returns the name of the table that a grant needs. */
+  public static String tableOf(Grant grant) {
+    return deliveryOf(grant) == null ? FenceTable.NAME : DoneTable.NAME;
+  }
+
+  /** Returns null unless the grant is the item of a queue, or forwards to one. */
+  private static @Nullable ItemDelivery deliveryOf(Grant grant) {
+    return ForwardingGrant.unwrap(grant, Item.class).map(item -> item.spi()).orElse(null);
   }
 
   /**
@@ -102,7 +133,11 @@ public final class Fence {
    */
   public Passage begin(TransactionOwner transactions, Grant grant, Duration timeout)
       throws SQLException {
-    if (!verified.get()) {
+    ItemDelivery delivery = deliveryOf(grant);
+    if (delivery != null) {
+      return begin(transactions, sql -> enter(sql, grant, delivery, timeout).marked());
+    }
+    if (!locks.isVerified()) {
       prepare(transactions);
     }
     try {
@@ -113,6 +148,19 @@ public final class Fence {
       change(transactions, table -> TableSetup.claim(table, grant.namespace()));
       return attempt(
           transactions, sql -> enter(sql, grant, timeout, Entry.FIRST_AFTER_SET_UP).marked());
+    }
+  }
+
+  private Passage begin(TransactionOwner transactions, OwnTransactions.Step<Passage> enterItem)
+      throws SQLException {
+    if (!items.isVerified()) {
+      items.prepare(transactions);
+    }
+    try {
+      return attempt(transactions, enterItem);
+    } catch (MissingTableException e) {
+      items.prepare(transactions);
+      return attempt(transactions, enterItem);
     }
   }
 
@@ -127,7 +175,7 @@ public final class Fence {
             }
             return change.apply(new FenceTable(sql.within(idle.longestWait()), hasKind));
           } catch (SQLException e) {
-            throw explain(sql.dialect(), e, "the table quorate_fence");
+            throw locks.explain(sql.dialect(), e, "the table quorate_fence");
           }
         });
     transactions.commit();
@@ -142,7 +190,7 @@ public final class Fence {
    */
   private Header claimInside(FenceTable table, Grant grant, Header seen) throws SQLException {
     if (seen.namespace() == Header.MISSING) {
-      verify(table.sql);
+      locks.verify(table.sql);
     } else if (!(grant instanceof JobRun) && TableSetup.isBeingClaimed(table.sql)) {
       return new Header(TableSetup.numberOf(grant.namespace()), seen.floors());
     }
@@ -159,10 +207,34 @@ public final class Fence {
           "expected a transaction, found a connection in auto-commit mode");
     }
     Sql sql = Sql.on(connection);
-    if (!verified.get()) {
-      verify(sql);
+    ItemDelivery delivery = deliveryOf(grant);
+    OwnTable table = delivery == null ? locks : items;
+    if (!table.isVerified()) {
+      table.verify(sql);
     }
-    return enter(sql, grant, timeout, Entry.JOINED);
+    return delivery == null
+        ? enter(sql, grant, timeout, Entry.JOINED)
+        : enter(sql, grant, delivery, timeout);
+  }
+
+  private Passage enter(Sql sql, Grant grant, ItemDelivery delivery, Duration timeout)
+      throws SQLException {
+    Sql limited = sql.within(timeout);
+    try {
+      ItemCheck check = ItemCheck.pass(limited, grant, delivery, idle);
+      doneCleanUp.follow(check.table().scope(), delivery);
+      return new Passage(check, sql, check.isRepeated());
+    } catch (SQLException e) {
+      if (sql.dialect().isQueryTimeout(e)) {
+        throw new SQLTimeoutException(
+            "The row of the %s was not free within %d s, because another transaction of this item is still open. If it hangs, end its database session."
+                .formatted(grant, limited.timeoutSeconds()),
+            e.getSQLState(),
+            e.getErrorCode(),
+            e);
+      }
+      throw items.explain(sql.dialect(), e, "the row of the " + grant);
+    }
   }
 
   /** The place of the check in its transaction. */
@@ -190,7 +262,7 @@ public final class Fence {
       if (sql.dialect().isQueryTimeout(e)) {
         throw timedOut(table, grant, e);
       }
-      throw explain(sql.dialect(), e, "the fence of " + grant.path());
+      throw locks.explain(sql.dialect(), e, "the fence of " + grant.path());
     }
   }
 
@@ -203,9 +275,14 @@ public final class Fence {
 
   /** Sometimes deletes old rows, in a further transaction. A failure is only logged. */
   public void afterCommit(Passage passage) {
+    passage.committed();
     if (passage.hasNewRow() && cleanUp.isDueAfterNewRow()) {
       afterwards(
           passage.sql().connection(), sql -> cleanUp.runAlone(new FenceTable(sql, hasKind), idle));
+    } else if (passage.check() instanceof ItemCheck item && doneCleanUp.isDueAfterCommit()) {
+      afterwards(
+          passage.sql().connection(),
+          sql -> doneCleanUp.sweepOn(sql, item.table().scope(), item.delivery().core()));
     }
   }
 
@@ -242,53 +319,6 @@ public final class Fence {
     }
   }
 
-  /**
-   * Begins a transaction with a step, and repeats that after a conflict. Rolls back if it throws.
-   */
-  private static <T> T attempt(TransactionOwner transactions, Attempt<T> attempt)
-      throws SQLException {
-    for (int attempts = 1; ; attempts++) {
-      Connection connection = transactions.begin();
-      Sql sql = null;
-      try {
-        sql = Sql.on(connection);
-        return attempt.run(sql);
-      } catch (SQLException | RuntimeException | Error e) {
-        try {
-          transactions.rollBack();
-        } catch (SQLException | RuntimeException rollback) {
-          e.addSuppressed(rollback);
-          throw e;
-        }
-        if (attempts == ATTEMPTS_MAX || sql == null || !isConflict(sql.dialect(), e)) {
-          throw e;
-        }
-      }
-    }
-  }
-
-  /** A lock timeout does not count, because retries would multiply the configured timeout. */
-  private static boolean isConflict(Dialect dialect, Throwable failure) {
-    return failure instanceof SQLTransactionRollbackException
-        && !(failure.getCause() instanceof SQLException cause && dialect.isLockTimeout(cause));
-  }
-
-  private boolean verify(Sql sql) throws SQLException {
-    try {
-      TableSetup.verify(new FenceTable(sql, hasKind));
-      verified.set(true);
-      return true;
-    } catch (SQLException e) {
-      SQLException explained = explain(sql.dialect(), e, "the table quorate_fence");
-      if (explained instanceof SQLTransactionRollbackException
-          || explained instanceof MissingTableException
-          || String.valueOf(e.getSQLState()).startsWith("08")) { // The connection failed.
-        throw explained;
-      }
-      throw new UnusableTableException(sql.dialect(), e);
-    }
-  }
-
   private static SQLException timedOut(FenceTable table, Grant grant, SQLException cause) {
     long blocker = 0;
     // PostgreSQL answers no query in a transaction that has failed.
@@ -313,38 +343,6 @@ public final class Fence {
         cause);
   }
 
-  /** Gives the failures that a caller can handle the same type on all databases. */
-  private SQLException explain(Dialect dialect, SQLException e, String subject) {
-    if (dialect.isMissingTable(e)) {
-      verified.set(false);
-      return new MissingTableException(dialect, e);
-    }
-    if (dialect.isLockTimeout(e) || dialect.isConflict(e)) {
-      String failure =
-          dialect.isLockTimeout(e)
-              ? "timed out waiting for"
-              : "conflicted with another transaction over";
-      return new SQLTransactionRollbackException(
-          "The transaction %s %s. Roll it back and repeat it.".formatted(failure, subject),
-          Dialect.SERIALIZATION_FAILURE,
-          e.getErrorCode(),
-          e);
-    }
-    return e;
-  }
-
   /** No namespace has used the table of this schema. */
   private static final class MissingHeaderException extends SQLException {}
-
-  private static final class MissingTableException extends SQLException {
-    MissingTableException(Dialect dialect, SQLException cause) {
-      super(
-          "The table quorate_fence is missing. Call FencedTransactions.prepare() before the"
-              + " transaction begins, or create the table with: "
-              + dialect.createTable(),
-          cause.getSQLState(),
-          cause.getErrorCode(),
-          cause);
-    }
-  }
 }

@@ -1,6 +1,7 @@
 package io.quorate.recipes.jdbc.internal;
 
-import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.znodes.RecipePaths;
+import io.quorate.recipes.queue.internal.QueueCore;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
  * use update counts, whose meaning depends on the driver's options.
  */
 public final class FenceTable {
+  static final String NAME = "quorate_fence";
   static final int KEY_LENGTH = 255;
   static final String NAMESPACE = "#namespace";
   static final String INSERT = "INSERT INTO quorate_fence (path, token) VALUES (?, ?)";
@@ -28,7 +30,15 @@ public final class FenceTable {
   /** Matches all but printable ASCII. Databases pad spaces, and '#' marks a hash. */
   private static final Pattern UNSAFE = Pattern.compile("[^!-~]|#");
 
-  private static final String DUPLICATE_KEY = "23505";
+  static final String DUPLICATE_KEY = "23505";
+
+  /** A value for the variable {@code quorate_fence} that differs in a replayed transaction. */
+  static final String NEW_MARK = "1 + UUID_SHORT() MOD 1000000000000000000";
+
+  /** A condition that fails with an overflow unless that variable has the given value. */
+  static final String UNLESS_REPLAYED =
+      " AND ~0 + (NOT @quorate_fence <=> ?) * LENGTH('A fenced transaction cannot be replayed.') >"
+          + " 0";
 
   /** The columns that {@link Header} reads. */
   private static final String HEADER =
@@ -105,6 +115,12 @@ public final class FenceTable {
     }
     String hash = "#" + RecipePaths.sha256(path);
     return readable.substring(0, Math.min(readable.length(), KEY_LENGTH - hash.length())) + hash;
+  }
+
+  /** Returns the key of a queue, which includes the namespace of its client. */
+  static String key(QueueCore queue) {
+    String namespace = queue.client().namespace();
+    return key(namespace.equals("/") ? queue.root() : namespace + queue.root());
   }
 
   /**
@@ -207,7 +223,9 @@ public final class FenceTable {
         idle.statement(sql.dialect())
             + ", @quorate_fence = IF("
             + begins
-            + ", LAST_INSERT_ID(0), 1 + UUID_SHORT() MOD 1000000000000000000)");
+            + ", LAST_INSERT_ID(0), "
+            + NEW_MARK
+            + ")");
     // LAST_INSERT_ID keeps the token that the row had.
     insert(
         kind,
@@ -257,8 +275,7 @@ public final class FenceTable {
   void record(String key, Row row, long token) throws SQLException {
     if (sql.dialect().isMySql() && row.transaction() != 0) {
       sql.update(
-          "UPDATE quorate_fence SET token = ? WHERE path = ? AND ~0 + (NOT @quorate_fence <=> ?)"
-              + " * LENGTH('A fenced transaction cannot be replayed.') > 0",
+          "UPDATE quorate_fence SET token = ? WHERE path = ?" + UNLESS_REPLAYED,
           token,
           key,
           row.transaction());
@@ -286,6 +303,27 @@ public final class FenceTable {
     }
     upsert(key, token, kind);
     return only(latest(key));
+  }
+
+  /** Sets the token of a row that the clean-up keeps, and inserts the row if it is missing. */
+  void replace(String key, long token) throws SQLException {
+    if (raise(key, token, Kind.KEPT) != token) {
+      sql.update("UPDATE quorate_fence SET token = ? WHERE path = ?", token, key);
+    }
+  }
+
+  /**
+   * Reads rows that only the holder of a row changes, which this transaction has locked. That lock
+   * has shown that the snapshot is not older than the last holder's commit.
+   */
+  Map<String, Long> tokensOf(List<String> keys) throws SQLException {
+    Map<String, Long> tokens = new HashMap<>();
+    sql.rows(
+            "SELECT path, token FROM quorate_fence WHERE path IN (" + Sql.marks(keys.size()) + ")",
+            row -> Map.entry(row.getString(1), row.getLong(2)),
+            keys.toArray())
+        .forEach(row -> tokens.put(row.getKey(), row.getValue()));
+    return tokens;
   }
 
   /** Reads a row that this transaction has locked. */
@@ -380,7 +418,7 @@ public final class FenceTable {
             markOf(key)));
   }
 
-  private static SQLException conflict(String reason) {
+  static SQLException conflict(String reason) {
     return new SQLTransactionRollbackException(reason, Dialect.SERIALIZATION_FAILURE);
   }
 

@@ -2,7 +2,9 @@ package io.quorate.recipes.jdbc.internal;
 
 import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.job.AlreadyCommittedException;
 import io.quorate.recipes.job.JobRun;
+import io.quorate.recipes.job.internal.RunFence;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -12,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 public final class Passage {
   private static final String ABORTED = "25P02";
 
-  private final TokenCheck check;
+  private final RowCheck check;
   private final Sql sql;
   private final boolean isRepeated;
 
   /** Ends with the transaction, on databases that have no id for it. Null once it is released. */
   private @Nullable String savepoint;
 
-  Passage(TokenCheck check, Sql sql, boolean isRepeated) {
+  Passage(RowCheck check, Sql sql, boolean isRepeated) {
     this.check = check;
     this.sql = sql;
     this.isRepeated = isRepeated;
@@ -35,13 +37,27 @@ public final class Passage {
     return this;
   }
 
-  /** Returns whether this is a run of a job whose transaction an earlier attempt has committed. */
+  /** Returns whether an earlier attempt has committed the transaction of this run or item. */
   public boolean isRepeated() {
     return isRepeated;
   }
 
+  /** Returns whether a commit makes all later attempts skip the work, as for a run or an item. */
+  public boolean isOnce() {
+    return check.isOnce();
+  }
+
+  /** Returns the exception that ends a {@linkplain #isRepeated repeated} attempt as a success. */
+  public AlreadyCommittedException alreadyCommitted() {
+    return check.alreadyCommitted();
+  }
+
+  RowCheck check() {
+    return check;
+  }
+
   boolean hasNewRow() {
-    return check.row().isNew();
+    return check instanceof TokenCheck lock && lock.row().isNew();
   }
 
   Sql sql() {
@@ -52,20 +68,12 @@ public final class Passage {
    * Verifies that a commit would commit the transaction that has passed the fence. Call it after
    * the last statement.
    *
-   * @throws GrantLostException if the run of a job was cut off
+   * @throws GrantLostException if the run of a job or an item was cut off
    * @throws SQLException if that transaction has failed or ended
    */
   public void verify() throws SQLException {
     Grant grant = check.grant();
-    if (grant instanceof JobRun && !grant.isHeld()) {
-      // An interrupt may have ended the work early, and the next attempt would skip the rest.
-      throw new GrantLostException(
-          "The " + grant + " was cut off, so its transaction is rolled back.",
-          grant.path(),
-          0,
-          grant.fencingToken(),
-          0);
-    }
+    requireUncut();
     boolean isSame;
     try {
       isSame = isSameTransaction();
@@ -82,6 +90,42 @@ public final class Passage {
     if (!isSame) {
       throw ended(null);
     }
+    allowCommit();
+  }
+
+  /**
+   * Notes that the transaction can commit without a further check. The job then confirms no
+   * cancellation until it has committed, or its task has ended.
+   *
+   * @throws GrantLostException if the run of a job was cut off
+   */
+  public void allowCommit() {
+    if (check.grant() instanceof JobRun run && !(run.isHeld() && RunFence.of(run).beginCommit())) {
+      throw cutOff();
+    }
+  }
+
+  void committed() {
+    if (check.grant() instanceof JobRun run) {
+      RunFence.of(run).endCommit();
+    }
+  }
+
+  /** An interrupt may have ended the work early, and the next attempt would skip the rest. */
+  private void requireUncut() {
+    if (isOnce() && !check.grant().isHeld()) {
+      throw cutOff();
+    }
+  }
+
+  private GrantLostException cutOff() {
+    Grant grant = check.grant();
+    return new GrantLostException(
+        "The " + grant + " was cut off, so its transaction is rolled back.",
+        grant.path(),
+        0,
+        grant.fencingToken(),
+        0);
   }
 
   private boolean isSameTransaction() throws SQLException {
@@ -90,12 +134,11 @@ public final class Passage {
       savepoint = null;
       return true;
     }
-    List<Long> transaction = List.of(check.row().transaction());
+    List<Long> transaction = List.of(check.transaction());
     return switch (sql.dialect()) {
       case POSTGRESQL -> sql.numbers("SELECT txid_current()").equals(transaction);
       case H2 -> sql.numbers("SELECT TRANSACTION_ID()").equals(transaction);
-      case MYSQL, MARIADB, SQLITE ->
-          check.table().latest(check.key()).equals(List.of(check.grant().fencingToken()));
+      case MYSQL, MARIADB, SQLITE -> check.isRecorded();
     };
   }
 

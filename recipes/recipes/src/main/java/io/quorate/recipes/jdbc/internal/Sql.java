@@ -8,6 +8,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -16,6 +17,9 @@ import java.util.List;
  * @param timeoutSeconds the limit for each prepared statement; 0 keeps that of the connection
  */
 record Sql(Connection connection, Dialect dialect, int timeoutSeconds) {
+  /** The most keys in one statement. MariaDB turns a longer list into a join. */
+  static final int KEYS_MAX = 500;
+
   /** Reads the current row of a result. */
   interface Reader<T> {
     T read(ResultSet row) throws SQLException;
@@ -48,6 +52,11 @@ record Sql(Connection connection, Dialect dialect, int timeoutSeconds) {
   /** Returns whether MariaDB's driver repeats a transaction after it has lost its connection. */
   boolean mayReplay() throws SQLException {
     return String.valueOf(connection.getMetaData().getURL()).contains("transactionReplay");
+  }
+
+  /** Returns the placeholders for a list of values. */
+  static String marks(int count) {
+    return String.join(", ", Collections.nCopies(count, "?"));
   }
 
   void execute(String sql) throws SQLException {

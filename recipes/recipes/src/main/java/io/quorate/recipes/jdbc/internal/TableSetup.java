@@ -3,7 +3,7 @@ package io.quorate.recipes.jdbc.internal;
 import static io.quorate.recipes.jdbc.internal.FenceTable.KEY_LENGTH;
 import static io.quorate.recipes.jdbc.internal.FenceTable.expect;
 
-import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.znodes.RecipePaths;
 import io.quorate.recipes.jdbc.internal.FenceTable.Header;
 import io.quorate.recipes.jdbc.internal.FenceTable.Kind;
 import io.quorate.recipes.jdbc.internal.FenceTable.UnsafeTableException;
@@ -12,27 +12,14 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.UUID;
 
-/** Creates and verifies the table, and gives it to one namespace. */
+/** Verifies the table {@code quorate_fence}, and gives it to one namespace. */
 final class TableSetup {
   /** Does not fit into a double, and sorts before {@link #LOW} as text. Real tokens are higher. */
-  private static final long HIGH = (1L << 53) + 1;
+  static final long HIGH = (1L << 53) + 1;
 
   private static final long LOW = 99;
 
   private TableSetup() {}
-
-  static boolean create(Sql sql) throws SQLException {
-    try {
-      sql.execute(sql.dialect().createTable());
-      return true;
-    } catch (SQLException e) {
-      throw new SQLException(
-          "The table quorate_fence is missing and cannot be created. Create it with: "
-              + sql.dialect().createTable(),
-          e.getSQLState(),
-          e);
-    }
-  }
 
   /**
    * Writes two trial rows and rolls them back. Unlike the catalog, a trial shows how the table
@@ -76,7 +63,7 @@ final class TableSetup {
   }
 
   /** Writes the header, unless another transaction has done that. Returns its namespace. */
-  static long writeHeader(FenceTable table) throws SQLException {
+  private static long writeHeader(FenceTable table) throws SQLException {
     long owner = table.raise(FenceTable.NAMESPACE, Header.MISSING, Kind.KEPT);
     if (owner != Header.MISSING) {
       return owner;

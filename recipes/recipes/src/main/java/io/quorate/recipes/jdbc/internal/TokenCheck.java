@@ -5,13 +5,14 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.jdbc.internal.FenceTable.Header;
 import io.quorate.recipes.jdbc.internal.FenceTable.Kind;
 import io.quorate.recipes.jdbc.internal.FenceTable.Row;
+import io.quorate.recipes.job.AlreadyCommittedException;
 import io.quorate.recipes.job.JobRun;
-import io.quorate.recipes.job.internal.JobZnodes;
+import io.quorate.recipes.job.internal.RunFence;
 import java.sql.SQLException;
-import java.time.Instant;
+import java.util.List;
 
 /** Decides whether a grant may write, in a transaction that then holds the grant's row. */
-record TokenCheck(FenceTable table, Grant grant, String key, Row row) {
+record TokenCheck(FenceTable table, Grant grant, String key, Row row) implements RowCheck {
   /** Waits for the transaction of an earlier holder. */
   static TokenCheck lock(FenceTable table, Grant grant, IdleLimit idle, boolean isFirst)
       throws SQLException {
@@ -49,12 +50,41 @@ record TokenCheck(FenceTable table, Grant grant, String key, Row row) {
       table.reset(key); // in case the caller commits anyway
       throw lost("the servers did not confirm that it is still held.", 0);
     }
-    if (grant instanceof JobRun && row.token() == token) {
-      throw new IllegalStateException(
-          "The %s has committed a transaction already. A run can have only one.".formatted(grant));
+    if (grant instanceof JobRun run && row.token() == token) {
+      IllegalStateException mistake =
+          new IllegalStateException(
+              "The %s has committed a transaction already. A run can have only one."
+                  .formatted(grant));
+      // A retry would find the period, and count the missing work as done.
+      RunFence.of(run).call().markHopeless(mistake);
+      throw mistake;
     }
     table.record(key, row, token);
-    return !(grant instanceof JobRun run) || recordPeriod(run);
+    return !(grant instanceof JobRun run) || new PeriodRows(table, run).record();
+  }
+
+  @Override
+  public long transaction() {
+    return row.transaction();
+  }
+
+  @Override
+  public boolean isRecorded() throws SQLException {
+    return table.latest(key).equals(List.of(grant.fencingToken()));
+  }
+
+  @Override
+  public boolean isOnce() {
+    return grant instanceof JobRun;
+  }
+
+  @Override
+  public AlreadyCommittedException alreadyCommitted() {
+    AlreadyCommittedException report = new AlreadyCommittedException(grant);
+    if (grant instanceof JobRun run) {
+      RunFence.of(run).call().markDone(report);
+    }
+    return report;
   }
 
   /** Returns whether the clean-up may have deleted the row of a later holder. */
@@ -63,21 +93,6 @@ record TokenCheck(FenceTable table, Grant grant, String key, Row row) {
     // On MySQL, nothing shows whether the owner of the transaction has read before the check.
     boolean isLatest = row.seesLatest() && grant.isHeld();
     return token < floors.higher() || (!isLatest && token < floors.latest(table.sql));
-  }
-
-  /** Stores the planned time in a further row. Returns false if the row has it already. */
-  private boolean recordPeriod(JobRun run) throws SQLException {
-    String period =
-        FenceTable.key(run.path() + "/" + (run.isManual() ? JobZnodes.REQUEST : JobZnodes.STATE));
-    long planned = run.plannedTime().toEpochMilli();
-    long last = table.raise(period, planned - 1, Kind.KEPT);
-    if (last > planned) {
-      throw new IllegalStateException(
-          "The %s cannot commit, because the row %s of quorate_fence has the later time %s. If a clock was wrong, delete that row."
-              .formatted(run, period, Instant.ofEpochMilli(last)));
-    }
-    table.raise(period, planned, Kind.KEPT);
-    return last < planned;
   }
 
   private String foreign() {

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored progress of a job, and its transitions. All times are those of the servers, in
- * milliseconds since 1970. Pure.
+ * The part of a {@link JobProgress} that all libraries since format 1 share. All times are those of
+ * the servers, in milliseconds since 1970. Pure.
  *
  * @param dueMillis the first period that has neither begun nor been skipped, or {@link #NEVER}
  * @param doneMillis no period up to this time will begin any more
@@ -34,7 +34,7 @@ public record JobState(
   private static final long LOSS_PAUSE_MILLIS = 50;
 
   /**
-   * @param failures how many attempts have thrown an exception
+   * @param failures how many attempts have thrown an exception or timed out
    * @param retryMillis when the next attempt may begin; 0 if this one has not ended
    */
   public record Attempt(
@@ -60,7 +60,8 @@ public record JobState(
 
   /**
    * @param startMillis for skipped periods, the time of the first one that is not skipped
-   * @param error the class of the exception, whose message can contain secrets; otherwise empty
+   * @param error the class of the exception, whose message can contain secrets, or a few words such
+   *     as "timed out"; otherwise empty
    */
   public record Entry(
       Ending ending,
@@ -75,6 +76,11 @@ public record JobState(
       Objects.requireNonNull(ending, "ending");
       Objects.requireNonNull(runner, "runner");
       Objects.requireNonNull(error, "error");
+    }
+
+    /** Returns whether the process of this attempt has not reported its end. */
+    public boolean hasVanished() {
+      return ending == Ending.LOST && error.isEmpty();
     }
   }
 
@@ -114,6 +120,16 @@ public record JobState(
     return new JobState(dueMillis, doneMillis, planned, first, history);
   }
 
+  JobState withOpen(@Nullable Attempt attempt) {
+    return new JobState(dueMillis, doneMillis, manualMillis, attempt, history);
+  }
+
+  /** Begins a past period again. */
+  JobState beginRepetition(long plannedMillis, String runner) {
+    Attempt first = new Attempt(plannedMillis, false, 1, 0, 0, runner);
+    return new JobState(dueMillis, doneMillis, manualMillis, first, history);
+  }
+
   public JobState repeat(String runner) {
     Attempt last = Objects.requireNonNull(open);
     Attempt next =
@@ -125,20 +141,32 @@ public record JobState(
     return with(null, entry(Ending.SUCCEEDED, startMillis, endMillis, ""));
   }
 
-  public JobState failed(
-      long startMillis, long endMillis, String error, int retries, Duration pause) {
+  /**
+   * @param pause the time until the next attempt; null if there is none
+   */
+  public JobState failed(long startMillis, long endMillis, String error, @Nullable Duration pause) {
     int failures = Objects.requireNonNull(open).failures + 1;
     return with(
-        failures > retries ? null : waiting(failures, endMillis + pause.toMillis()),
+        pause == null ? null : waiting(failures, endMillis + pause.toMillis()),
         entry(Ending.FAILED, startMillis, endMillis, error));
   }
 
-  /** Returns the state while no process holds the job. An attempt that has not ended is lost. */
-  JobState withoutRunner(long writtenMillis) {
+  JobState handedOver(long startMillis, long endMillis) {
+    return with(
+        waiting(Objects.requireNonNull(open).failures, endMillis),
+        entry(Ending.LOST, startMillis, endMillis, "shutdown"));
+  }
+
+  /**
+   * Returns the state while no process holds the job. An attempt that has not ended is lost.
+   *
+   * @param handOvers the attempts that count neither as failed nor as lost
+   */
+  JobState withoutRunner(long writtenMillis, int handOvers) {
     if (open == null || open.retryMillis != 0) {
       return this;
     }
-    int losses = open.number - open.failures;
+    int losses = open.number - open.failures - handOvers;
     long retryMillis = writtenMillis + (LOSS_PAUSE_MILLIS << losses);
     return losses < LOSSES_MAX
         ? with(waiting(open.failures, retryMillis), entry(Ending.LOST, writtenMillis, 0, ""))

@@ -16,20 +16,21 @@ import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.config.internal.protocol.AppliedValues;
 import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.ReaderReport;
+import io.quorate.recipes.config.internal.protocol.ReleaseLabel;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer;
-import io.quorate.recipes.config.internal.protocol.Standing;
 import io.quorate.recipes.config.internal.protocol.StoredPolicy;
 import io.quorate.recipes.config.internal.protocol.StoredProgress;
+import io.quorate.recipes.config.internal.protocol.TrialState;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.internal.Callers;
 import io.quorate.recipes.discovery.internal.InstancePayload;
 import io.quorate.recipes.discovery.internal.SavedZnode;
 import io.quorate.recipes.discovery.internal.StoredOverride;
-import io.quorate.recipes.internal.ReleaseLabel;
-import io.quorate.recipes.internal.lock.StoredLimit;
+import io.quorate.recipes.job.internal.JobOrder;
 import io.quorate.recipes.job.internal.JobState;
 import io.quorate.recipes.job.internal.JobZnodes;
+import io.quorate.recipes.lock.internal.StoredLimit;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -85,6 +86,8 @@ class StoredFormatsTest {
       case "progress" ->
           copy(StoredProgress.ALL.codec(), json, it -> StoredProgress.of(it.toStatus()));
       case "job" -> copy(JobZnodes.CODEC, json, it -> it);
+      case "job-ledger" -> copy(JobZnodes.LEDGER_CODEC, json, it -> it);
+      case "job-orders" -> copy(JobZnodes.ORDERS_CODEC, json, it -> it);
       case "override" -> copy(StoredOverride.JSON, json, it -> StoredOverride.of(it.toOverride()));
       case "confirmation" -> copy(Callers.REPORTS.codec(), json, it -> it);
       case "saved" -> copy(SavedZnode.JSON, json, it -> SavedZnode.of(it.toZnode()));
@@ -125,11 +128,12 @@ class StoredFormatsTest {
   @Test
   void storedConstants_stayAsTheyAre() {
     assertThat(names(Order.Step.class)).isEqualTo("CALL FIRST ASK TRY DECIDE STORED WITHDRAW");
-    assertThat(names(Standing.class))
+    assertThat(names(TrialState.class))
         .isEqualTo("WAITING TRYING DROPPED CLAIMING STARTING STARTED FAILED UNSTORED STORED");
     assertThat(names(Use.class)).isEqualTo("START LIVE SAME OVERRIDDEN UNREAD UNKNOWN");
     assertThat(names(RoundAnswer.Baseline.class)).isEqualTo("UNKNOWN PASSING FAILING");
     assertThat(names(JobState.Ending.class)).isEqualTo("SUCCEEDED FAILED LOST SKIPPED");
+    assertThat(names(JobOrder.Action.class)).isEqualTo("RUN FORCE TRY DISMISS CANCEL");
     assertThat(names(ReaderStatus.State.class))
         .isEqualTo("PENDING APPLIED UNPROVEN NEEDS_RESTART OTHER_ENSEMBLE REJECTED");
     assertThat(names(RolloutStatus.Phase.class))

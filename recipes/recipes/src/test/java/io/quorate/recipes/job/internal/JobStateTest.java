@@ -19,12 +19,13 @@ class JobStateTest {
 
   @Test
   void runThatEndsEachProcess_isRepeatedWithGrowingPauses_andFailsAfterTenAttempts() {
-    JobState state = JobState.first(0, 1_000).beginPeriod(1_000, 2_000, "a").withoutRunner(1_000);
+    JobState state =
+        JobState.first(0, 1_000).beginPeriod(1_000, 2_000, "a").withoutRunner(1_000, 0);
     List<Long> pauses = new ArrayList<>();
 
     while (state.open() != null && pauses.size() < 100) {
       pauses.add(state.open().retryMillis() - 1_000);
-      state = state.repeat("a").withoutRunner(1_000);
+      state = state.repeat("a").withoutRunner(1_000, 0);
     }
 
     assertThat(pauses).containsExactly(100L, 200L, 400L, 800L, 1600L, 3200L, 6400L, 12800L, 25600L);

@@ -1,7 +1,6 @@
 package io.quorate.recipes.config.internal.format;
 
 import io.quorate.data.internal.ZnodePath;
-import io.quorate.recipes.internal.ConfigZnodes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,19 +1,13 @@
 package io.quorate.recipes.config.internal.format;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.quorate.recipes.config.Secrets;
-import io.quorate.recipes.internal.PropertyLine;
+import io.quorate.text.SavedText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
-import java.nio.charset.Charset;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Properties;
 import java.util.function.UnaryOperator;
@@ -47,8 +41,10 @@ public final class DocumentStrings {
 
   /** {@code change} gets and returns strings without quotes and escapes. */
   public static String replace(Documents.Format format, String text, UnaryOperator<String> change) {
-    if (text.startsWith("\uFEFF")) {
-      return "\uFEFF" + replace(format, text.replaceFirst("^\\uFEFF++", ""), change);
+    String unmarked = SavedText.withoutMark(text);
+    if (!unmarked.equals(text)) {
+      // The parser of YAML would skip a second mark, and then count from there.
+      return replace(format, unmarked.replaceFirst("^\\uFEFF++", ""), change);
     }
     DocumentStrings document = new DocumentStrings(text, change);
     try {
@@ -62,14 +58,6 @@ public final class DocumentStrings {
       throw new UncheckedIOException(e);
     }
     return document.result + text.substring(document.copied);
-  }
-
-  public static Charset charsetOf(byte[] document) {
-    if (Documents.hasUtf16Mark(document)) {
-      return UTF_16;
-    }
-    boolean isUtf8 = Arrays.equals(new String(document, UTF_8).getBytes(UTF_8), document);
-    return isUtf8 ? UTF_8 : ISO_8859_1;
   }
 
   public static Properties properties(String text) {

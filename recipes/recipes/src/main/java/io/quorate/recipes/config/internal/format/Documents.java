@@ -1,7 +1,5 @@
 package io.quorate.recipes.config.internal.format;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -13,14 +11,11 @@ import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.quorate.client.Znode;
+import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.DocumentSyntaxException;
-import io.quorate.recipes.internal.ConfigZnodes;
-import io.quorate.recipes.internal.PropertyLine;
+import io.quorate.text.SavedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
@@ -63,7 +58,7 @@ public final class Documents {
     JSON,
     /** Any number of YAML 1.1 documents, without duplicate keys. */
     YAML,
-    /** Java properties in ISO 8859-1. */
+    /** Java properties in UTF-8, UTF-16 or ISO 8859-1. */
     PROPERTIES,
     /** Any other text, or binary data. */
     TEXT
@@ -97,11 +92,11 @@ public final class Documents {
     if (named != Format.TEXT || key.endsWith(".txt")) {
       return named;
     }
-    String text = stripped(data);
+    String text = SavedText.decode(data).strip();
     boolean isJson =
         JSON_START.matcher(text).lookingAt()
             && text.chars().noneMatch(c -> c < '\t') // binary data
-            && DocumentStrings.charsetOf(data).equals(UTF_8);
+            && SavedText.isUtf8(data);
     return isJson ? Format.JSON : Format.TEXT;
   }
 
@@ -115,19 +110,33 @@ public final class Documents {
    * @throws DocumentSyntaxException if the new value is broken
    */
   public static void check(String key, byte @Nullable [] before, byte @Nullable [] after) {
-    if (after == null || isEncryptedAsAWhole(textOf(after))) {
+    if (after == null) {
       return;
     }
-    String text = stripped(after);
+    String text = SavedText.decode(after);
+    checkSyntax(key, before, after, text);
+    if (formatOf(key) == Format.PROPERTIES) {
+      checkCharacters(key, text);
+    }
+  }
+
+  private static void checkSyntax(String key, byte @Nullable [] before, byte[] after, String text) {
+    if (isEncryptedAsAWhole(text)) {
+      return;
+    }
+    String start = text.strip();
     boolean hasBracket =
-        text.startsWith("[") || (text.startsWith("{") && !PLACEHOLDER.matcher(text).lookingAt());
+        start.startsWith("[") || (start.startsWith("{") && !PLACEHOLDER.matcher(start).lookingAt());
     switch (formatOf(key, after)) {
-      case JSON -> checkJson(key, decode(key, after, UTF_8));
-      case YAML -> YamlSyntax.check(key, decode(key, after, hasUtf16Mark(after) ? UTF_16 : UTF_8));
-      case PROPERTIES -> checkProperties(key, new String(after, ISO_8859_1));
+      case JSON -> checkJson(key, after, text);
+      case YAML -> {
+        requireEncoding(SavedText.isUnicode(after), key, after);
+        YamlSyntax.check(key, text);
+      }
+      case PROPERTIES -> checkProperties(key, text);
       case TEXT -> {
         if (hasBracket && before != null && formatOf(key, before) == Format.JSON) {
-          checkJson(key, decode(key, after, UTF_8));
+          checkJson(key, after, text);
         }
       }
     }
@@ -139,13 +148,9 @@ public final class Documents {
    * @throws DocumentSyntaxException if the value is broken
    */
   public static Format checkedFormatOf(String key, byte[] data) {
-    check(key, null, data);
-    String text = textOf(data);
-    Format format = isEncryptedAsAWhole(text) ? Format.TEXT : formatOf(key, data);
-    if (format == Format.PROPERTIES) {
-      checkProperties(key, text); // Spring's charset hides the escapes of UTF-16.
-    }
-    return format;
+    String text = SavedText.decode(data);
+    checkSyntax(key, null, data, text);
+    return isEncryptedAsAWhole(text) ? Format.TEXT : formatOf(key, data);
   }
 
   /**
@@ -156,7 +161,7 @@ public final class Documents {
     if (data == null) {
       return new TreeMap<>();
     }
-    String text = textOf(data);
+    String text = SavedText.decode(data);
     Map<String, String> whole = new TreeMap<>(Map.of("", text.strip()));
     try {
       return switch (formatOf(key, data)) {
@@ -214,31 +219,38 @@ public final class Documents {
     return String.join(".", names);
   }
 
-  private static String textOf(byte[] data) {
-    return withoutMark(new String(data, DocumentStrings.charsetOf(data)));
+  /**
+   * Returns the codec for the readers of a value as text. It drops a byte order mark, and reads
+   * YAML and properties in each encoding that these formats allow.
+   */
+  public static Codec<String> textCodec(String key) {
+    Format format = formatOf(key);
+    return Codec.of(
+        "text",
+        Codec.TEXT::encode,
+        data ->
+            format == Format.PROPERTIES || (format == Format.YAML && SavedText.isUnicode(data))
+                ? SavedText.decode(data)
+                : SavedText.withoutMark(Codec.TEXT.decode(data)));
   }
 
-  private static String stripped(byte[] data) {
-    return withoutMark(new String(data, UTF_8)).strip();
-  }
-
-  private static String withoutMark(String text) {
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
-  }
-
-  public static boolean hasUtf16Mark(byte[] data) {
-    int start = data.length < 2 ? 0 : ByteBuffer.wrap(data).getChar();
-    return start == 0xFEFF || start == 0xFFFE;
-  }
-
-  private static String decode(String key, byte[] data, Charset charset) {
-    CharBuffer decoded = CharBuffer.allocate(data.length);
-    boolean failed = charset.newDecoder().decode(ByteBuffer.wrap(data), decoded, true).isError();
-    String text = withoutMark(decoded.flip().toString());
-    if (failed) {
-      throw errorAt(key, text, text.length(), "Expected " + charset + " text.");
+  private static void requireEncoding(boolean isValid, String key, byte[] data) {
+    if (!isValid) {
+      String text = new String(data, UTF_8);
+      throw errorAt(key, text, Math.max(0, text.indexOf('\uFFFD')), "Expected UTF-8 text.");
     }
-    return text;
+  }
+
+  /** Another encoding, such as that of Windows, arrives as the control characters of ISO 8859-1. */
+  private static void checkCharacters(String key, String text) {
+    for (PropertyLine line : PropertyLine.split(text)) {
+      for (int i = line.start(); i < line.end() && !line.isComment(); i++) {
+        char c = text.charAt(i);
+        if (c == 0 || (c >= 0x80 && c <= 0x9F)) {
+          throw errorAt(key, text, i, "Expected UTF-8 or ISO 8859-1. Save the file as UTF-8.");
+        }
+      }
+    }
   }
 
   private static JsonFactory jsonFactory() {
@@ -248,7 +260,8 @@ public final class Documents {
         .build();
   }
 
-  private static void checkJson(String key, String text) {
+  private static void checkJson(String key, byte[] data, String text) {
+    requireEncoding(SavedText.isUtf8(data), key, data);
     try (JsonParser in = jsonFactory().createParser(text)) {
       try {
         if (in.nextToken() == null || in.skipChildren().nextToken() != null) {

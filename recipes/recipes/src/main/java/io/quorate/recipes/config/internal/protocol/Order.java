@@ -2,11 +2,11 @@ package io.quorate.recipes.config.internal.protocol;
 
 import io.quorate.client.Znode;
 import io.quorate.data.internal.Zxid;
-import io.quorate.recipes.internal.Parents;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.stored.RecordCodec;
 import io.quorate.recipes.internal.stored.StoredFormat;
 import io.quorate.recipes.internal.stored.StoredJson;
+import io.quorate.recipes.internal.znodes.Parents;
+import io.quorate.recipes.internal.znodes.RecipePaths;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

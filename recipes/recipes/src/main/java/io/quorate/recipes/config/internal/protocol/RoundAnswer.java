@@ -25,7 +25,7 @@ public record RoundAnswer(
     String proof,
     int via,
     int round,
-    Standing standing,
+    TrialState standing,
     long ticket,
     @Nullable Verdict verdict,
     String failure,

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.data.internal.Protection;
 import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.config.Stages;
-import io.quorate.recipes.internal.ReleaseLabel;
 import io.quorate.recipes.internal.stored.StoredFormat;
 import io.quorate.recipes.internal.stored.StoredJson;
 import java.time.Duration;

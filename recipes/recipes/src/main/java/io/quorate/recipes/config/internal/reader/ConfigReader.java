@@ -14,11 +14,11 @@ import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.protocol.Places;
-import io.quorate.recipes.config.internal.protocol.Standing;
 import io.quorate.recipes.config.internal.protocol.Texts;
+import io.quorate.recipes.config.internal.protocol.TrialState;
 import io.quorate.recipes.config.internal.protocol.Verdict;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.SubtreeFollower;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.follow.SubtreeFollower;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -69,7 +69,7 @@ public final class ConfigReader implements AutoCloseable {
   private boolean passive;
   private boolean isOnlyForStart;
   private CompletableFuture<Origin> copied = completedFuture(Origin.UNKNOWN);
-  private volatile Subscription farewell = () -> {};
+  private volatile Subscription onStop = () -> {};
   private volatile boolean closed;
   private volatile @Nullable View view;
 
@@ -147,7 +147,7 @@ public final class ConfigReader implements AutoCloseable {
    */
   public Optional<Start> start() {
     return trials.values().stream()
-        .filter(it -> it.standing() == Standing.STARTING)
+        .filter(it -> it.state() == TrialState.STARTING)
         .map(Start::new)
         .findFirst();
   }
@@ -220,7 +220,7 @@ public final class ConfigReader implements AutoCloseable {
       View next = new View(new TreeSet<>(roots), new TreeSet<>(subjects));
       view = next;
       if (old == null) {
-        farewell = context.process.onStop(reporter::leave);
+        onStop = context.process.onStop(reporter::leave);
         Futures.then(
             copied,
             executor,
@@ -267,7 +267,7 @@ public final class ConfigReader implements AutoCloseable {
   /** As {@link #close}, but the writers of rollouts take it for a crash. */
   public void abandon() {
     closed = true;
-    farewell.close();
+    onStop.close();
     executor.execute(
         () -> {
           Optional.ofNullable(view).ifPresent(last -> last.follower.close());
@@ -293,8 +293,8 @@ public final class ConfigReader implements AutoCloseable {
     boolean isClaiming = false;
     for (Trial trial : List.copyOf(trials.values())) {
       trial.update(values, generation, isStarting, result);
-      wanted = trial.standing().usesCandidate() ? trial : wanted;
-      isClaiming |= trial.standing() == Standing.CLAIMING;
+      wanted = trial.state().usesCandidate() ? trial : wanted;
+      isClaiming |= trial.state() == TrialState.CLAIMING;
       if (trial.ticket() != 0 && trial.isWithdrawn()) {
         concluded.complete(null);
       }

@@ -7,8 +7,8 @@ import io.quorate.recipes.config.internal.protocol.Order.Step;
 import io.quorate.recipes.config.internal.protocol.RequestTotals;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
-import io.quorate.recipes.config.internal.protocol.Standing;
 import io.quorate.recipes.config.internal.protocol.Texts;
+import io.quorate.recipes.config.internal.protocol.TrialState;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import java.util.HashSet;
@@ -64,7 +64,7 @@ final class ReaderMachine {
       boolean hasRival) {}
 
   /** One run of the health checks. Its result counts only in the situation in which it began. */
-  record Probe(int round, Standing standing, boolean isInEffect) {}
+  record Probe(int round, TrialState state, boolean isInEffect) {}
 
   /**
    * The result of a probe.
@@ -81,7 +81,7 @@ final class ReaderMachine {
 
   private static final RequestCounts NONE = new RequestCounts(0, 0);
 
-  private Standing standing;
+  private TrialState state;
   private Facts facts;
 
   /** The session that has claimed the candidate, or 0. It is granted while the order lists it. */
@@ -119,14 +119,14 @@ final class ReaderMachine {
   ReaderMachine(Facts facts, long ticket) {
     this.facts = facts;
     this.ticket = ticket;
-    this.standing = ticket == 0 ? Standing.WAITING : Standing.STARTING;
+    this.state = ticket == 0 ? TrialState.WAITING : TrialState.STARTING;
   }
 
   // ---- events. Each takes effect with the next call of see
 
   void see(Facts now) {
     facts = now;
-    for (Standing next = next(); next != standing; next = next()) {
+    for (TrialState next = next(); next != state; next = next()) {
       enter(next);
     }
     if (isAddressed() && hasFinishedRound()) {
@@ -154,16 +154,16 @@ final class ReaderMachine {
 
   /** The writer has not answered the claim in time. */
   void claimExpired() {
-    standing = standing == Standing.CLAIMING ? Standing.WAITING : standing;
+    state = state == TrialState.CLAIMING ? TrialState.WAITING : state;
   }
 
   void probed(Probe probe, Sample sample) {
-    if (probe.standing() != standing) {
+    if (probe.state() != state) {
       return;
     }
     Map<String, String> worse = new TreeMap<>(sample.failures());
     worse.keySet().removeAll(failedBefore);
-    switch (standing) {
+    switch (state) {
       case WAITING -> failedBefore = sample.failures().keySet();
       case TRYING, STARTED -> {
         // A component that recovers counts again.
@@ -190,59 +190,59 @@ final class ReaderMachine {
 
   // ---- transitions
 
-  private Standing next() {
+  private TrialState next() {
     boolean isStored = order().step() == Step.STORED;
-    return switch (standing) {
+    return switch (state) {
       case WAITING -> {
         if (isStored) {
-          yield Standing.STORED;
+          yield TrialState.STORED;
         } else if (hasFault() || isWithdrawn()) {
-          yield Standing.DROPPED;
+          yield TrialState.DROPPED;
         } else if (ticket == 0 && mayClaim()) {
-          yield Standing.CLAIMING;
+          yield TrialState.CLAIMING;
         }
-        yield isChosen() ? Standing.TRYING : standing;
+        yield isChosen() ? TrialState.TRYING : state;
       }
       case TRYING -> {
         if (isStored) {
-          yield Standing.STORED;
+          yield TrialState.STORED;
         }
-        yield hasFault() || isWithdrawn() || hasLostSession() ? Standing.DROPPED : standing;
+        yield hasFault() || isWithdrawn() || hasLostSession() ? TrialState.DROPPED : state;
       }
       case CLAIMING -> {
         if (isWithdrawn() || !mayClaim() || ticket != facts.session()) {
-          yield Standing.WAITING;
+          yield TrialState.WAITING;
         }
-        yield hasTicket() ? Standing.STARTING : standing;
+        yield hasTicket() ? TrialState.STARTING : state;
       }
       // An unready process harms nobody, so it keeps the candidate until its health is known.
       case STARTING -> {
         if (hasFault() || !hasTicket()) {
-          yield Standing.FAILED;
+          yield TrialState.FAILED;
         }
-        yield last != null && last.failures().isEmpty() ? Standing.STARTED : standing;
+        yield last != null && last.failures().isEmpty() ? TrialState.STARTED : state;
       }
       case STARTED -> {
         if (isStored) {
-          yield Standing.STORED;
+          yield TrialState.STORED;
         } else if (hasFault() || !hasTicket()) {
-          yield Standing.FAILED;
+          yield TrialState.FAILED;
         }
-        yield isWithdrawn() || hasLostSession() ? Standing.UNSTORED : standing;
+        yield isWithdrawn() || hasLostSession() ? TrialState.UNSTORED : state;
       }
-      case DROPPED -> isStored ? Standing.STORED : standing;
-      case FAILED, UNSTORED, STORED -> standing;
+      case DROPPED -> isStored ? TrialState.STORED : state;
+      case FAILED, UNSTORED, STORED -> state;
     };
   }
 
-  private void enter(Standing next) {
-    standing = next;
-    if (next == Standing.CLAIMING) {
+  private void enter(TrialState next) {
+    state = next;
+    if (next == TrialState.CLAIMING) {
       ticket = facts.session();
-    } else if (next == Standing.STARTING) {
+    } else if (next == TrialState.STARTING) {
       last = null;
       failedBefore = Set.of(); // A start has no past, so all its checks must pass.
-    } else if (next == Standing.TRYING || next == Standing.STARTED) {
+    } else if (next == TrialState.TRYING || next == TrialState.STARTED) {
       takenIn = facts.session();
       taken = requests();
     }
@@ -308,7 +308,7 @@ final class ReaderMachine {
     boolean isQuestion =
         order().staged() && (order().step() == Step.ASK || order().step() == Step.DECIDE);
     boolean hasUnread = !given.keys(Use.UNREAD).isEmpty() || !given.keys(Use.UNKNOWN).isEmpty();
-    return standing == Standing.STARTED || (isQuestion && takenIn == 0 && hasUnread);
+    return state == TrialState.STARTED || (isQuestion && takenIn == 0 && hasUnread);
   }
 
   /**
@@ -317,18 +317,18 @@ final class ReaderMachine {
    * @param isTime whether the pause after the last probe is over
    */
   Optional<Probe> dueProbe(boolean isTime) {
-    boolean isWatched = standing.usesCandidate() || isRecovering();
+    boolean isWatched = state.usesCandidate() || isRecovering();
     boolean isDue =
         (isTime && isWatched)
-            || (standing == Standing.STARTING && last == null)
+            || (state == TrialState.STARTING && last == null)
             || (isAddressed() && needsProbe() && !probe().equals(probed));
-    return isDue && (isInEffect() || !standing.usesCandidate())
+    return isDue && (isInEffect() || !state.usesCandidate())
         ? Optional.of(probe())
         : Optional.empty();
   }
 
   private Probe probe() {
-    return new Probe(order().round(), standing, isInEffect());
+    return new Probe(order().round(), state, isInEffect());
   }
 
   private boolean needsProbe() {
@@ -344,7 +344,7 @@ final class ReaderMachine {
     boolean isAsked =
         switch (order().step()) {
           case CALL, FIRST -> facts.isNamed();
-          case TRY -> facts.isNamed() || standing.usesCandidate() || answeredRound == 0;
+          case TRY -> facts.isNamed() || state.usesCandidate() || answeredRound == 0;
           case ASK, DECIDE, STORED -> true;
           case WITHDRAW -> ticket != 0;
         };
@@ -361,23 +361,23 @@ final class ReaderMachine {
   }
 
   private boolean isUnready() {
-    return standing == Standing.CLAIMING || standing == Standing.STARTING;
+    return state == TrialState.CLAIMING || state == TrialState.STARTING;
   }
 
   private boolean isInEffect() {
-    return standing.usesCandidate() && appliedGeneration == facts.generation();
+    return state.usesCandidate() && appliedGeneration == facts.generation();
   }
 
   boolean isRecovering() {
-    return standing == Standing.DROPPED
+    return state == TrialState.DROPPED
         && takenIn != 0
         && (unrecovered == null || !unrecovered.isEmpty());
   }
 
   // ---- outputs
 
-  Standing standing() {
-    return standing;
+  TrialState state() {
+    return state;
   }
 
   long ticket() {
@@ -413,20 +413,20 @@ final class ReaderMachine {
         order().step() != Step.STORED
             && (isPreceded
                 || (verdict != null && isOutdated())
-                || (standing.usesCandidate() && !isInEffect()));
+                || (state.usesCandidate() && !isInEffect()));
     Baseline unlessFailing = isMonitored ? Baseline.PASSING : Baseline.UNKNOWN;
     return Optional.of(
         new RoundAnswer(
             Order.proof(order().nonce(), facts.session()),
             order().index(),
             answeredRound,
-            standing,
+            state,
             ticket,
             storedVerdict == null || isBystander() ? verdict : storedVerdict,
             failure,
             isProvisional,
             failedBefore.isEmpty() ? unlessFailing : Baseline.FAILING,
-            standing == Standing.TRYING ? unused() : Set.of(),
+            state == TrialState.TRYING ? unused() : Set.of(),
             traffic()));
   }
 

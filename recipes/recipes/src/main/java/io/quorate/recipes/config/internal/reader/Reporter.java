@@ -202,7 +202,7 @@ final class Reporter {
         deep,
         condition(),
         trials.stream()
-            .filter(it -> it.standing().usesCandidate() && !it.isOver())
+            .filter(it -> it.state().usesCandidate() && !it.isOver())
             .map(it -> it.candidate().id())
             .findFirst()
             .orElse(""),

@@ -6,12 +6,12 @@ import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Order.Step;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer;
-import io.quorate.recipes.config.internal.protocol.Standing;
 import io.quorate.recipes.config.internal.protocol.Texts;
+import io.quorate.recipes.config.internal.protocol.TrialState;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.ThisProcess;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.process.ThisProcess;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -73,8 +73,8 @@ final class Trial {
     return whole;
   }
 
-  Standing standing() {
-    return machine.standing();
+  TrialState state() {
+    return machine.state();
   }
 
   long ticket() {
@@ -150,14 +150,14 @@ final class Trial {
 
   /** Keeps the readiness of the process in line with the machine. */
   private void followStart() {
-    if (standing() == Standing.CLAIMING && !isClaimTimed) {
+    if (state() == TrialState.CLAIMING && !isClaimTimed) {
       isClaimTimed = true;
       Duration timeout = Collections.min(List.of(CLAIM_TIMEOUT, context.client.sessionTimeout()));
       var unused = context.after(timeout, machine::claimExpired);
-    } else if (standing() == Standing.STARTING && start == null) {
+    } else if (state() == TrialState.STARTING && start == null) {
       start = context.process.newStart();
-    } else if (standing() != Standing.STARTING && start != null) {
-      (standing() == Standing.FAILED ? start.failed() : start.ready()).complete(null);
+    } else if (state() != TrialState.STARTING && start != null) {
+      (state() == TrialState.FAILED ? start.failed() : start.ready()).complete(null);
     }
   }
 
@@ -181,7 +181,7 @@ final class Trial {
             if (hasSameRoots.getAsBoolean()) {
               // A process that an earlier start has left unready can give no evidence.
               boolean isUnready =
-                  (!context.process.isReady() && standing() != Standing.STARTED)
+                  (!context.process.isReady() && state() != TrialState.STARTED)
                       || context.application.needsRestart();
               machine.checked(generation, isUnready ? verdict.withoutTrial() : verdict);
             }
@@ -256,14 +256,14 @@ final class Trial {
 
   /** Returns why the process needs a restart because of this rollout. */
   Optional<String> damage() {
-    if (start != null && !wasStored && (isOver || !standing().usesCandidate())) {
+    if (start != null && !wasStored && (isOver || !state().usesCandidate())) {
       return Optional.of(
           "has started with a value of %s that was not stored%s"
               .formatted(
                   Texts.list(whole.changes().keySet()),
                   context.process.isReady() ? "" : ", and is not ready"));
     }
-    return standing() == Standing.FAILED
+    return state() == TrialState.FAILED
         ? Optional.of("is not ready, because its start has failed")
         : Optional.of(machine.unrecovered())
             .filter(components -> !components.isEmpty())
@@ -272,13 +272,13 @@ final class Trial {
 
   /** Returns the keys of the stored release that another process has proven only by its start. */
   Set<Key> unproven() {
-    return standing() == Standing.STORED && start == null && wantsStart()
+    return state() == TrialState.STORED && start == null && wantsStart()
         ? machine.unused()
         : Set.of();
   }
 
   boolean isDone() {
-    return isOver && !standing().usesCandidate() && !machine.isRecovering() && damage().isEmpty();
+    return isOver && !state().usesCandidate() && !machine.isRecovering() && damage().isEmpty();
   }
 
   void end() {

@@ -2,7 +2,7 @@ package io.quorate.recipes.config.internal.writer;
 
 import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer;
-import io.quorate.recipes.config.internal.protocol.Standing;
+import io.quorate.recipes.config.internal.protocol.TrialState;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import java.util.Comparator;
@@ -63,10 +63,10 @@ final class Evidence {
         if (!use.reads()) {
           continue;
         }
-        if (it.is(Standing.STARTED)) {
+        if (it.is(TrialState.STARTED)) {
           proven.add(new Gap(it.group(), key, Use.START));
         }
-        if (it.is(Standing.STARTED)
+        if (it.is(TrialState.STARTED)
             || (use == Use.LIVE
                 && it.answers().stream().allMatch(answer -> hasUsed(answer, key)))) {
           proven.add(new Gap(it.group(), key, Use.LIVE));
@@ -81,7 +81,7 @@ final class Evidence {
       return true; // another reader of the process has this key
     }
     Key listed = verdict.keys(Use.LIVE).contains(key) ? key : Key.of(key.path());
-    return answer.standing() == Standing.TRYING && !answer.unused().contains(listed);
+    return answer.standing() == TrialState.TRYING && !answer.unused().contains(listed);
   }
 
   /** Requires that a running process of the group uses the live keys once more. */

@@ -29,7 +29,7 @@ record FailureShares(ReaderGroup group, RequestCounts changed, RequestCounts unc
   static List<FailureShares> of(ReaderProcesses members) {
     Map<ReaderGroup, List<ReaderProcess>> all = ReaderProcesses.byGroup(members.counted());
     List<FailureShares> found = new ArrayList<>();
-    ReaderProcesses.byGroup(members.canaries())
+    ReaderProcesses.byGroup(members.observed())
         .forEach(
             (group, canaries) -> {
               List<ReaderProcess> peers = all.getOrDefault(group, canaries);

@@ -30,6 +30,8 @@ public record Options(
     boolean restartsOnlyInstance,
     Duration restartTimeout) {
 
+  public static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
+
   /** The ways to release. */
   public enum Mode {
     DRY_RUN,

@@ -6,6 +6,7 @@ import io.quorate.recipes.config.ValueChange;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.protocol.Key;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,12 @@ public record Plan(
 
   public boolean isRollback() {
     return restores >= 0;
+  }
+
+  /** Returns whether it gives the key of a change the same new data. */
+  public boolean has(ValueChange change) {
+    return changes.stream()
+        .anyMatch(it -> it.key().equals(change.key()) && Arrays.equals(it.after(), change.after()));
   }
 
   public List<String> keys() {

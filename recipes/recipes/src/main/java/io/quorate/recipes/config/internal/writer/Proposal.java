@@ -21,9 +21,9 @@ import io.quorate.recipes.config.internal.protocol.Order.Step;
 import io.quorate.recipes.config.internal.protocol.Places;
 import io.quorate.recipes.config.internal.writer.Options.Mode;
 import io.quorate.recipes.config.internal.writer.RolloutMachine.Position;
-import io.quorate.recipes.internal.Attempts;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.Retries;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.async.Retries;
+import io.quorate.recipes.internal.znodes.Attempts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -153,7 +153,7 @@ public final class Proposal {
 
   /** A reader that has answered is listed at one value only, so that the orders stay small. */
   private static boolean isListedAt(ReaderProcess it, int index) {
-    return it.hasAnswered(RolloutMachine.ROLL_CALL)
+    return it.hasAnswered(QuestionRounds.ROLL_CALL)
         ? it.answers().stream().anyMatch(answer -> answer.via() == index)
         : it.values().contains(index);
   }

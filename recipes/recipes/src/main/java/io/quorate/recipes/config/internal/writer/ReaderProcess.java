@@ -6,7 +6,7 @@ import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.RequestTotals;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
-import io.quorate.recipes.config.internal.protocol.Standing;
+import io.quorate.recipes.config.internal.protocol.TrialState;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import java.util.Comparator;
@@ -73,6 +73,15 @@ record ReaderProcess(
     return reports.isEmpty();
   }
 
+  /** Returns whether both are workers of one server, or its master and a worker. */
+  boolean sharesServerWith(ReaderProcess other) {
+    return !host.isEmpty() && host.equals(other.host) && group.equals(other.group);
+  }
+
+  boolean hasUsedCandidate() {
+    return is(TrialState.TRYING) && answers.stream().allMatch(it -> it.unused().isEmpty());
+  }
+
   boolean hasName(String given) {
     return name.equals(given)
         || name.startsWith(given + " [")
@@ -95,12 +104,12 @@ record ReaderProcess(
   }
 
   /** Returns whether one of its readers is in a state. */
-  boolean is(Standing standing) {
-    return answers.stream().anyMatch(it -> it.standing() == standing);
+  boolean is(TrialState state) {
+    return answers.stream().anyMatch(it -> it.standing() == state);
   }
 
   boolean isStarting() {
-    return is(Standing.CLAIMING) || is(Standing.STARTING);
+    return is(TrialState.CLAIMING) || is(TrialState.STARTING);
   }
 
   Stream<Verdict> verdicts() {
@@ -117,7 +126,7 @@ record ReaderProcess(
   }
 
   boolean canTry() {
-    return !is(Standing.DROPPED) && verdicts().anyMatch(it -> it.canTry() && it.affects());
+    return !is(TrialState.DROPPED) && verdicts().anyMatch(it -> it.canTry() && it.affects());
   }
 
   /** Returns the most demanding use among its readers. */

@@ -1,11 +1,13 @@
 package io.quorate.recipes.config.internal.writer;
 
+import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
 import io.quorate.recipes.config.internal.protocol.Use;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,6 +21,9 @@ final class ReaderProcesses {
   /** A neighbour that opens and drops sessions must not fill the heap. */
   private static final int REMEMBERED_MAX = 10_000;
 
+  /** So many recycled workers of a group may end before they have used a key. */
+  private static final int RECYCLED_MAX = 10;
+
   private final Options options;
   private final SortedMap<Long, ReaderProcess> all = new TreeMap<>();
 
@@ -29,10 +34,20 @@ final class ReaderProcesses {
   private final Set<Long> first = new TreeSet<>();
 
   private final Set<Long> stopped = new HashSet<>();
-  private final Set<Long> pardoned = new HashSet<>();
+  private final Set<Long> forgottenStops = new HashSet<>();
 
   /** The sessions that a restart command may end in any way. */
   private final Set<Long> restarted = new HashSet<>();
+
+  /**
+   * The chosen sessions that have stopped in order, while their application ran on at their host.
+   */
+  private final Set<Long> workers = new HashSet<>();
+
+  /** The groups in which such a worker has stopped without ever having had the candidate. */
+  private final Set<ReaderGroup> recycling = new HashSet<>();
+
+  private boolean hasUnobserved;
 
   ReaderProcesses(Options options) {
     this.options = options;
@@ -42,13 +57,16 @@ final class ReaderProcesses {
    * Takes over the running processes. One that has vanished without a word stays known, because its
    * application may only be cut off.
    *
-   * @param farewells the reports whose readers have stopped in order
+   * @param stoppedInOrder the reports whose readers have stopped in order
    */
-  void update(Collection<ReaderProcess> running, Set<String> farewells) {
+  void update(Collection<ReaderProcess> running, Set<String> stoppedInOrder) {
     Set<Long> live = running.stream().map(ReaderProcess::session).collect(Collectors.toSet());
     for (ReaderProcess old : List.copyOf(all.values())) {
       if (!old.isGone() && !live.contains(old.session())) {
-        boolean hasStopped = farewells.containsAll(old.reports()) || isRestarted(old);
+        boolean hasStopped = stoppedInOrder.containsAll(old.reports()) || isRestarted(old);
+        if (hasStopped && !isRestarted(old) && running.stream().anyMatch(old::sharesServerWith)) {
+          noteStoppedWorker(old);
+        }
         boolean matters = old.fault().isPresent() || (!hasStopped && old.isTrusted());
         if (isChosen(old)
             || first.contains(old.session())
@@ -64,6 +82,36 @@ final class ReaderProcesses {
     }
     running.forEach(it -> all.put(it.session(), it));
     stopped.removeAll(live);
+  }
+
+  private void noteStoppedWorker(ReaderProcess worker) {
+    if (isChosen(worker)) {
+      workers.add(worker.session());
+    } else if (options.counts(worker) && worker.isTrusted()) {
+      recycling.add(worker.group());
+    }
+  }
+
+  /**
+   * Returns whether a chosen process has ended only because its server replaces all workers in
+   * turn, as gunicorn does after some requests.
+   */
+  boolean wasRecycled(ReaderProcess member) {
+    return workers.contains(member.session()) && recycling.contains(member.group());
+  }
+
+  /** Returns whether a chosen process of a group was a worker that has stopped. */
+  private boolean hasLostWorker(ReaderGroup group) {
+    return !where(it -> it.group().equals(group) && workers.contains(it.session())).isEmpty();
+  }
+
+  /**
+   * Returns the canaries, and the recycled workers that have used the candidate until their end.
+   */
+  List<ReaderProcess> observed() {
+    return Stream.concat(
+            canaries().stream(), where(it -> wasRecycled(it) && it.hasUsedCandidate()).stream())
+        .toList();
   }
 
   List<ReaderProcess> all() {
@@ -95,12 +143,16 @@ final class ReaderProcesses {
   List<ReaderProcess> stoppedCanaries() {
     return where(
         it ->
-            isChosen(it) && hasStopped(it) && !isRestarted(it) && !pardoned.contains(it.session()));
+            isChosen(it)
+                && hasStopped(it)
+                && !isRestarted(it)
+                && !wasRecycled(it)
+                && !forgottenStops.contains(it.session()));
   }
 
   /** The stops so far say nothing about the next observation. */
-  void pardonStops() {
-    pardoned.addAll(stopped);
+  void forgetStops() {
+    forgottenStops.addAll(stopped);
   }
 
   List<ReaderProcess> first() {
@@ -123,9 +175,37 @@ final class ReaderProcesses {
     return restarted.contains(member.session());
   }
 
-  /** Returns whether any of them is new. */
-  boolean choose(Collection<ReaderProcess> more) {
-    return chosen.addAll(more.stream().map(ReaderProcess::session).toList());
+  void choose(Collection<ReaderProcess> more) {
+    hasUnobserved |= chosen.addAll(more.stream().map(ReaderProcess::session).toList());
+  }
+
+  /** Returns whether a chosen process has not passed an observation yet. */
+  boolean hasUnobserved() {
+    return hasUnobserved;
+  }
+
+  void markObserved() {
+    hasUnobserved = false;
+  }
+
+  /** Returns the groups with chosen processes, none of which was there for the observation. */
+  Set<ReaderGroup> desertedGroups() {
+    Set<ReaderGroup> deserted = new HashSet<>(byGroup(where(this::isChosen)).keySet());
+    observed().forEach(it -> deserted.remove(it.group()));
+    return deserted;
+  }
+
+  /** Returns the counted processes that may read a changed key. */
+  List<ReaderProcess> readers() {
+    return where(it -> it.mayRead() && (!hasStopped(it) || it.fault().isPresent()));
+  }
+
+  /** Returns the running processes of the groups in which none has answered a round. */
+  List<ReaderProcess> inSilentGroups(int round) {
+    return byGroup(running()).values().stream()
+        .filter(group -> group.stream().noneMatch(it -> it.hasAnswered(round)))
+        .flatMap(List::stream)
+        .toList();
   }
 
   void askFirst(ReaderProcess member) {
@@ -181,5 +261,29 @@ final class ReaderProcesses {
                 group.stream()
                     .limit(step.endsWith("%") ? (number * group.size() + 99) / 100 : number))
         .toList();
+  }
+
+  /** Returns the best processes of each group. */
+  static List<ReaderProcess> bestOfEachGroup(List<ReaderProcess> members, int count) {
+    return byGroup(bestFirst(members)).values().stream()
+        .flatMap(group -> group.stream().limit(count))
+        .toList();
+  }
+
+  /** Returns another process that could try a key; empty if the key has had its chance. */
+  Optional<ReaderProcess> furtherReader(ReaderGroup group, Key key, int round) {
+    Predicate<ReaderProcess> isPeer = it -> it.group().equals(group);
+    Predicate<ReaderProcess> hasKey = isPeer.and(it -> it.useOf(key).equals(Optional.of(Use.LIVE)));
+    List<ReaderProcess> able = able(round).stream().filter(hasKey).toList();
+    if (able.isEmpty()
+        || canaries().stream().anyMatch(hasKey)
+        || where(isPeer.and(this::wasRecycled)).size() >= RECYCLED_MAX) {
+      return Optional.empty();
+    }
+    // If the newest process has stopped, the next one comes from the other end. But the oldest
+    // process of a server with workers is its master, which serves nothing.
+    boolean takesNewest =
+        stoppedCanaries().stream().filter(isPeer).count() % 2 == 0 || hasLostWorker(group);
+    return Optional.of(able.get(takesNewest ? 0 : able.size() - 1));
   }
 }

@@ -3,7 +3,7 @@ package io.quorate.recipes.config.internal.writer;
 import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Order.Step;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
-import io.quorate.recipes.config.internal.protocol.Standing;
+import io.quorate.recipes.config.internal.protocol.TrialState;
 import io.quorate.recipes.config.internal.protocol.Use;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,6 +81,11 @@ final class Restarts {
     return starts.values();
   }
 
+  /** Returns whether a process has begun to start with the new values. */
+  boolean hasBegunAny() {
+    return all().stream().anyMatch(it -> it.ticket != 0);
+  }
+
   void offer(ReaderGroup group) {
     starts.put(group, new Start(group));
   }
@@ -90,7 +95,7 @@ final class Restarts {
     Optional<ReaderProcess> claimant =
         members.all().stream()
             .filter(it -> it.group().equals(start.group) && options.counts(it) && !it.isGone())
-            .filter(it -> it.is(Standing.CLAIMING) && it.answers().size() == it.reports().size())
+            .filter(it -> it.is(TrialState.CLAIMING) && it.answers().size() == it.reports().size())
             .filter(it -> it.answers().stream().allMatch(one -> one.ticket() == it.session()))
             .findFirst();
     claimant.ifPresent(
@@ -102,14 +107,14 @@ final class Restarts {
   }
 
   /** Returns the running process with the ticket. */
-  Optional<ReaderProcess> bearerOf(Start start) {
-    Optional<ReaderProcess> bearer =
+  Optional<ReaderProcess> processOf(Start start) {
+    Optional<ReaderProcess> process =
         members.all().stream()
             .filter(it -> it.group().equals(start.group) && !it.isGone())
             .filter(it -> it.answers().stream().anyMatch(one -> one.ticket() == start.ticket))
             .max(Comparator.comparingLong(ReaderProcess::session));
-    start.process = bearer.orElse(start.process);
-    return bearer;
+    start.process = process.orElse(start.process);
+    return process;
   }
 
   /**
@@ -131,7 +136,8 @@ final class Restarts {
     Set<String> named = Objects.requireNonNullElse(options.restartable(), Set.of());
     String identity = it.group().identity();
     if (!named.contains(identity) && !options.stages().identities().contains(identity)) {
-      return Optional.of("neither the writer nor a policy names its identity " + identity);
+      return Optional.of(
+          "neither the writer nor a policy names its identity. Add --restart-identity " + identity);
     }
     if (!HOST.matcher(it.host()).matches()) {
       return Optional.of("its host '" + it.host() + "' is no valid host name");
@@ -155,7 +161,9 @@ final class Restarts {
     Optional<String> obstacle = obstacle(it);
     return obstacle.isPresent() || hasPeer || options.restartsOnlyInstance()
         ? obstacle
-        : Optional.of("it is the only instance that serves, and the writer has not allowed that");
+        : Optional.of(
+            "it is the only instance that serves. Start a second one, or add"
+                + " --restart-only-instance");
   }
 
   /** Host names ignore the case, and one host has a short and a full name. */
@@ -178,7 +186,7 @@ final class Restarts {
   /** Returns the process that runs with the stored values in place of a withdrawn start. */
   Optional<ReaderProcess> replacementOf(Start start) {
     return members.running().stream()
-        .filter(it -> !start.isRestarting && bearerOf(start).isEmpty())
+        .filter(it -> !start.isRestarting && processOf(start).isEmpty())
         .filter(it -> it.group().equals(start.group) && it.isRunning())
         .filter(it -> it.session() > start.replacedAbove)
         .findFirst();

@@ -36,12 +36,12 @@ import io.quorate.recipes.config.internal.protocol.RoundAnswer;
 import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.config.internal.writer.Options.Mode;
 import io.quorate.recipes.config.internal.writer.RolloutMachine.Position;
-import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.RemoteTree;
-import io.quorate.recipes.internal.SubtreeFollower;
+import io.quorate.recipes.internal.async.Futures;
+import io.quorate.recipes.internal.follow.SubtreeFollower;
 import io.quorate.recipes.internal.report.Reports;
 import io.quorate.recipes.internal.report.Reports.Filed;
 import io.quorate.recipes.internal.report.Topics;
+import io.quorate.recipes.internal.znodes.RemoteTree;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,7 +107,7 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
   private volatile Map<String, Set<ReaderGroup>> hosts = Map.of();
 
   /** The reports whose readers have stopped in order. */
-  private final Set<String> farewells = new HashSet<>();
+  private final Set<String> stoppedInOrder = new HashSet<>();
 
   /** The changed values and all their candidates. */
   private final Map<String, Znode> znodes = new HashMap<>();
@@ -239,7 +239,7 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
         && Arrays.equals(Reports.dataOf(znode), new byte[0])) {
       executor.execute(
           () ->
-              farewells.addAll(
+              stoppedInOrder.addAll(
                   readers.containsKey(event.path()) ? Set.of(event.path()) : Set.of()));
     }
   }
@@ -444,8 +444,9 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
     readers.values().forEach(it -> processes.merge(it.session(), it, ReaderProcess::and));
 
     machine.see(
-        new RolloutMachine.Sight(processes.values(), farewells, hosts, client.spi().nanoTime()));
-    farewells.retainAll(readers.keySet());
+        new RolloutMachine.Readers(
+            processes.values(), stoppedInOrder, hosts, client.spi().nanoTime()));
+    stoppedInOrder.retainAll(readers.keySet());
     if (at.phase() == Phase.WAITING
         && !hasMoved()
         && proposal.entries(Places.GATE + at.stage()).stream().noneMatch(znodes::containsKey)) {

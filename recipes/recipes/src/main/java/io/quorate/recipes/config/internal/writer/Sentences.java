@@ -5,6 +5,7 @@ import io.quorate.recipes.config.internal.protocol.Key;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
 import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.config.internal.protocol.Use;
+import io.quorate.recipes.config.internal.writer.Options.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,8 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Writes the longer lines of a rollout. No decision depends on them. Pure. */
+/** Writes the lines of a rollout. No decision depends on them. Pure. */
 final class Sentences {
+  static final String DRY_RUN = "This was a dry run. Nothing was changed.";
+
   private static final int APPLICATIONS_MAX = 3;
 
   /** The new values of the changed keys, as far as the writer knows them. */
@@ -135,6 +138,109 @@ final class Sentences {
     return old.isEmpty()
         ? ""
         : " Unproven: %s may need a restart to use %s.".formatted(namesOf(old), keys(keys));
+  }
+
+  /**
+   * Describes the answers to a release that nobody has refused.
+   *
+   * @param silent the readers without an answer
+   */
+  static List<String> answers(
+      Options options, ReaderProcesses members, Evidence evidence, List<ReaderProcess> silent) {
+    List<String> lines = new ArrayList<>();
+    List<ReaderProcess> readers = members.readers();
+    List<ReaderProcess> ignored = members.all().stream().filter(it -> !options.counts(it)).toList();
+    boolean isStaged = options.mode() == Mode.STAGED;
+    if (!readers.isEmpty()) {
+      lines.add(accepted(readers, silent) + (isStaged ? "" : needRestart(readers)));
+    }
+    if (!ignored.isEmpty()) {
+      lines.add("These answers do not count: " + namesOf(ignored) + ".");
+    }
+    lines.addAll(remarks(members.counted()));
+    List<Key> unchecked =
+        Stream.concat(
+                evidence.unchecked().stream(), evidence.unread().stream().filter(key -> !isStaged))
+            .toList();
+    if (!unchecked.isEmpty()) {
+      lines.add("Unchecked: nobody has checked " + keys(unchecked) + ".");
+    }
+    if (!isStaged && silent.size() < readers.size()) {
+      lines.add("The values were not tried, because only a release in stages does that.");
+    }
+    return lines;
+  }
+
+  static String inStage(int stage, String text) {
+    return "Stage " + stage + ": " + text;
+  }
+
+  static String awaitsApprovalBefore(int stage) {
+    return "Stage " + stage + " gives the values to all processes. Waiting for approval.";
+  }
+
+  static String awaitsApprovalAfter(int stage) {
+    return "Stage " + stage + " has passed. Waiting for approval.";
+  }
+
+  static String approved(int stage) {
+    return inStage(stage, "approved.");
+  }
+
+  static String restartNeed(ReaderGroup group, List<Evidence.Gap> gaps) {
+    String keys = keys(gaps.stream().map(Evidence.Gap::key).toList());
+    return gaps.stream().anyMatch(it -> it.use() == Use.START)
+        ? "%s needs a restart to use %s".formatted(group, keys)
+        : "%s has not read %s in the stage, so that needs a restart".formatted(group, keys);
+  }
+
+  static String awaitsRestart(int stage, String need, ReaderGroup group, Options options) {
+    return inStage(
+        stage,
+        "%s. Waiting %s for somebody to restart one of its processes.%s"
+            .formatted(need, Texts.time(options.restartTimeout()), restartAdvice(group, options)));
+  }
+
+  /** Names the options for a restart command. It is empty if the rollout has one. */
+  static String restartAdvice(ReaderGroup group, Options options) {
+    return options.restartable() != null
+        ? ""
+        : " To let the release restart one, add --restart COMMAND --restart-identity %s."
+            .formatted(group.identity());
+  }
+
+  static String restarting(ReaderProcess process) {
+    return "Restarting " + process.name() + ".";
+  }
+
+  static String started(int stage, ReaderProcess process) {
+    return inStage(stage, process.name() + " has started with the new values.");
+  }
+
+  static String replacedBy(ReaderProcess process) {
+    return process.name() + " runs with the stored values.";
+  }
+
+  static String mustRestart(ReaderProcess process) {
+    return "Restart "
+        + process.name()
+        + " if it still runs. It has started with values that were not stored.";
+  }
+
+  static String unproven(Collection<String> names) {
+    return "Unproven: " + Texts.list(names) + " passed without evidence.";
+  }
+
+  static String stored(long release) {
+    return "Stored release " + release + ".";
+  }
+
+  static String staysStored(long release) {
+    return "Release " + release + " stays stored.";
+  }
+
+  static String nothingChanged(String reason) {
+    return reason + " Nothing was changed.";
   }
 
   static String rolledBack(long spared) {

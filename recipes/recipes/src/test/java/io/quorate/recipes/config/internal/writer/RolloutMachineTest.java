@@ -19,7 +19,7 @@ import io.quorate.recipes.config.internal.protocol.Order.Step;
 import io.quorate.recipes.config.internal.protocol.RequestTotals;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer;
 import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
-import io.quorate.recipes.config.internal.protocol.Standing;
+import io.quorate.recipes.config.internal.protocol.TrialState;
 import io.quorate.recipes.config.internal.protocol.Use;
 import io.quorate.recipes.config.internal.protocol.Verdict;
 import io.quorate.recipes.config.internal.writer.Options.Mode;
@@ -54,7 +54,7 @@ class RolloutMachineTest {
     String identity = ReaderStatus.UNAUTHENTICATED;
     String host;
     Verdict verdict = LIVE;
-    Standing standing = Standing.WAITING;
+    TrialState standing = TrialState.WAITING;
     Set<Key> unused = Set.of();
     RequestTotals traffic;
     String failure = "";
@@ -81,7 +81,8 @@ class RolloutMachineTest {
       if (!isSilent && (isNamed || isStage)) {
         round = at.round();
         hasChecked |= at.step() != Step.CALL;
-        standing = isNamed && isStage && standing == Standing.WAITING ? Standing.TRYING : standing;
+        standing =
+            isNamed && isStage && standing == TrialState.WAITING ? TrialState.TRYING : standing;
       }
     }
 
@@ -115,7 +116,7 @@ class RolloutMachineTest {
   }
 
   private final Map<Long, Peer> fleet = new TreeMap<>();
-  private final Set<String> farewells = new HashSet<>();
+  private final Set<String> stoppedInOrder = new HashSet<>();
   private final Map<String, Set<ReaderGroup>> neighbours = new HashMap<>();
   private final Set<String> withoutEvidence = new HashSet<>();
   private final Set<String> overruled = new HashSet<>();
@@ -140,7 +141,7 @@ class RolloutMachineTest {
 
   private void stop(long session) {
     fleet.remove(session);
-    farewells.add("report-" + session);
+    stoppedInOrder.add("report-" + session);
   }
 
   private void begin(Mode mode, Stages stages) {
@@ -166,7 +167,7 @@ class RolloutMachineTest {
 
   private void see() {
     List<ReaderProcess> running = fleet.values().stream().map(Peer::toMember).toList();
-    machine.see(new RolloutMachine.Sight(running, farewells, neighbours, 0));
+    machine.see(new RolloutMachine.Readers(running, stoppedInOrder, neighbours, 0));
   }
 
   /** Lets the processes answer and the time pass, until a phase or until the machine needs more. */
@@ -398,7 +399,7 @@ class RolloutMachineTest {
     for (int stage = 1; stage <= 3; stage++) {
       runTo(Phase.OBSERVING);
       assertThat(fleet.values())
-          .filteredOn(it -> it.standing == Standing.TRYING)
+          .filteredOn(it -> it.standing == TrialState.TRYING)
           .map(it -> it.session)
           .isEqualTo(chosen());
       runTo(Phase.CONFIRMING);
@@ -476,6 +477,49 @@ class RolloutMachineTest {
     assertThat(failure(Outcome.ROLLED_BACK)).contains("stopped while they used");
   }
 
+  /** Ends all workers of a host, and starts as many. The oldest process is their master. */
+  private void recycle(Set<Key> unused) {
+    for (long worker : fleet.keySet().stream().skip(1).toList()) {
+      stop(worker);
+      Peer next = add("vets", 1).get(0);
+      next.host = "web";
+      next.unused = unused;
+      see();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 4})
+  void workersThatTheirServerRecycles_giveEvidence_andItsMasterIsNeverChosen(int idleGenerations) {
+    add("vets", 5).forEach(it -> it.host = "web");
+    fleet
+        .values()
+        .forEach(it -> it.unused = idleGenerations > 0 || it.session == 1 ? Set.of(TTL) : Set.of());
+    begin("1,100%");
+    for (int generation = 1; runTo(Phase.OBSERVING).stage() == 1; generation++) {
+      assertThat(chosen()).hasSize(1).doesNotContain(1L);
+      recycle(generation < idleGenerations ? Set.of(TTL) : Set.of());
+      runTo(Phase.CONFIRMING);
+    }
+    recycle(Set.of());
+
+    assertThat(runTo(Phase.STORING).withoutEvidence()).isEmpty();
+  }
+
+  @Test
+  void workersThatStopOnlyWithTheValues_giveNoEvidence() {
+    add("vets", 5).forEach(it -> it.host = "web");
+    begin("1,100%");
+    for (long expected : List.of(5L, 4L, 3L)) {
+      runTo(Phase.OBSERVING);
+      assertThat(chosen()).containsExactly(expected);
+      stop(expected);
+      runTo(Phase.CONFIRMING);
+    }
+
+    assertThat(failure(Outcome.ROLLED_BACK)).contains("stopped while they used");
+  }
+
   @Test
   void processThatStopsWhileItTakesTheValues_failsTheFirstStage() {
     add("vets", 3);
@@ -502,11 +546,11 @@ class RolloutMachineTest {
   private Peer startWithCandidate(Verdict verdict) {
     runTo(Phase.RESTARTING);
     Peer process = add("vets", 1).get(0);
-    process.standing = Standing.CLAIMING;
+    process.standing = TrialState.CLAIMING;
     process.ticket = process.session;
     process.verdict = verdict;
     see();
-    process.standing = Standing.STARTED;
+    process.standing = TrialState.STARTED;
     see();
     return process;
   }
@@ -567,7 +611,7 @@ class RolloutMachineTest {
     begin("1");
     runTo(Phase.STORING);
     stop(1);
-    farewells.removeIf(it -> !isInOrder);
+    stoppedInOrder.removeIf(it -> !isInOrder);
     machine.canaryLeftBeforeCommit();
 
     runTo(expected);
@@ -793,7 +837,7 @@ class RolloutMachineTest {
   private Peer claim() {
     Peer next = add("vets", 1).get(0);
     next.verdict = AT_START;
-    next.standing = Standing.CLAIMING;
+    next.standing = TrialState.CLAIMING;
     next.ticket = next.session;
     see();
     return next;
@@ -812,10 +856,10 @@ class RolloutMachineTest {
   void oneGoodStart_isEnough_andOnlyTheFirstOneGetsTheTicket() {
     beginRestart();
     Peer first = claim();
-    claim().standing = Standing.WAITING;
+    claim().standing = TrialState.WAITING;
     assertThat(machine.position().starts().tickets()).containsExactly(first.session);
     assertThat(machine.position().starts().applications()).isEmpty();
-    first.standing = Standing.STARTED;
+    first.standing = TrialState.STARTED;
     see();
 
     runTo(Phase.OBSERVING);
@@ -829,7 +873,7 @@ class RolloutMachineTest {
   void ticket_staysOpen_untilAProcessOfItsApplicationClaimsIt(String flaw) {
     beginRestart();
     Peer next = add(flaw.equals("other application") ? "visits" : "vets", 1).get(0);
-    next.standing = flaw.equals("not claiming") ? Standing.STARTING : Standing.CLAIMING;
+    next.standing = flaw.equals("not claiming") ? TrialState.STARTING : TrialState.CLAIMING;
     next.ticket = flaw.equals("other ticket") ? 2 : next.session;
     see();
 
@@ -840,7 +884,7 @@ class RolloutMachineTest {
   @Test
   void startThatNeverBecomesReady_losesItsTicket_andTheResultNamesIt() {
     beginRestart();
-    claim().standing = Standing.STARTING;
+    claim().standing = TrialState.STARTING;
     see();
 
     machine.timedOut();
@@ -867,7 +911,7 @@ class RolloutMachineTest {
     Peer first = claim();
 
     machine.restartFailed(first.toMember(), "exit code 1");
-    first.standing = Standing.STARTED;
+    first.standing = TrialState.STARTED;
     see();
 
     assertThat(runTo(Phase.STORING).withoutEvidence()).isEmpty();
@@ -878,7 +922,7 @@ class RolloutMachineTest {
   void failedStart_isRestartedAgain_withoutAnotherTicket(boolean crashes) {
     beginRestart();
     Peer first = claim();
-    first.standing = Standing.FAILED;
+    first.standing = TrialState.FAILED;
     first.failure = "db: DOWN";
     fleet.keySet().removeIf(it -> crashes && it == first.session);
     see();

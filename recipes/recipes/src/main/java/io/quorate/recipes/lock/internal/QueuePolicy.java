@@ -1,0 +1,28 @@
+package io.quorate.recipes.lock.internal;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Tells one {@link Acquisition} whether it is granted. It runs on the I/O thread.
+ *
+ * <p>A grant must stay right when earlier requests leave.
+ */
+@FunctionalInterface
+public interface QueuePolicy {
+  /**
+   * Decides about the own request, now or after a write. If that write fails because another client
+   * was faster, the queue is read again.
+   *
+   * @param listing contains the own request and its aliases
+   */
+  CompletableFuture<Decision> decide(QueueListing listing, Ephemeral own);
+
+  /**
+   * Checks whether the last decision to wait is still right, now that its watch is set.
+   *
+   * @return false if the queue has to be read again
+   */
+  default CompletableFuture<Boolean> confirmWait() {
+    return CompletableFuture.completedFuture(false);
+  }
+}

@@ -1,0 +1,99 @@
+package io.quorate.recipes.barrier;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.Op;
+import io.quorate.client.Znode;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.barrier.RoundPolicy.Range;
+import io.quorate.recipes.lock.internal.Decision;
+import io.quorate.recipes.lock.internal.Ephemeral;
+import io.quorate.recipes.lock.internal.QueueListing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Goal: a round begins with exactly the members that are present. */
+class RoundPolicyTest {
+
+  /** The operations with which the member started a round for the others. */
+  private static final List<Op> begun = new ArrayList<>();
+
+  /** Returns the decision for member {@code own} when the given members are present. */
+  private static Decision decide(String stored, int own, int... numbers) {
+    begun.clear();
+    List<String> names = IntStream.of(numbers).mapToObj(RoundPolicyTest::name).toList();
+    ZnodeStat stat = new ZnodeStat(1, 1, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0);
+    Znode barrier = new Znode(stored.getBytes(UTF_8), stat, 7);
+    return new RoundPolicy("/b", 3, RoundPolicyTest::begin)
+        .decide(new QueueListing(names, barrier, false), new Ephemeral("/b/" + name(own), 5, 6))
+        .join();
+  }
+
+  private static CompletableFuture<?> begin(List<Op> ops) {
+    begun.addAll(ops);
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private static String name(int number) {
+    return RoundPolicy.PREFIX + "%010d".formatted(number);
+  }
+
+  private static final Decision WAITS = Decision.waitFor(name(4));
+
+  @Test
+  void tooFew_wait_alsoWhenAnEarlierRoundIsStillInside() {
+    assertThat(decide("3", 4, 3, 4)).isEqualTo(WAITS);
+    assertThat(decide("3 2", 4, 0, 1, 2, 4)).isEqualTo(WAITS);
+    assertThat(decide("3 2", 4, 1, 3, 4)).isEqualTo(WAITS);
+  }
+
+  @Test
+  void enough_beginWithTheFirstOfThem() {
+    Decision.Granted granted = (Decision.Granted) decide("3 2", 4, 1, 3, 4, 7, 8);
+
+    assertThat(granted.ops())
+        .extracting(Object::toString)
+        .containsExactly("set /b", "set /b/" + name(3), "set /b/" + name(4), "set /b/" + name(7));
+  }
+
+  @Test
+  void oneTooMany_beginsTheRoundOfTheOthers_andIsNotInIt() {
+    assertThat(decide("3", 4, 1, 2, 3, 4)).isEqualTo(WAITS);
+    assertThat(begun)
+        .extracting(Object::toString)
+        .containsExactly("set /b", "set /b/" + name(1), "set /b/" + name(2), "set /b/" + name(3));
+  }
+
+  @Test
+  void whoWasTaken_isIn_whateverHappenedSince() {
+    assertThat(decide("3 4", 4, 4)).isEqualTo(Decision.grant());
+    assertThat(decide("3 90", 4, 4, 91)).isEqualTo(Decision.grant());
+  }
+
+  @Test
+  void numbersThatWrap_keepTheirOrder() {
+    int last = Integer.MAX_VALUE;
+    int next = Integer.MIN_VALUE;
+    assertThat(decide("3 " + last, next, last, next)).isInstanceOf(Decision.Wait.class);
+    assertThat(decide("3 " + next, last, last)).isEqualTo(Decision.grant());
+    Range round = new Range(last - 1, next);
+    assertThat(round.contains(last)).isTrue();
+    assertThat(round.contains(next)).isTrue();
+    assertThat(round.contains(next + 1)).isFalse();
+    assertThat(round.contains(last - 2)).isFalse();
+    assertThat(Range.parse(round.bytes())).isEqualTo(round);
+  }
+
+  @Test
+  void anotherNumber_orNone_isRefused() {
+    for (String stored : new String[] {"", "2", "4 1", "3 x", "three"}) {
+      assertThat(decide(stored, 4, 4)).as(stored).isInstanceOf(Decision.Refused.class);
+    }
+    assertThat(Range.parse("client".getBytes(UTF_8))).isNull();
+    assertThat(Range.parse("a b".getBytes(UTF_8))).isNull();
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.recipes.internal.lock;
-
-import org.jspecify.annotations.NullMarked;
