@@ -100,7 +100,7 @@ final class Contradictions {
     }
     List<String> beyond =
         ensemble.servers().stream()
-            .filter(server -> !server.address().isLoopback())
+            .filter(server -> !server.address().isLocal())
             .map(PeerAddress::toString)
             .toList();
     boolean bindsBeyond = !HostPort.isLoopback(ensemble.bind());

@@ -73,6 +73,11 @@ public record HostPort(String host, int port) {
     return isLoopback(host);
   }
 
+  /** Whether a connection to this address stays on this machine, as one to 0.0.0.0 does. */
+  public boolean isLocal() {
+    return isLoopback() || isWildcard();
+  }
+
   @Override
   public String toString() {
     return Addresses.format(host, port);

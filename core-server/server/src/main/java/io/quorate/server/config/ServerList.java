@@ -131,7 +131,7 @@ public record ServerList(List<ServerLine> servers, long version) {
   public boolean isLocal() {
     List<HostPort> addresses = peers().stream().map(PeerAddress::address).toList();
     return addresses.stream().anyMatch(HostPort::isLoopback)
-        && addresses.stream().allMatch(address -> address.isLoopback() || address.isWildcard());
+        && addresses.stream().allMatch(HostPort::isLocal);
   }
 
   /** ZooKeeper accepts 0.0.0.0 for any server. That is harmless only for an observer. */

@@ -540,6 +540,15 @@ class ZooCfgTest {
     assertThat(read(file + SECRET).config().authenticatesPeers()).isTrue();
   }
 
+  /** A running server without a secret accepts such a member, so it must also start with it. */
+  @Test
+  void otherServerAtAllAddresses_needsNoSecret() throws IOException {
+    Files.writeString(directory.resolve("myid"), "1");
+    String file = "dataDir=%s\nserver.1=127.0.0.1:2:3;1\nserver.2=0.0.0.0:4:5:observer\n";
+
+    assertThat(read(file.formatted(directory)).config().ensemble().bind()).isEqualTo("127.0.0.1");
+  }
+
   @Test
   void onlyServerAtAllAddresses_isForThisMachine() throws IOException {
     EnsembleConfig alone =
