@@ -443,6 +443,43 @@ class AccessMatrixTest {
             read((q, path, time) -> q.queue(path, Codec.TEXT).oldest()),
             write((q, path, time) -> q.queue(path, Codec.TEXT).purge())),
         recipe(
+            "nearCache",
+            write(AccessMatrixTest::createKey),
+            read(
+                (q, path, time) -> {
+                  try (var cache = q.nearCache(path, Codec.TEXT).start()) {
+                    assertThat(cache.get("key")).contains(SECRET);
+                  }
+                })),
+        recipe(
+            "group",
+            write(
+                (q, path, time) -> {
+                  var member = q.group(path, Codec.TEXT).join("one", SECRET).start();
+                  keep(member, () -> member.await(time));
+                }),
+            read((q, path, time) -> load(q.group(path, Codec.TEXT).start(), time))),
+        recipe(
+            "atomicLong",
+            write((q, path, time) -> q.atomicLong(path).incrementAndGet()),
+            read((q, path, time) -> q.atomicLong(path).get())),
+        recipe(
+            "atomicValue",
+            write((q, path, time) -> q.atomicValue(path, Codec.TEXT, "").set(SECRET)),
+            read((q, path, time) -> q.atomicValue(path, Codec.TEXT, "").get())),
+        recipe("ids", write((q, path, time) -> q.ids(path, 10).next())),
+        recipe(
+            "countDownLatch",
+            write((q, path, time) -> q.countDownLatch(path, 1).countDown(SECRET)),
+            read((q, path, time) -> q.countDownLatch(path, 1).counted()),
+            read((q, path, time) -> q.countDownLatch(path, 1).await(time))),
+        recipe(
+            "barrier",
+            write((q, path, time) -> q.barrier(path).set()),
+            write((q, path, time) -> q.barrier(path).remove()),
+            read((q, path, time) -> q.barrier(path).await(time))),
+        recipe("doubleBarrier", write((q, path, time) -> q.doubleBarrier(path, 1).enter(time))),
+        recipe(
             "partitioner",
             write(
                 (q, path, time) -> {
