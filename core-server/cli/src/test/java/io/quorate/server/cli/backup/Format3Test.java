@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** This build opens all that commit ceeaaf6e1 has stored. See the README beside the files. */
+/** This build opens the stored operations of format 3. See the README beside the files. */
 class Format3Test {
   @TempDir private Path folder;
 
