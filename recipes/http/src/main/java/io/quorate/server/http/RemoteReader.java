@@ -66,6 +66,8 @@ final class RemoteReader implements Application {
   /** Whether the client has accepted stored values, to which it can return. */
   private boolean canReturn;
 
+  private CompletableFuture<?> lastApplyEnded = completedFuture(true);
+
   /** Ends the wait of the last poll. */
   private CompletableFuture<Void> wakeUp = new CompletableFuture<>();
 
@@ -137,19 +139,24 @@ final class RemoteReader implements Application {
 
   @Override
   public CompletableFuture<Verdict> check(Values values) {
-    return send(
-        "check",
-        values,
-        in -> {
-          Use use =
-              switch (in.text("effect")) {
-                case "none" -> Use.UNREAD;
-                case "restart" -> Use.START;
-                default -> canReturn ? Use.LIVE : Use.START;
-              };
-          return unlessRejected(
-              in, values, Verdict.of(values.proposed(), use, use == Use.LIVE, validates));
-        });
+    CompletableFuture<Parameters> answer = send("check", values, in -> in);
+    // A new client can answer the check before it has said that it accepts the stored values.
+    CompletableFuture<?> known = canReturn ? completedFuture(null) : lastApplyEnded;
+    CompletableFuture<Verdict> verdict =
+        answer.thenCombine(known, (in, ended) -> verdictOfCheck(in, values));
+    var unused = verdict.whenComplete((done, cancelled) -> answer.cancel(false));
+    return verdict;
+  }
+
+  private Verdict verdictOfCheck(Parameters in, Values values) {
+    Use use =
+        switch (in.text("effect")) {
+          case "none" -> Use.UNREAD;
+          case "restart" -> Use.START;
+          default -> canReturn ? Use.LIVE : Use.START;
+        };
+    return unlessRejected(
+        in, values, Verdict.of(values.proposed(), use, use == Use.LIVE, validates));
   }
 
   @Override
@@ -160,14 +167,17 @@ final class RemoteReader implements Application {
         var unused = change.thenRun(() -> wakeUp.complete(null));
       }
     }
-    return send(
-        "apply",
-        values,
-        in -> {
-          canReturn |= !in.has("problem");
-          noteActivity(in);
-          return unlessRejected(in, values, Verdict.VALID);
-        });
+    CompletableFuture<Verdict> verdict =
+        send(
+            "apply",
+            values,
+            in -> {
+              canReturn |= !in.has("problem");
+              noteActivity(in);
+              return unlessRejected(in, values, Verdict.VALID);
+            });
+    lastApplyEnded = verdict.handle((answered, cancelled) -> true);
+    return verdict;
   }
 
   /** The fault of a release with one value belongs to that value. */

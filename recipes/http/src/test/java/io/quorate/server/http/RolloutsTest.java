@@ -186,6 +186,23 @@ class RolloutsTest extends HttpFixture {
     assertThat(http.get("config/status?path=/c").ok().path("readers")).hasSize(1);
   }
 
+  /** A worker that its server has just forked gets both tasks at once. */
+  @Test
+  void checkThatIsAnsweredBeforeTheStoredValues_needsNoRestart() {
+    Caller http = start(1);
+    set(http, "1").join().ok();
+    Reader reader = new Reader(http, "validates", true).until("apply 1");
+    JsonNode firstApply = reader.task.path("id");
+    awaitState("pending");
+    CompletableFuture<Reply> release = stage("2");
+    reader.until("check 2").answer();
+
+    http.post("config/readers/answer", "reader", reader.id, "task", firstApply).ok();
+
+    assertThat(reader.serve(release::isDone)).contains("candidate 2");
+    assertThat(stored()).isEqualTo("2");
+  }
+
   @Test
   void refusal_stopsEachKindOfWrite_butNotAForcedOne() {
     Caller http = start(1);

@@ -7,6 +7,8 @@ import io.quorate.Quorate;
 import io.quorate.recipes.config.Recipients;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Rollout;
+import io.quorate.recipes.config.RolloutStatus;
+import io.quorate.recipes.config.RolloutStatus.Phase;
 import io.quorate.recipes.config.Secrets;
 import io.quorate.recipes.config.Stages;
 import io.quorate.recipes.discovery.Discovery;
@@ -24,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -269,17 +272,26 @@ class HostsTest {
     assertQuiet();
   }
 
-  /** It reproduces an open fault: the rollout can still demand a restart for a good value. */
-  @Tag("long")
+  /** The workers serve, and are replaced, only while a stage observes them. */
   @Test
   void gunicorn_thatRecyclesItsWorkers_passesTheStages() throws Exception {
+    releaseToRecycledWorkers(1, Set.of(Phase.OBSERVING));
+  }
+
+  @Tag("long")
+  @Test
+  void gunicorn_thatRecyclesItsWorkersAtAnyTime_passesTheStages() throws Exception {
+    releaseToRecycledWorkers(6, EnumSet.allOf(Phase.class));
+  }
+
+  private void releaseToRecycledWorkers(int count, Set<Phase> withRequests) throws Exception {
     server =
         run(
             "python3 -m gunicorn --no-control-socket --bind=127.0.0.1:$PORT --workers=2 --preload"
                 + " --max-requests=20 recycled");
     Releases releases = java.releases(folder);
     ServerProcesses.await("three readers", () -> releases.readersAsync().join().size() == 3);
-    for (int limit = 2; limit < 4; limit++) {
+    for (int limit = 2; limit < 2 + count; limit++) {
       Rollout rollout =
           releases
               .draft()
@@ -289,7 +301,11 @@ class HostsTest {
               .restartTimeout(Duration.ofSeconds(1))
               .stages(Stages.parse("1,100%").observe(Duration.ofSeconds(4)))
               .start();
-      while (!rollout.awaitAsync().isDone()) {
+      CompletableFuture<RolloutStatus> end = rollout.awaitAsync();
+      while (!end.isDone()) {
+        ServerProcesses.await(
+            "a phase with requests",
+            () -> end.isDone() || withRequests.contains(rollout.status().phase()));
         exchange();
       }
 

@@ -151,6 +151,15 @@ record ReaderProcess(
     return answers.stream().anyMatch(it -> it.health() == health);
   }
 
+  /** Returns 0 if it serves requests, 1 if it counts none, and 2 if it is known to serve none. */
+  int idleness() {
+    return traffic().map(it -> it.serves() ? 0 : 2).orElse(1);
+  }
+
+  boolean servesNothing() {
+    return traffic().filter(it -> !it.serves()).isPresent();
+  }
+
   /** All readers of a process count the same requests. */
   Optional<RequestTotals> traffic() {
     return answers.stream()

@@ -5,8 +5,10 @@ import io.quorate.recipes.config.internal.protocol.RoundAnswer.Baseline;
 import io.quorate.recipes.config.internal.protocol.Use;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -23,6 +25,8 @@ final class ReaderProcesses {
 
   /** So many recycled workers of a group may end before they have used a key. */
   private static final int RECYCLED_MAX = 10;
+
+  private static final int WAITS_FOR_WORKERS_MAX = 3;
 
   private final Options options;
   private final SortedMap<Long, ReaderProcess> all = new TreeMap<>();
@@ -47,6 +51,7 @@ final class ReaderProcesses {
   /** The groups in which such a worker has stopped without ever having had the candidate. */
   private final Set<ReaderGroup> recycling = new HashSet<>();
 
+  private final Map<ReaderGroup, Integer> waitsForWorkers = new HashMap<>();
   private boolean hasUnobserved;
 
   ReaderProcesses(Options options) {
@@ -98,6 +103,21 @@ final class ReaderProcesses {
    */
   boolean wasRecycled(ReaderProcess member) {
     return workers.contains(member.session()) && recycling.contains(member.group());
+  }
+
+  /**
+   * Begins another observation if a server is just replacing all its workers, so that only its
+   * master could be chosen. Returns whether it has.
+   */
+  boolean observeAgainForWorkers(ReaderGroup group) {
+    boolean isReplacing =
+        recycling.contains(group)
+            && running().stream()
+                .filter(it -> it.group().equals(group))
+                .allMatch(ReaderProcess::servesNothing)
+            && waitsForWorkers.merge(group, 1, Integer::sum) <= WAITS_FOR_WORKERS_MAX;
+    hasUnobserved |= isReplacing;
+    return isReplacing;
   }
 
   /** Returns whether a chosen process of a group was a worker that has stopped. */
@@ -234,8 +254,7 @@ final class ReaderProcesses {
   static List<ReaderProcess> bestFirst(List<ReaderProcess> members) {
     return members.stream()
         .sorted(
-            Comparator.<ReaderProcess>comparingInt(
-                    it -> it.traffic().map(t -> t.serves() ? 0 : 2).orElse(1))
+            Comparator.comparingInt(ReaderProcess::idleness)
                 .thenComparingInt(it -> -it.keys(Use.LIVE).size())
                 .thenComparing(it -> !it.was(Baseline.PASSING))
                 .thenComparingLong(it -> -it.session()))
@@ -270,14 +289,20 @@ final class ReaderProcesses {
         .toList();
   }
 
-  /** Returns another process that could try a key; empty if the key has had its chance. */
+  /**
+   * Returns another process that could try a key. Returns empty if the key has had its chance in a
+   * process that is no more idle than the others.
+   */
   Optional<ReaderProcess> furtherReader(ReaderGroup group, Key key, int round) {
     Predicate<ReaderProcess> isPeer = it -> it.group().equals(group);
     Predicate<ReaderProcess> hasKey = isPeer.and(it -> it.useOf(key).equals(Optional.of(Use.LIVE)));
-    List<ReaderProcess> able = able(round).stream().filter(hasKey).toList();
-    if (able.isEmpty()
-        || canaries().stream().anyMatch(hasKey)
-        || where(isPeer.and(this::wasRecycled)).size() >= RECYCLED_MAX) {
+    List<ReaderProcess> tried = canaries().stream().filter(hasKey).toList();
+    List<ReaderProcess> able =
+        able(round).stream()
+            .filter(hasKey)
+            .filter(it -> tried.stream().allMatch(canary -> it.idleness() < canary.idleness()))
+            .toList();
+    if (able.isEmpty() || where(isPeer.and(this::wasRecycled)).size() >= RECYCLED_MAX) {
       return Optional.empty();
     }
     // If the newest process has stopped, the next one comes from the other end. But the oldest

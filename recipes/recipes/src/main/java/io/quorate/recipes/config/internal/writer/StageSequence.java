@@ -170,6 +170,8 @@ final class StageSequence {
               : Optional.empty();
       if (further.isPresent()) {
         members.choose(List.of(further.get()));
+      } else if (gap.use() == Use.LIVE && members.observeAgainForWorkers(gap.group())) {
+        continue;
       } else if (restarts.has(gap.group())
           || members.running().stream().noneMatch(it -> it.group().equals(gap.group()))) {
         conclusion.fail(StopReason.unused(gap));

@@ -506,6 +506,41 @@ class RolloutMachineTest {
     assertThat(runTo(Phase.STORING).withoutEvidence()).isEmpty();
   }
 
+  /** Only the master runs when stage 1 chooses, and for some more observations. */
+  private void beginBetweenTwoWorkers(int observations) {
+    RequestCounts none = new RequestCounts(0, 0);
+    add("vets", 2).forEach(it -> it.host = "web");
+    at(1).traffic = RequestTotals.of(none, none, none);
+    at(1).unused = Set.of(TTL);
+    begin("1,100%");
+    runTo(Phase.ASKING);
+    stop(2);
+    see();
+    for (int i = 0; i < observations; i++) {
+      assertThat(runTo(Phase.OBSERVING).stage()).isEqualTo(1);
+      assertThat(chosen()).containsExactly(1L);
+      runTo(Phase.CONFIRMING);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void masterThatWasChosenBetweenTwoWorkers_isJoinedByTheNextOne(int observations) {
+    beginBetweenTwoWorkers(observations);
+    add("vets", 1).get(0).host = "web";
+
+    assertThat(runTo(Phase.OBSERVING).stage()).isEqualTo(1);
+    assertThat(chosen()).containsExactlyInAnyOrder(1L, 3L);
+    assertThat(runTo(Phase.STORING).withoutEvidence()).isEmpty();
+  }
+
+  @Test
+  void masterWhoseWorkersNeverReturn_givesNoEvidence() {
+    beginBetweenTwoWorkers(4);
+
+    assertThat(runTo(Phase.RESTARTING).phase()).isEqualTo(Phase.RESTARTING);
+  }
+
   @Test
   void workersThatStopOnlyWithTheValues_giveNoEvidence() {
     add("vets", 5).forEach(it -> it.host = "web");
