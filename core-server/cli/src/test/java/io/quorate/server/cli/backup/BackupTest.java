@@ -144,6 +144,23 @@ class BackupTest extends BackupFixture {
     assertThat(restored.ids("/ids/invoices", 1).next()).isGreaterThan(missedInvoice);
   }
 
+  /** The backup has the very version of the znode that the waiting write expects. */
+  @Test
+  void idThatWaitsDuringARestore_doesNotRepeat() throws Exception {
+    startEnsemble("old", 1);
+    IdAllocator kept = Quorate.on(client(1)).ids("/ids/orders", 1);
+    kept.next();
+    String file = backup(1);
+    long missed = Quorate.on(client(1)).ids("/ids/orders", 1).next();
+    stopAll();
+    run(OK, "restore", file, "--data-dir", path("new-1"));
+
+    CompletableFuture<Long> waiting = kept.nextAsync();
+    startEnsemble("new", 1);
+
+    assertThat(waiting.get(30, TimeUnit.SECONDS)).isGreaterThan(missed);
+  }
+
   @Test
   void restore_refusesExistingDataAndDamagedBackups() throws Exception {
     startEnsemble("old", 1);
