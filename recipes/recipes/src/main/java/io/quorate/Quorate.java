@@ -21,6 +21,7 @@ import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigTree;
 import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.Secrets;
+import io.quorate.recipes.config.internal.secret.Decryption;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
@@ -53,6 +54,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -143,7 +145,7 @@ public final class Quorate implements AutoCloseable {
    */
   public Quorate decryptWith(Secrets secrets) {
     setup.allow("this Quorate", "decryptWith");
-    secrets.useFor(internal);
+    Decryption.of(internal).use(Objects.requireNonNull(secrets, "secrets"));
     return this;
   }
 

@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.quorate.Quorate;
 import io.quorate.architecture.ArchitectureContract;
 import io.quorate.recipes.lock.Acquirable;
@@ -95,6 +97,26 @@ class ArchitectureTest extends ArchitectureContract {
           .as(machine.getName())
           .doesNotContainAnyElementsOf(handles);
     }
+  }
+
+  @Test
+  void filesOfConfigurationAndDiscovery_formNoCircle() {
+    SliceAssignment files =
+        new SliceAssignment() {
+          @Override
+          public SliceIdentifier getIdentifierOf(JavaClass type) {
+            return type.getName().matches("io\\.quorate\\.recipes\\.(config|discovery)\\..*")
+                ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
+                : SliceIdentifier.ignore();
+          }
+
+          @Override
+          public String getDescription() {
+            return "files";
+          }
+        };
+
+    slices().assignedFrom(files).should().beFreeOfCycles().check(RECIPES);
   }
 
   private static Set<JavaClass> reachedFrom(JavaClass type, Set<JavaClass> reached) {

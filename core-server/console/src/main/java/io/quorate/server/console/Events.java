@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.data.internal.WatchEvent;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.UnreadableRecordException;
+import io.quorate.recipes.discovery.internal.InstanceLimits;
 import io.quorate.recipes.discovery.internal.InstancePayload;
 import io.quorate.recipes.discovery.internal.InstanceStatus;
 import io.quorate.recipes.discovery.internal.Roster;
@@ -51,7 +52,7 @@ final class Events {
       return Arrays.equals(position, JobZnodes.PAUSED.getBytes(UTF_8)) ? "The job was paused" : "";
     }
     Matcher path = OF_A_SERVICE.matcher(entry.path());
-    if (!path.find() || !Roster.isListed(name) || LockQueue.isEntry(name)) {
+    if (!path.find() || !InstanceLimits.isListed(name) || LockQueue.isEntry(name)) {
       return name.equals(JobZnodes.REQUEST) && !isGone ? "A run was requested" : "";
     }
     String id = Workers.idOf(name);

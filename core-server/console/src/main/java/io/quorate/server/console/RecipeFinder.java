@@ -4,7 +4,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.discovery.internal.Callers;
-import io.quorate.recipes.discovery.internal.Roster;
+import io.quorate.recipes.discovery.internal.InstanceLimits;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.group.internal.Division;
 import io.quorate.recipes.internal.report.Topics;
@@ -146,8 +146,8 @@ record RecipeFinder(ReadableTree tree) {
     return stat != null
         && stat.dataLength() == 0
         && (stat.cversion() != 0 || !belongsToTenant(path))
-        && Roster.isListed(ZnodePath.name(path))
-        && tree.page(path, "", INTERNAL_NAMES_MAX + 1).stream().noneMatch(Roster::isListed);
+        && InstanceLimits.isListed(ZnodePath.name(path))
+        && tree.page(path, "", INTERNAL_NAMES_MAX + 1).stream().noneMatch(InstanceLimits::isListed);
   }
 
   /** A tenant has a service with a quota, even if it never registers. */

@@ -7,8 +7,8 @@ import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.QuorateException;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.discovery.internal.InstanceLimits;
 import io.quorate.recipes.discovery.internal.InstancePayload;
-import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.discovery.internal.Workers;
 import io.quorate.server.NodeReader;
@@ -150,7 +150,7 @@ final class ReusedAddresses {
       FoundZnode znode = Objects.requireNonNull(state.tree().at(path));
       if ((znode.owner() != 0 || !folder.equals(service))
           && znode.stat().dataLength() <= InstancePayload.BYTES_MAX
-          && Roster.isListed(ZnodePath.name(path))) {
+          && InstanceLimits.isListed(ZnodePath.name(path))) {
         String id = Workers.idOf(ZnodePath.name(path));
         ServiceZnodes.read(znode.data().data())
             .map(it -> it.instance().host().toLowerCase(Locale.ROOT) + ":" + it.instance().port())

@@ -25,6 +25,7 @@ import io.quorate.recipes.discovery.Instances;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.recipes.discovery.TrafficOverride;
+import io.quorate.recipes.discovery.internal.InstanceLimits;
 import io.quorate.recipes.discovery.internal.InstancePayload;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.ServiceNames;
@@ -186,7 +187,7 @@ final class ServiceEndpoints {
   }
 
   private static String listedName(String name, String what) {
-    return Parameters.validated(() -> Roster.validName(name, what));
+    return Parameters.validated(() -> InstanceLimits.validName(name, what));
   }
 
   private static String uriOf(Instance instance) {

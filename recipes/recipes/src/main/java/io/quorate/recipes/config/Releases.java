@@ -13,7 +13,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.internal.Attachments;
 import io.quorate.data.internal.DataLimits;
-import io.quorate.data.internal.HistoryEntry;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.Protection;
 import io.quorate.data.internal.ZnodePath;
@@ -27,6 +26,9 @@ import io.quorate.recipes.config.internal.protocol.ReleaseLabel;
 import io.quorate.recipes.config.internal.protocol.StoredPolicy;
 import io.quorate.recipes.config.internal.protocol.Texts;
 import io.quorate.recipes.config.internal.protocol.ValueWrites;
+import io.quorate.recipes.config.internal.writer.PendingRelease;
+import io.quorate.recipes.config.internal.writer.ReleaseHistory;
+import io.quorate.recipes.config.internal.writer.ReleaseHistory.Rollback;
 import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.async.Retries;
 import io.quorate.recipes.internal.async.Waits;
@@ -35,10 +37,6 @@ import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.internal.znodes.RecipePaths;
 import io.quorate.recipes.internal.znodes.RemoteTree;
 import io.quorate.recipes.internal.znodes.ZnodeReader;
-import io.quorate.recipes.lock.internal.RequestNames;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,8 +46,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +67,7 @@ public final class Releases {
   private final QuorateClient client;
   private final String root;
   private final Executor parser;
+  private final ReleaseHistory history;
 
   /**
    * Only for {@code Quorate.releases}.
@@ -97,6 +95,7 @@ public final class Releases {
         client.namespace().equals(ZnodePath.ROOT)
             ? RecipePaths.valid(root, "a configuration")
             : RecipePaths.validOrRoot(root, "a configuration");
+    this.history = new ReleaseHistory(client, this.root);
   }
 
   /**
@@ -106,9 +105,7 @@ public final class Releases {
    * @param path the absolute path of a value or a folder
    */
   public static String rootOf(String path) {
-    String names = path + "/";
-    return path.substring(
-        0, names.indexOf('/', Math.max(0, names.indexOf("/" + ConfigZnodes.ROOT_NAME + "/")) + 1));
+    return ConfigZnodes.rootOf(path);
   }
 
   /** {@return the path above the keys} */
@@ -129,10 +126,6 @@ public final class Releases {
     return ZnodePath.keyOf(root, path);
   }
 
-  Executor parser() {
-    return parser;
-  }
-
   /**
    * {@return the absolute path of a key}
    *
@@ -144,7 +137,11 @@ public final class Releases {
 
   /** {@return a new draft without changes} */
   public Draft draft() {
-    return new Draft(client, this, null);
+    return draftOf(null);
+  }
+
+  private Draft draftOf(@Nullable Supplier<CompletableFuture<Rollback>> rollback) {
+    return new Draft(client, new PendingRelease(client, history, parser, rollback));
   }
 
   /**
@@ -189,8 +186,9 @@ public final class Releases {
                         tree -> collect(tree, root, new TreeMap<>()))
                     .thenCompose(
                         found ->
-                            history(DataLimits.HISTORY_VERSIONS_MAX)
-                                .thenCompose(history -> asOf(start, found, history))));
+                            history
+                                .pages(DataLimits.HISTORY_VERSIONS_MAX)
+                                .thenCompose(all -> asOf(start, found, all))));
   }
 
   private Map<String, Znode> collect(ZnodeReader tree, String path, Map<String, Znode> found) {
@@ -208,12 +206,13 @@ public final class Releases {
   }
 
   private CompletableFuture<SortedMap<String, StoredValue>> asOf(
-      long number, Map<String, Znode> found, OpResult.HistoryPage history) {
+      long number, Map<String, Znode> found, OpResult.HistoryPage page) {
     Map<Long, Long> byZxid = new HashMap<>();
-    history.entries().stream()
+    page.entries().stream()
         .filter(entry -> ReleaseLabel.isRelease(entry))
         .forEach(entry -> byZxid.put(entry.zxid(), entry.number()));
-    return valuesAt(keys(history, entry -> entry.number() > number), number)
+    return history
+        .valuesAt(ReleaseHistory.keys(page, entry -> entry.number() > number), number)
         .thenApply(
             older -> {
               found.putAll(older);
@@ -248,10 +247,7 @@ public final class Releases {
 
   /** {@return the result of {@link #newest} as a future} */
   public CompletableFuture<Long> newestAsync() {
-    return client
-        .syncAsync()
-        .thenCompose(synced -> history(0))
-        .thenApply(OpResult.HistoryPage::newest);
+    return history.newest();
   }
 
   /**
@@ -265,41 +261,7 @@ public final class Releases {
 
   /** {@return the result of {@link #list} as a future} */
   public CompletableFuture<List<Release>> listAsync() {
-    return history()
-        .thenApply(
-            history -> {
-              SortedMap<Long, List<HistoryEntry>> byNumber =
-                  new TreeMap<>(Comparator.reverseOrder());
-              history
-                  .entries()
-                  .forEach(
-                      entry ->
-                          byNumber
-                              .computeIfAbsent(entry.number(), number -> new ArrayList<>())
-                              .add(entry));
-              // Only the later pages know about a newer release.
-              return byNumber.tailMap(history.newest()).values().stream()
-                  .map(Releases::releaseOf)
-                  .toList();
-            });
-  }
-
-  private static Release releaseOf(List<HistoryEntry> entries) {
-    HistoryEntry first =
-        Collections.min(entries, Comparator.comparing(it -> !ReleaseLabel.isRelease(it)));
-    ReleaseLabel label = ReleaseLabel.of(first);
-    return new Release(
-        first.number(),
-        first.zxid(),
-        first.timeMillis(),
-        first.author(),
-        label.message(),
-        label.commit(),
-        entries.stream().map(HistoryEntry::key).sorted().toList(),
-        !ReleaseLabel.isRelease(first),
-        label.isForced(),
-        label.isRollback(),
-        label.withoutEvidence());
+    return history.list();
   }
 
   /**
@@ -319,29 +281,7 @@ public final class Releases {
    * @param number the number of a release, or of a change outside a release
    */
   public CompletableFuture<List<ValueChange>> changesAsync(long number) {
-    return history().thenCompose(history -> changesIn(history, number));
-  }
-
-  private CompletableFuture<List<ValueChange>> changesIn(
-      OpResult.HistoryPage history, long number) {
-    List<String> keys = keys(history, entry -> entry.number() == number);
-    if (keys.isEmpty()) {
-      throw unknown(number);
-    }
-    return valuesAt(keys, number - 1)
-        .thenCompose(
-            before ->
-                valuesAt(keys, number)
-                    .thenApply(
-                        after ->
-                            keys.stream()
-                                .map(
-                                    key ->
-                                        new ValueChange(
-                                            key,
-                                            Documents.dataOf(before.get(key)),
-                                            Documents.dataOf(after.get(key))))
-                                .toList()));
+    return history.changes(number);
   }
 
   /**
@@ -363,9 +303,7 @@ public final class Releases {
    * @param number the number of a release, or of a change outside a release
    */
   public CompletableFuture<Optional<byte[]>> valueAtAsync(String key, long number) {
-    return requirePast(number)
-        .thenCompose(past -> read(key, number))
-        .thenApply(znode -> Optional.ofNullable(Documents.dataOf(znode)));
+    return history.valueAt(key, number);
   }
 
   /**
@@ -420,14 +358,7 @@ public final class Releases {
    * @param number the number of a release, or of a change outside a release
    */
   public Draft rollbackTo(long number) {
-    return new Draft(
-            client,
-            this,
-            () ->
-                requirePast(number)
-                    .thenCompose(past -> history())
-                    .thenCompose(history -> stateAt(history, number)))
-        .message("Roll back to release " + number);
+    return draftOf(() -> history.rollbackTo(number)).message("Roll back to release " + number);
   }
 
   /**
@@ -437,66 +368,7 @@ public final class Releases {
    * @param number the number of a release, or of a change outside a release
    */
   public Draft undo(long number) {
-    return new Draft(
-            client, this, () -> history().thenCompose(history -> inverseOf(history, number)))
-        .message("Undo release " + number);
-  }
-
-  private CompletableFuture<Draft.Rollback> stateAt(OpResult.HistoryPage history, long number) {
-    if (number < history.completeAfter()) {
-      throw new ReleaseNotFoundException(
-          ("Cannot roll %s back to release %d. Changes up to release %d have left the history,"
-                  + " or this client may not read them. Undo single releases instead.")
-              .formatted(root, number, history.completeAfter()));
-    }
-    List<String> keys = keys(history, entry -> entry.number() > number);
-    return valuesAt(keys, number)
-        .thenApply(
-            old ->
-                new Draft.Rollback(
-                    number,
-                    history.newest(),
-                    false,
-                    keys.stream()
-                        .map(key -> new ValueChange(key, null, Documents.dataOf(old.get(key))))
-                        .toList()));
-  }
-
-  private CompletableFuture<Draft.Rollback> inverseOf(OpResult.HistoryPage history, long number) {
-    List<HistoryEntry> entries =
-        history.entries().stream().filter(entry -> entry.number() == number).toList();
-    if (!entries.isEmpty() && entries.size() < entries.get(0).values()) {
-      throw new ReleaseNotFoundException(
-          "Cannot undo release %d. It changed %d values, but the history of %s shows only %d."
-              .formatted(number, entries.get(0).values(), root, entries.size()));
-    }
-    return changesIn(history, number)
-        .thenApply(
-            changes ->
-                new Draft.Rollback(
-                    number - 1,
-                    -1,
-                    true,
-                    changes.stream()
-                        .map(each -> new ValueChange(each.key(), each.after(), each.before()))
-                        .toList()));
-  }
-
-  /** Also accepts a later release of neighbouring values, if this client may read their folder. */
-  private CompletableFuture<Void> requirePast(long number) {
-    Releases folder = new Releases(client, rootOf(root), parser);
-    return newestAsync()
-        .thenCompose(
-            own ->
-                number <= own
-                    ? completedFuture(own)
-                    : Futures.orIf(NoAuthException.class, folder.newestAsync(), own))
-        .thenAccept(
-            newest -> {
-              if (number < 0 || number > newest) {
-                throw unknown(number);
-              }
-            });
+    return draftOf(() -> history.undo(number)).message("Undo release " + number);
   }
 
   /**
@@ -756,74 +628,6 @@ public final class Releases {
     return client
         .syncAsync()
         .thenCompose(synced -> RemoteTree.read(client, path -> true, parser, question));
-  }
-
-  private ReleaseNotFoundException unknown(long number) {
-    return new ReleaseNotFoundException(
-        "The history of %s has no release %d.".formatted(root, number));
-  }
-
-  private static List<String> keys(OpResult.HistoryPage history, Predicate<HistoryEntry> filter) {
-    return history.entries().stream()
-        .filter(filter)
-        .map(HistoryEntry::key)
-        // A rollback must not end the minimum hold of a lock, or bring back a missing instance.
-        .filter(key -> !ZnodePath.isHidden(key) && !RequestNames.isReserved(ZnodePath.name(key)))
-        .distinct()
-        .sorted()
-        .toList();
-  }
-
-  private CompletableFuture<Map<String, Znode>> valuesAt(List<String> keys, long number) {
-    return Futures.all(
-            keys.stream()
-                .map(key -> read(key, number).thenApply(znode -> Map.entry(key, znode)))
-                .toList())
-        .thenApply(
-            all -> all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
-  }
-
-  private CompletableFuture<Znode> read(String key, long number) {
-    return Futures.recover(
-        NoNodeException.class,
-        client.valueAtAsync(pathOf(key), number),
-        () ->
-            failedFuture(
-                new ReleaseNotFoundException(
-                    "The history no longer has %s as of release %d. It is too old, or was purged."
-                        .formatted(pathOf(key), number))));
-  }
-
-  /** Includes all changes that were complete before the call. */
-  private CompletableFuture<OpResult.HistoryPage> history() {
-    return client.syncAsync().thenCompose(synced -> history(DataLimits.HISTORY_VERSIONS_MAX));
-  }
-
-  private CompletableFuture<OpResult.HistoryPage> history(int versions) {
-    return pagesFrom("", versions, new ArrayList<>());
-  }
-
-  /** Joins all pages. The newest number is that of the first page. */
-  private CompletableFuture<OpResult.HistoryPage> pagesFrom(
-      String key, int versions, List<HistoryEntry> entries) {
-    return client
-        .spi()
-        .historyAsync(root, key, versions)
-        .thenCompose(
-            page -> {
-              entries.addAll(page.entries());
-              return (page.nextKey().isEmpty()
-                      ? completedFuture(page)
-                      : pagesFrom(page.nextKey(), versions, entries))
-                  .thenApply(
-                      rest ->
-                          new OpResult.HistoryPage(
-                              entries,
-                              "",
-                              page.newest(),
-                              Math.max(page.completeAfter(), rest.completeAfter()),
-                              page.isOn()));
-            });
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.quorate.recipes.UnreadableRecordException;
 import io.quorate.recipes.config.internal.protocol.Policies;
 import io.quorate.recipes.config.internal.writer.Options;
 import io.quorate.recipes.config.internal.writer.Options.Mode;
+import io.quorate.recipes.config.internal.writer.PendingRelease;
 import io.quorate.recipes.config.internal.writer.Plan;
 import io.quorate.recipes.config.internal.writer.Proposal;
 import io.quorate.recipes.config.internal.writer.RolloutDriver;
@@ -55,7 +56,7 @@ public final class Rollout {
   private static final Stages AT_ONCE = Stages.parse("100%");
 
   private final QuorateClient client;
-  private final Draft draft;
+  private final PendingRelease draft;
   private final String id;
   private final CompletableFuture<RolloutStatus> result = new CompletableFuture<>();
   private final CompletableFuture<Void> aborted = new CompletableFuture<>();
@@ -76,7 +77,7 @@ public final class Rollout {
   private volatile RolloutStatus status;
   private volatile @Nullable RolloutDriver driver;
 
-  Rollout(QuorateClient client, Draft draft) {
+  Rollout(QuorateClient client, PendingRelease draft) {
     this.client = client.spi().forRecipes();
     this.draft = draft;
     this.id = HexFormat.of().toHexDigits((int) client.spi().nextLong());
@@ -269,9 +270,7 @@ public final class Rollout {
     Futures.then(
         Futures.call(() -> draft.prepare(client))
             .thenCompose(
-                plan ->
-                    policiesOf(plan)
-                        .thenApplyAsync(all -> propose(plan, all), draft.releases().parser()))
+                plan -> policiesOf(plan).thenApplyAsync(all -> propose(plan, all), draft.parser()))
             .thenComposeAsync(this::drive, client.spi().executor()),
         callbacks,
         result::complete,

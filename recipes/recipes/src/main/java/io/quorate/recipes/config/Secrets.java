@@ -1,11 +1,9 @@
 package io.quorate.recipes.config;
 
 import com.nimbusds.jose.jwk.ECKey;
-import io.quorate.client.QuorateClient;
 import io.quorate.recipes.config.internal.format.DocumentStrings;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.secret.ConfigServerKey;
-import io.quorate.recipes.config.internal.secret.Decryption;
 import io.quorate.recipes.config.internal.secret.Jwe;
 import io.quorate.recipes.internal.disk.KeyFiles;
 import io.quorate.text.SavedText;
@@ -87,7 +85,7 @@ public final class Secrets {
       ECKey key = Jwe.parseKey(file, text, true);
       return new Key(Jwe.PREFIX, value -> Jwe.decrypt(value, key));
     }
-    Properties settings = DocumentStrings.properties(text);
+    Properties settings = Documents.properties(text);
     return configServerKey(
             name ->
                 settings.getProperty(
@@ -119,16 +117,6 @@ public final class Secrets {
   /** {@return whether there is no key} */
   public boolean isEmpty() {
     return keys.isEmpty();
-  }
-
-  /**
-   * Only for {@code Quorate.decryptWith}.
-   *
-   * @param client the client whose configurations use these keys
-   * @hidden
-   */
-  public void useFor(QuorateClient client) {
-    Decryption.of(client).use(this);
   }
 
   /**

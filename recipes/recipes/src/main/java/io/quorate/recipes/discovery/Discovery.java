@@ -12,6 +12,7 @@ import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LiveCopy;
 import io.quorate.recipes.discovery.internal.Balancer;
 import io.quorate.recipes.discovery.internal.Callers;
+import io.quorate.recipes.discovery.internal.InstanceLimits;
 import io.quorate.recipes.discovery.internal.Pick;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.internal.Numbers;
@@ -111,7 +112,7 @@ public final class Discovery implements LiveCopy {
             "discovery",
             ZnodePath.child(
                 RecipePaths.valid(root, "the services"),
-                Roster.validName(service, "name of a service")),
+                InstanceLimits.validName(service, "name of a service")),
             new Follower());
     this.onChange = new ChangeListeners<>(client, tree, this::present, (earlier, later) -> later);
     this.service = service;

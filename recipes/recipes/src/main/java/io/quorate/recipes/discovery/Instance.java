@@ -1,6 +1,6 @@
 package io.quorate.recipes.discovery;
 
-import io.quorate.recipes.discovery.internal.InstancePayload;
+import io.quorate.recipes.discovery.internal.InstanceLimits;
 import io.quorate.recipes.discovery.internal.InstanceUri;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.znodes.RecipePaths;
@@ -70,13 +70,13 @@ public record Instance(
         id.substring(0, Math.min(id.length(), RecipePaths.NAME_CHARS_MAX)), "id of an instance");
     Objects.requireNonNull(host, "host");
     Objects.requireNonNull(uriText, "uriText");
-    Numbers.inRange("a port", port, 0, InstancePayload.PORT_MAX);
+    Numbers.inRange("a port", port, 0, InstanceLimits.PORT_MAX);
     if (scheme.isBlank()) {
       throw new IllegalArgumentException("expected a scheme, found '" + scheme + "'");
     }
     Objects.requireNonNull(zone, "zone");
     Numbers.inRange("a weight", weight, 0, WEIGHT_MAX);
-    Numbers.inRange("a warmth", warmth, 1, InstancePayload.WARM);
+    Numbers.inRange("a warmth", warmth, 1, InstanceLimits.WARM);
     Objects.requireNonNull(health, "health");
     attributes =
         attributes.isEmpty()
@@ -99,7 +99,7 @@ public record Instance(
     String id = RecipePaths.validName(host + ":" + port, "id of an instance");
     String uri = InstanceUri.of("http", host, port).text();
     return new Instance(
-        id, host, port, "http", "", 1, Health.UP, false, Map.of(), uri, InstancePayload.WARM);
+        id, host, port, "http", "", 1, Health.UP, false, Map.of(), uri, InstanceLimits.WARM);
   }
 
   /**

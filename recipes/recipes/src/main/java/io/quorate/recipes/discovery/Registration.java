@@ -9,8 +9,8 @@ import io.quorate.client.Znode;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
+import io.quorate.recipes.discovery.internal.InstanceLimits;
 import io.quorate.recipes.discovery.internal.InstancePayload;
-import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.ServiceZnodes;
 import io.quorate.recipes.discovery.internal.Workers;
 import io.quorate.recipes.group.PersistentNode;
@@ -78,7 +78,7 @@ public final class Registration implements PersistentNode<Instance> {
         RecipePaths.valid(root, "the services"),
         instance,
         new InstanceCodec(
-            Roster.validName(service, "name of a service"),
+            InstanceLimits.validName(service, "name of a service"),
             Workers.validId(instance.id()),
             HexFormat.of().toHexDigits(client.spi().nextLong())
                 + HexFormat.of().toHexDigits(client.spi().nextLong()),
@@ -254,8 +254,8 @@ public final class Registration implements PersistentNode<Instance> {
         get().warmth() == percent
             ? awaitAsync()
             : updateAsync(instance -> instance.warmth(percent));
-    if (percent < InstancePayload.WARM) {
-      Duration step = warmUp.dividedBy(InstancePayload.WARM / WARMTH_STEP - 1);
+    if (percent < InstanceLimits.WARM) {
+      Duration step = warmUp.dividedBy(InstanceLimits.WARM / WARMTH_STEP - 1);
       Runnable next = () -> warm(percent + (get().isAvailable() ? WARMTH_STEP : 0));
       var unused = written.thenRun(() -> client.spi().schedule(step, next));
     }

@@ -53,7 +53,7 @@ public interface Strategy {
 
   /** {@return a strategy that picks at random, in proportion to the weights} */
   static Strategy weighted() {
-    return WeightedChooser::new;
+    return dice -> new WeightedChooser(dice)::choose;
   }
 
   /** {@return a strategy that picks the instance with the fewest open calls per weight} */

@@ -11,6 +11,7 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.UnreadableRecordException;
+import io.quorate.recipes.discovery.internal.InstanceLimits;
 import io.quorate.recipes.discovery.internal.Roster;
 import io.quorate.recipes.discovery.internal.StoredOverride;
 import io.quorate.recipes.internal.async.Futures;
@@ -110,7 +111,7 @@ public final class Traffic {
   }
 
   private CompletableFuture<Long> change(String id, UnaryOperator<TrafficOverride> change) {
-    String at = overridePath(Roster.validName(id, "id of an instance"));
+    String at = overridePath(InstanceLimits.validName(id, "id of an instance"));
     return Retries.run(
         Retries.immediate(RETRIES, Traffic::isConflict),
         (pause, task) -> task.run(),

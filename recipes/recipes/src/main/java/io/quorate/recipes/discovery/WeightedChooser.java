@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 /**
  * Picks at random, in proportion to the weights. It adds them up only when the list is a new one.
  */
-final class WeightedChooser implements Strategy.Chooser {
+final class WeightedChooser {
   private final LongSupplier dice;
   private List<Candidate> summed = List.of();
   private long[] ends = {};
@@ -16,9 +16,8 @@ final class WeightedChooser implements Strategy.Chooser {
     this.dice = dice;
   }
 
-  @Override
   @SuppressWarnings("ReferenceEquality") // comparing the elements would cost as much as adding
-  public Candidate choose(List<Candidate> candidates) {
+  Candidate choose(List<Candidate> candidates) {
     if (candidates != summed) {
       summed = List.copyOf(candidates); // the same object, unless the list can change
       // Either all candidates have the weight 0, or none.

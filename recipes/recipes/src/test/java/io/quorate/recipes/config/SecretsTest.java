@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.recipes.config.internal.format.DocumentStrings;
+import io.quorate.recipes.config.internal.format.Documents;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -75,7 +75,7 @@ class SecretsTest {
         .isEqualTo(Map.of("a", secret, "b", Collections.nCopies(4, secret), "c", secret, "d", 1));
 
     String properties = "# jwe~outdated\\\na\\:b : @\r\nc=x\\\r\n  @\nd=1";
-    assertThat(DocumentStrings.properties(open("a.properties", properties.replace("@", value))))
+    assertThat(Documents.properties(open("a.properties", properties.replace("@", value))))
         .isEqualTo(Map.of("a:b", secret, "c", "x" + secret, "d", "1"));
   }
 

@@ -6,7 +6,7 @@ import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
-import io.quorate.recipes.discovery.internal.Roster;
+import io.quorate.recipes.discovery.internal.InstanceLimits;
 import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.disk.CopyDirectory;
 import io.quorate.recipes.internal.disk.CopyFile;
@@ -76,7 +76,7 @@ final class Catalog implements AutoCloseable {
         executor,
         names -> {
           if (number == reads) {
-            show(names.stream().filter(Roster::isListed).toList());
+            show(names.stream().filter(InstanceLimits::isListed).toList());
           }
         },
         failure -> {

@@ -12,6 +12,7 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Instances;
 import io.quorate.recipes.discovery.Traffic;
 import io.quorate.recipes.discovery.internal.Callers;
+import io.quorate.recipes.discovery.internal.InstanceLimits;
 import io.quorate.recipes.discovery.internal.InstancePayload;
 import io.quorate.recipes.discovery.internal.InstanceStatus;
 import io.quorate.recipes.discovery.internal.Roster;
@@ -291,6 +292,6 @@ public record ServiceCommand(QuorateCommand quorate) {
   }
 
   private static String pathOf(String service) {
-    return ServiceZnodes.pathOf(Roster.validName(service, "name of a service"));
+    return ServiceZnodes.pathOf(InstanceLimits.validName(service, "name of a service"));
   }
 }

@@ -113,7 +113,7 @@ public final class Callers {
   public static List<String> services(ZnodeReader tree, String root) {
     String folder = Topics.CALLERS.folder(Attachments.absolute(tree.namespace(), root));
     return tree.page(folder, "", QuorateClient.PAGE_MAX).stream()
-        .filter(name -> Roster.isListed(name) && exist(tree, ZnodePath.child(root, name)))
+        .filter(name -> InstanceLimits.isListed(name) && exist(tree, ZnodePath.child(root, name)))
         .toList();
   }
 

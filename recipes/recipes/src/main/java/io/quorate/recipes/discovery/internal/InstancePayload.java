@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * data that Curator wrote. Unknown fields are skipped. A known field must have the right type.
  */
 public final class InstancePayload {
-  public static final int WARM = 100;
-  public static final int PORT_MAX = 65_535;
 
   /** Callers read the data of thousands of instances at once. */
   public static final int BYTES_MAX = 64 << 10;
@@ -76,7 +74,7 @@ public final class InstancePayload {
     fields.put("scheme", instance.scheme());
     fields.put("zone", instance.zone());
     fields.put("weight", instance.weight());
-    if (instance.warmth() < WARM) {
+    if (instance.warmth() < InstanceLimits.WARM) {
       fields.put("warmth", instance.warmth());
     }
     fields.put("health", instance.health().name());
@@ -184,8 +182,9 @@ public final class InstancePayload {
     int plainPort = requireNonNullElse(fields.port, -1);
     int sslPort = requireNonNullElse(fields.sslPort, -1);
     if (isChecked) {
-      Numbers.inRange("a port", requireNonNullElse(fields.port, 0), 0, PORT_MAX);
-      Numbers.inRange("an SSL port", requireNonNullElse(fields.sslPort, 0), 0, PORT_MAX);
+      Numbers.inRange("a port", requireNonNullElse(fields.port, 0), 0, InstanceLimits.PORT_MAX);
+      Numbers.inRange(
+          "an SSL port", requireNonNullElse(fields.sslPort, 0), 0, InstanceLimits.PORT_MAX);
     }
     boolean needsUri = address.isBlank() || !isPort(plainPort) || fields.scheme == null;
     InstanceUri uri = built != null && needsUri ? InstanceUri.parse(built) : null;
@@ -216,7 +215,7 @@ public final class InstancePayload {
         requireNonNullElse(fields.draining, disabled),
         attributes,
         built,
-        requireNonNullElse(fields.warmth, WARM));
+        requireNonNullElse(fields.warmth, InstanceLimits.WARM));
   }
 
   private static int port(String scheme, int plainPort, int sslPort, @Nullable InstanceUri uri) {
@@ -233,7 +232,7 @@ public final class InstancePayload {
   }
 
   private static boolean isPort(int number) {
-    return number > 0 && number <= PORT_MAX;
+    return number > 0 && number <= InstanceLimits.PORT_MAX;
   }
 
   private static Health health(String name) {

@@ -258,7 +258,10 @@ public final class Roster {
         .thenApply(
             roster -> {
               refused.stream()
-                  .filter(at -> ZnodePath.parent(at).equals(path) && isListed(ZnodePath.name(at)))
+                  .filter(
+                      at ->
+                          ZnodePath.parent(at).equals(path)
+                              && InstanceLimits.isListed(ZnodePath.name(at)))
                   .forEach(at -> roster.unreadable.add(ZnodePath.name(at)));
               return roster.instances();
             });
@@ -293,30 +296,6 @@ public final class Roster {
           .forEach(name -> roster.refresh(tree, folder, name));
     }
     return roster;
-  }
-
-  /**
-   * {@return whether a name can be that of a service or of an instance}
-   *
-   * @param name the name of a znode
-   */
-  public static boolean isListed(String name) {
-    return !RecipePaths.isInternal(name) && !ZnodePath.isHidden(name);
-  }
-
-  /**
-   * {@return the name of a service or an instance}
-   *
-   * @param name the name to check
-   * @param what describes the name in the error message
-   * @throws IllegalArgumentException if it is invalid, or if readers would not list it
-   */
-  public static String validName(String name, String what) {
-    if (!isListed(RecipePaths.validName(name, what))) {
-      throw new IllegalArgumentException(
-          "The %s is reserved for the znodes of recipes: '%s'.".formatted(what, name));
-    }
-    return name;
   }
 
   /**
@@ -358,7 +337,7 @@ public final class Roster {
     String at = ZnodePath.child(folders.get(folder), id);
     Slot slot = slots.get(id);
     Decoded before = slot == null ? null : slot.znodes[folder];
-    if (!isListed(id)
+    if (!InstanceLimits.isListed(id)
         || id.contains("/")
         || (before != null && before.stat().equals(tree.stat(at)))) {
       return false;
@@ -404,7 +383,7 @@ public final class Roster {
   public @Nullable Change put(String at, @Nullable Znode znode) {
     int folder = folders.indexOf(ZnodePath.parent(at));
     String id = ZnodePath.name(at);
-    return folder >= 0 && isListed(id) ? put(folder, id, znode) : null;
+    return folder >= 0 && InstanceLimits.isListed(id) ? put(folder, id, znode) : null;
   }
 
   private Change put(int folder, String name, @Nullable Znode znode) {

@@ -63,6 +63,6 @@ public final class ServiceNames {
 
   private static CompletableFuture<List<String>> children(QuorateClient client, String path) {
     return Futures.names(client.childrenAsync(path))
-        .thenApply(names -> names.stream().filter(Roster::isListed).toList());
+        .thenApply(names -> names.stream().filter(InstanceLimits::isListed).toList());
   }
 }

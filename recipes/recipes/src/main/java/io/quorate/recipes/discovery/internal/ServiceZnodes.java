@@ -53,7 +53,7 @@ public final class ServiceZnodes {
         .anyMatch(
             folder ->
                 tree.page(folder, "", max + INTERNAL_NAMES_MAX).stream()
-                    .filter(Roster::isListed)
+                    .filter(InstanceLimits::isListed)
                     .limit(max)
                     .anyMatch(name -> isInstance(tree, ZnodePath.child(folder, name))));
   }

@@ -55,7 +55,7 @@ public final class Workers {
    * @throws IllegalArgumentException if readers would not list an instance under this id
    */
   public static String validId(String id) {
-    if (Roster.validName(id, "id of an instance").contains(MARK)) {
+    if (InstanceLimits.validName(id, "id of an instance").contains(MARK)) {
       throw new IllegalArgumentException(
           "Expected the id of an instance without '%s', found '%s'.".formatted(MARK, id));
     }

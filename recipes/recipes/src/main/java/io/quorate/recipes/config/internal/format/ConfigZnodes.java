@@ -1,5 +1,6 @@
 package io.quorate.recipes.config.internal.format;
 
+import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 
 /** The rules by which the readers and writers of configuration find its values. */
@@ -11,6 +12,21 @@ public final class ConfigZnodes {
   public static final String DEFAULT_ROOT = "/" + ROOT_NAME;
 
   private ConfigZnodes() {}
+
+  /** Returns a path up to its first name {@code config}; without that name, its first name. */
+  public static String rootOf(String path) {
+    String names = path + "/";
+    return path.substring(
+        0, names.indexOf('/', Math.max(0, names.indexOf("/" + ROOT_NAME + "/")) + 1));
+  }
+
+  /**
+   * Returns a znode that no server has. The version 1 distinguishes an empty text from a folder.
+   */
+  public static Znode unstored(byte[] data, long zxid, long millis) {
+    return new Znode(
+        data, new ZnodeStat(zxid, zxid, zxid, millis, millis, 1, 0, 0, 0, data.length, 0, 0), zxid);
+  }
 
   /**
    * {@return whether any name begins with a dot} The readers of a folder skip such znodes.

@@ -3,10 +3,8 @@ package io.quorate.recipes.config.internal.format;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.quorate.recipes.config.Secrets;
 import io.quorate.text.SavedText;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.Properties;
@@ -60,16 +58,6 @@ public final class DocumentStrings {
     return document.result + text.substring(document.copied);
   }
 
-  public static Properties properties(String text) {
-    Properties properties = new Properties();
-    try {
-      properties.load(new StringReader(text));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return properties;
-  }
-
   private void inText() throws IOException {
     if (JSON_STRING.matcher(text).matches()) {
       inJson(); // one string, as Json.of(String.class) stores it
@@ -97,7 +85,8 @@ public final class DocumentStrings {
   private void inYaml() {
     ScannerImpl in = new ScannerImpl(new StreamReader(text), new LoaderOptions());
     while (!in.checkToken(Token.ID.StreamEnd)) {
-      if (in.getToken() instanceof ScalarToken scalar && Secrets.isEncrypted(scalar.getValue())) {
+      if (in.getToken() instanceof ScalarToken scalar
+          && Documents.ENCRYPTED.matcher(scalar.getValue()).find()) {
         int start = text.offsetByCodePoints(0, scalar.getStartMark().getIndex());
         int end = text.offsetByCodePoints(0, scalar.getEndMark().getIndex());
         // A block scalar includes its line ends.
@@ -117,7 +106,7 @@ public final class DocumentStrings {
 
   private void inProperties() {
     for (PropertyLine line : PropertyLine.split(text)) {
-      Properties entry = properties(text.substring(line.start(), line.end()));
+      Properties entry = Documents.properties(text.substring(line.start(), line.end()));
       for (String key : entry.stringPropertyNames()) {
         visit(
             line.start(),

@@ -15,6 +15,7 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.DocumentSyntaxException;
 import io.quorate.text.SavedText;
 import java.io.IOException;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -48,9 +50,6 @@ public final class Documents {
 
   /** Text such as {@code {0} items} or {@code {cipher}...}. */
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\w++}");
-
-  /** Each name repeats those above it, so the names can be far longer than their document. */
-  static final int FIELD_CHARS_MAX = 4 << 20;
 
   /** The syntax of a value. */
   public enum Format {
@@ -169,8 +168,7 @@ public final class Documents {
         case YAML -> YamlSyntax.valuesOf(key, text);
         case PROPERTIES -> {
           Map<String, String> fields = new TreeMap<>();
-          DocumentStrings.properties(text)
-              .forEach((name, it) -> fields.put(name.toString(), it.toString()));
+          properties(text).forEach((name, it) -> fields.put(name.toString(), it.toString()));
           yield fields;
         }
         case TEXT -> whole;
@@ -189,7 +187,7 @@ public final class Documents {
     Map<String, StringBuilder> texts = new TreeMap<>();
     long work = 0;
     try (JsonParser in = jsonFactory().createParser(data)) {
-      while (work <= FIELD_CHARS_MAX && in.nextToken() != null) {
+      while (work <= YamlSyntax.FIELD_CHARS_MAX && in.nextToken() != null) {
         JsonToken token = in.currentToken();
         if (token == JsonToken.START_ARRAY
             || (token.isScalarValue() && token != JsonToken.VALUE_NULL)) {
@@ -205,7 +203,7 @@ public final class Documents {
     Map<String, String> fields = new TreeMap<>();
     texts.forEach((name, text) -> fields.put(name, text.toString()));
     fields.remove("");
-    return work <= FIELD_CHARS_MAX ? Optional.of(fields) : Optional.empty();
+    return work <= YamlSyntax.FIELD_CHARS_MAX ? Optional.of(fields) : Optional.empty();
   }
 
   private static String nameOf(JsonStreamContext place) {
@@ -237,7 +235,7 @@ public final class Documents {
   private static void requireEncoding(boolean isValid, String key, byte[] data) {
     if (!isValid) {
       String text = new String(data, UTF_8);
-      throw errorAt(key, text, Math.max(0, text.indexOf('\uFFFD')), "Expected UTF-8 text.");
+      throw SyntaxErrors.at(key, text, Math.max(0, text.indexOf('\uFFFD')), "Expected UTF-8 text.");
     }
   }
 
@@ -247,10 +245,21 @@ public final class Documents {
       for (int i = line.start(); i < line.end() && !line.isComment(); i++) {
         char c = text.charAt(i);
         if (c == 0 || (c >= 0x80 && c <= 0x9F)) {
-          throw errorAt(key, text, i, "Expected UTF-8 or ISO 8859-1. Save the file as UTF-8.");
+          throw SyntaxErrors.at(
+              key, text, i, "Expected UTF-8 or ISO 8859-1. Save the file as UTF-8.");
         }
       }
     }
+  }
+
+  public static Properties properties(String text) {
+    Properties properties = new Properties();
+    try {
+      properties.load(new StringReader(text));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return properties;
   }
 
   private static JsonFactory jsonFactory() {
@@ -299,7 +308,7 @@ public final class Documents {
         boolean isUnicode = text.charAt(i) == '\\' && text.charAt(++i) == 'u';
         for (int digit = 1; isUnicode && digit <= 4; digit++) {
           if (!HexFormat.isHexDigit(text.charAt(i + digit))) {
-            throw errorAt(
+            throw SyntaxErrors.at(
                 key,
                 text,
                 i - 1,
@@ -318,13 +327,6 @@ public final class Documents {
             || ConfigZnodes.isFolder(znode.stat(), false)
         ? null
         : znode.data();
-  }
-
-  static DocumentSyntaxException errorAt(String key, String text, int index, String problem) {
-    String start = text.substring(0, index).replace("\r\n", "\n").replace('\r', '\n');
-    int line = 1 + (int) start.chars().filter(c -> c == '\n').count();
-    int column = start.length() - start.lastIndexOf('\n');
-    return new DocumentSyntaxException(key, line, column, problem);
   }
 
   public static boolean isEncryptedAsAWhole(String text) {

@@ -30,6 +30,9 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * library leaves this class, because their messages quote the document.
  */
 final class YamlSyntax extends SafeConstructor {
+  /** Each name repeats those above it, so the names can be far longer than their document. */
+  static final int FIELD_CHARS_MAX = 4 << 20;
+
   /** The number of nodes after all aliases are expanded. */
   private static final int BUDGET = 250_000;
 
@@ -69,7 +72,7 @@ final class YamlSyntax extends SafeConstructor {
 
   private void flatten(String name, @Nullable Object value, Map<String, String> values) {
     spent += name.length();
-    if (spent > Documents.FIELD_CHARS_MAX) {
+    if (spent > FIELD_CHARS_MAX) {
       throw new IllegalArgumentException("too many names");
     } else if (value instanceof Map<?, ?> map) {
       map.forEach(
@@ -91,7 +94,7 @@ final class YamlSyntax extends SafeConstructor {
   private static YamlSyntax read(String key, String text) {
     for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
       if (!StreamReader.isPrintable(text.codePointAt(i))) {
-        throw Documents.errorAt(key, text, i, "Invalid YAML. Remove the control character.");
+        throw SyntaxErrors.at(key, text, i, "Invalid YAML. Remove the control character.");
       }
     }
     LoaderOptions options = new LoaderOptions();

@@ -4,6 +4,7 @@ import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.Attachments;
 import io.quorate.recipes.UnreadableRecordException;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Places;
@@ -151,14 +152,8 @@ record ConfigCandidate(
 
   private static @Nullable Znode asValue(Znode entry) {
     byte[] data = Reports.dataOf(entry);
-    return data == null ? null : valueOf(data, entry.stat().czxid(), entry.stat().ctimeMillis());
-  }
-
-  /**
-   * Returns a znode that no server has. The version 1 distinguishes an empty text from a folder.
-   */
-  static Znode valueOf(byte[] data, long zxid, long millis) {
-    return new Znode(
-        data, new ZnodeStat(zxid, zxid, zxid, millis, millis, 1, 0, 0, 0, data.length, 0, 0), zxid);
+    return data == null
+        ? null
+        : ConfigZnodes.unstored(data, entry.stat().czxid(), entry.stat().ctimeMillis());
   }
 }

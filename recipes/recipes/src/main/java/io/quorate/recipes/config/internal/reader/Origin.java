@@ -2,6 +2,7 @@ package io.quorate.recipes.config.internal.reader;
 
 import io.quorate.client.Znode;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.config.internal.format.ConfigZnodes;
 import io.quorate.recipes.config.internal.format.Documents;
 import io.quorate.recipes.config.internal.protocol.Texts;
 import java.util.Collections;
@@ -31,7 +32,7 @@ public record Origin(long clusterId, SortedMap<String, Znode> kept) {
   /** Returns the origin of a local copy, as if all its values were kept. */
   public static Origin ofCopy(Map<String, String> entries, Map<String, byte[]> values) {
     SortedMap<String, Znode> all = new TreeMap<>();
-    values.forEach((path, data) -> all.put(path, ConfigCandidate.valueOf(data, 0, 0)));
+    values.forEach((path, data) -> all.put(path, ConfigZnodes.unstored(data, 0, 0)));
     try {
       return new Origin(Long.parseLong(entries.getOrDefault(ENTRY, "0")), all);
     } catch (NumberFormatException e) {

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** The services that the parts of a {@link ConfigReader} share. Confined to its executor. */
 final class ReaderContext {
-  private static final Logger LOG = LoggerFactory.getLogger(ConfigReader.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ReaderContext.class);
 
   final QuorateClient client;
   final ThisProcess process;

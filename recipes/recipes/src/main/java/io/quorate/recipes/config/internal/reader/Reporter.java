@@ -36,13 +36,6 @@ final class Reporter {
 
   private static final int HISTORY_VERSIONS = 10;
 
-  /**
-   * The result of applying stored values.
-   *
-   * @param changed the path of their last change, or empty
-   */
-  record Result(long generation, Verdict verdict, Values values, String changed) {}
-
   private final ReaderContext context;
   private final QuorateClient client;
   private final Collection<Trial> trials;
@@ -56,11 +49,11 @@ final class Reporter {
   private List<String> roots = List.of();
   private boolean deep;
   private CompletableFuture<?> applying = completedFuture(true);
-  private @Nullable Result newest;
-  private @Nullable Result accepted;
+  private @Nullable ApplyResult newest;
+  private @Nullable ApplyResult accepted;
 
   /** The newest result for which {@link #release} is known. */
-  private @Nullable Result shown;
+  private @Nullable ApplyResult shown;
 
   private long release;
 
@@ -95,17 +88,18 @@ final class Reporter {
     applying = call;
   }
 
-  void applied(Result result) {
+  void applied(ApplyResult result) {
     newest = result;
-    accepted = result.verdict.rejects() ? accepted : result;
+    accepted = result.verdict().rejects() ? accepted : result;
   }
 
   /** Returns the result that the reports show, with all keys that the process cannot prove. */
-  @Nullable Result result() {
+  @Nullable ApplyResult result() {
     trials.forEach(trial -> unproven.addAll(trial.unproven()));
     return shown == null || unproven.isEmpty()
         ? shown
-        : new Result(shown.generation, shown.verdict.with(Use.START, unproven), shown.values, "");
+        : new ApplyResult(
+            shown.generation(), shown.verdict().with(Use.START, unproven), shown.values(), "");
   }
 
   /** Brings the reports up to date. A rollout and the first result do not wait for the delay. */
@@ -128,7 +122,7 @@ final class Reporter {
   }
 
   private void report() {
-    Result result = newest;
+    ApplyResult result = newest;
     if (result == null || result.equals(shown)) {
       isDue = false;
       publish();
@@ -151,17 +145,18 @@ final class Reporter {
     }
   }
 
-  private CompletableFuture<Long> releaseOf(@Nullable Result result) {
-    if (result == null || result.changed.isEmpty()) {
+  private CompletableFuture<Long> releaseOf(@Nullable ApplyResult result) {
+    if (result == null || result.changed().isEmpty()) {
       return completedFuture(0L);
     }
     return client
         .spi()
-        .historyAsync(result.changed, "", HISTORY_VERSIONS)
+        .historyAsync(result.changed(), "", HISTORY_VERSIONS)
         .thenApply(
             page ->
                 page.entries().stream()
-                    .filter(entry -> entry.key().isEmpty() && entry.zxid() <= result.values.zxid())
+                    .filter(
+                        entry -> entry.key().isEmpty() && entry.zxid() <= result.values().zxid())
                     .mapToLong(HistoryEntry::number)
                     .max()
                     .orElse(0));
@@ -213,8 +208,8 @@ final class Reporter {
   }
 
   private Condition condition() {
-    Result result = result();
-    Verdict verdict = result == null ? Verdict.VALID : result.verdict;
+    ApplyResult result = result();
+    Verdict verdict = result == null ? Verdict.VALID : result.verdict();
     List<String> keys = verdict.keys(Use.START).stream().map(Key::name).toList();
     Optional<String> damage =
         context.application.needsRestart()
@@ -231,7 +226,7 @@ final class Reporter {
     if (fault != null) {
       return Condition.of(release, State.REJECTED, fault.describe(null), List.of());
     }
-    Optional<String> problem = result.values.origin().problem();
+    Optional<String> problem = result.values().origin().problem();
     State state = keys.isEmpty() ? State.APPLIED : State.UNPROVEN;
     return Condition.of(
         release,

@@ -107,8 +107,7 @@ final class Trial {
    *
    * @param result that of the newest stored values, if there is one
    */
-  void update(
-      Values stored, long generation, boolean isStarting, Reporter.@Nullable Result result) {
+  void update(Values stored, long generation, boolean isStarting, @Nullable ApplyResult result) {
     Verdict verdict = machine.verdict();
     boolean claims =
         candidate.order().staged() && !isOver && (verdict == null || verdict.affects());

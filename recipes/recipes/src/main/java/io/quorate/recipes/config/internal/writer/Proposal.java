@@ -14,7 +14,6 @@ import io.quorate.client.Znode;
 import io.quorate.data.CreateMode;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.recipes.config.Release;
-import io.quorate.recipes.config.Releases;
 import io.quorate.recipes.config.ValueChange;
 import io.quorate.recipes.config.internal.protocol.Order;
 import io.quorate.recipes.config.internal.protocol.Order.Step;
@@ -261,9 +260,9 @@ public final class Proposal {
   /** Reads the history of the value, because a writer need not be able to read the folder. */
   private CompletableFuture<List<Release>> releasesWith(int index) {
     ValueChange change = plan.changes().get(index);
-    Releases value = new Releases(client, plan.paths().get(index));
+    ReleaseHistory value = new ReleaseHistory(client, plan.paths().get(index));
     return value
-        .listAsync()
+        .list()
         .thenCompose(
             all ->
                 Futures.all(
@@ -272,7 +271,7 @@ public final class Proposal {
                         .map(
                             it ->
                                 value
-                                    .valueAtAsync("", it.number())
+                                    .valueAt("", it.number())
                                     .thenApply(
                                         data ->
                                             Optional.of(it)
