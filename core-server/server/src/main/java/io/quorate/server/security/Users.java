@@ -234,7 +234,7 @@ public final class Users {
   }
 
   /**
-   * @throws IllegalArgumentException if a line of the file is none of a user
+   * @throws IllegalArgumentException if a line of the file describes no user
    */
   public static void requireValid(Path path) {
     var unused = allLines(path);

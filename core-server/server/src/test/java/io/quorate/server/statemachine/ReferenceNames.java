@@ -59,7 +59,7 @@ public final class ReferenceNames {
         : name;
   }
 
-  /** Returns the address in the data of a marker; null if it is none. */
+  /** Returns the address in the data of a marker; null for other data. */
   public static String address(byte[] data) {
     String text = data == null ? "" : new String(data, java.nio.charset.StandardCharsets.UTF_8);
     return text.matches("[\\p{Graph}&&[^/]]{0,64}") ? text : null;

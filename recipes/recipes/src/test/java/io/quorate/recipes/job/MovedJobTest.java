@@ -71,7 +71,7 @@ class MovedJobTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 5, 9, 11})
-  void processesInDifferentZones_runOnceADay_whoeverHasTheTurn(int hoursApart) {
+  void processesInDifferentZones_runOnceADay_inAnyOrderOfTurns(int hoursApart) {
     SplittableRandom dice = new SplittableRandom(hoursApart);
 
     for (int day = 0; day < 100; day++) {

@@ -122,7 +122,7 @@ class QueueTrapsTest extends EnsembleFixture {
   }
 
   @Test
-  void c15_notPermitted_isToldToWhoeverPutsOrTakes() throws InterruptedException {
+  void c15_notPermitted_isToldToProducersAndConsumers() throws InterruptedException {
     QuorateClient client = client("a");
     get(client.createAsync(path.substring(0, path.lastIndexOf('/')), null));
     get(

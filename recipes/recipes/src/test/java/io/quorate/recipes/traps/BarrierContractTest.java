@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-/** Holding it closed; who blocks waits at it. */
+/** A use holds the barrier closed, and a blocked call waits at it. */
 @Tag("slow")
 class BarrierContractTest extends RecipeContract {
   @Override

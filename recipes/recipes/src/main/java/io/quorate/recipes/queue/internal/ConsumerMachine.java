@@ -47,7 +47,7 @@ final class ConsumerMachine {
   /** A consumer that rests needs a take and at least one write for the settlements. */
   private static final int WRITES_PER_TURN = 2;
 
-  /** A slower write, such as one during an election, makes a rest no longer. */
+  /** A slower write, such as one during an election, does not lengthen the rest. */
   private static final long LATENCY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long ENDLESS_NANOS = Long.MAX_VALUE / 4;
