@@ -288,7 +288,7 @@ public final class ConfigReader implements AutoCloseable {
       return;
     }
     boolean isStarting = !trials.isEmpty() && delivery == null && application.isStarting();
-    ApplyResult result = reporter.result();
+    StoredValuesResult result = reporter.result();
     Trial wanted = null;
     boolean isClaiming = false;
     for (Trial trial : List.copyOf(trials.values())) {
@@ -343,7 +343,7 @@ public final class ConfigReader implements AutoCloseable {
           if (source == view && trial != null) {
             trial.applied(next.generation, verdict);
           } else if (source == view) {
-            reporter.applied(new ApplyResult(next.generation, verdict, values, changed));
+            reporter.applied(new StoredValuesResult(next.generation, verdict, values, changed));
           }
         });
   }

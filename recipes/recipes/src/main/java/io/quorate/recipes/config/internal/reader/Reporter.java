@@ -49,11 +49,11 @@ final class Reporter {
   private List<String> roots = List.of();
   private boolean deep;
   private CompletableFuture<?> applying = completedFuture(true);
-  private @Nullable ApplyResult newest;
-  private @Nullable ApplyResult accepted;
+  private @Nullable StoredValuesResult newest;
+  private @Nullable StoredValuesResult accepted;
 
   /** The newest result for which {@link #release} is known. */
-  private @Nullable ApplyResult shown;
+  private @Nullable StoredValuesResult shown;
 
   private long release;
 
@@ -88,17 +88,17 @@ final class Reporter {
     applying = call;
   }
 
-  void applied(ApplyResult result) {
+  void applied(StoredValuesResult result) {
     newest = result;
     accepted = result.verdict().rejects() ? accepted : result;
   }
 
   /** Returns the result that the reports show, with all keys that the process cannot prove. */
-  @Nullable ApplyResult result() {
+  @Nullable StoredValuesResult result() {
     trials.forEach(trial -> unproven.addAll(trial.unproven()));
     return shown == null || unproven.isEmpty()
         ? shown
-        : new ApplyResult(
+        : new StoredValuesResult(
             shown.generation(), shown.verdict().with(Use.START, unproven), shown.values(), "");
   }
 
@@ -122,7 +122,7 @@ final class Reporter {
   }
 
   private void report() {
-    ApplyResult result = newest;
+    StoredValuesResult result = newest;
     if (result == null || result.equals(shown)) {
       isDue = false;
       publish();
@@ -145,7 +145,7 @@ final class Reporter {
     }
   }
 
-  private CompletableFuture<Long> releaseOf(@Nullable ApplyResult result) {
+  private CompletableFuture<Long> releaseOf(@Nullable StoredValuesResult result) {
     if (result == null || result.changed().isEmpty()) {
       return completedFuture(0L);
     }
@@ -208,7 +208,7 @@ final class Reporter {
   }
 
   private Condition condition() {
-    ApplyResult result = result();
+    StoredValuesResult result = result();
     Verdict verdict = result == null ? Verdict.VALID : result.verdict();
     List<String> keys = verdict.keys(Use.START).stream().map(Key::name).toList();
     Optional<String> damage =

@@ -107,7 +107,8 @@ final class Trial {
    *
    * @param result that of the newest stored values, if there is one
    */
-  void update(Values stored, long generation, boolean isStarting, @Nullable ApplyResult result) {
+  void update(
+      Values stored, long generation, boolean isStarting, @Nullable StoredValuesResult result) {
     Verdict verdict = machine.verdict();
     boolean claims =
         candidate.order().staged() && !isOver && (verdict == null || verdict.affects());

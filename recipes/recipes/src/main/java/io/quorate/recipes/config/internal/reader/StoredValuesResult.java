@@ -7,4 +7,4 @@ import io.quorate.recipes.config.internal.protocol.Verdict;
  *
  * @param changed the path of their last change, or empty
  */
-record ApplyResult(long generation, Verdict verdict, Values values, String changed) {}
+record StoredValuesResult(long generation, Verdict verdict, Values values, String changed) {}
