@@ -154,7 +154,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
           ofRollouts(
               "crash-counts-as-a-stop",
               "internal/writer/ReaderProcesses.java",
-              "stoppedInOrder.containsAll(old.reports())",
+              "stoppedCleanly.containsAll(old.reports())",
               "true"),
           ofRollouts(
               "stage-without-a-fresh-answer",

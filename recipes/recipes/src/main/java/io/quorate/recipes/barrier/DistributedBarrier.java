@@ -128,6 +128,7 @@ public final class DistributedBarrier {
    *
    * @param timeout the longest time to wait
    * @throws WaitTimeoutException if it did not open in time
+   * @throws io.quorate.client.UnavailableException if no server has answered in that time
    * @throws IllegalStateException on a callback thread of the client
    * @throws InterruptedException if the thread is interrupted while it waits
    */

@@ -111,6 +111,7 @@ public final class DistributedCountDownLatch {
    *
    * @param timeout the longest time to wait
    * @throws WaitTimeoutException if it did not open in time
+   * @throws io.quorate.client.UnavailableException if no server has answered in that time
    * @throws CountMismatchException if other clients use another number
    * @throws IllegalStateException on a callback thread of the client
    * @throws InterruptedException if the thread is interrupted while it waits

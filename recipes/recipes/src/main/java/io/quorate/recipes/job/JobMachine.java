@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  * LEFT       has left for good
  * </pre>
  *
- * <p>After {@link #onLeave}, LEFT replaces STARTING, WAITING and RESTING. The others never give the
- * turn to a process that is ABANDONED or RESTING, or that cannot read the job.
+ * <p>After {@link #onLeave}, LEFT replaces STARTING, WAITING and RESTING. Other processes never
+ * give the turn to a process that is ABANDONED or RESTING, or that cannot read the job.
  *
  * <p>The end of the task gives the attempt its {@link Outcome}. The outcomes move a period through
  * its stored states, which are the same for all processes:

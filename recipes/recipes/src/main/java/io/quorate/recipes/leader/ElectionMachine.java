@@ -128,7 +128,10 @@ final class ElectionMachine {
   /** An unhealthy leader must see the same waiter in so many looks, a second apart. */
   private static final int LOOKS = 4;
 
-  /** Each hand-over within an hour of the last one takes four times as many, up to this number. */
+  /**
+   * Each hand-over within an hour of the last one takes four times as many looks, up to this
+   * number.
+   */
   private static final int LOOKS_MAX = 600;
 
   private static final Duration HAND_OVERS_FORGOTTEN = Duration.ofHours(1);

@@ -62,13 +62,13 @@ final class ReaderProcesses {
    * Takes over the running processes. One that has vanished without a word stays known, because its
    * application may only be cut off.
    *
-   * @param stoppedInOrder the reports whose readers have stopped in order
+   * @param stoppedCleanly the reports whose readers have stopped in order
    */
-  void update(Collection<ReaderProcess> running, Set<String> stoppedInOrder) {
+  void update(Collection<ReaderProcess> running, Set<String> stoppedCleanly) {
     Set<Long> live = running.stream().map(ReaderProcess::session).collect(Collectors.toSet());
     for (ReaderProcess old : List.copyOf(all.values())) {
       if (!old.isGone() && !live.contains(old.session())) {
-        boolean hasStopped = stoppedInOrder.containsAll(old.reports()) || isRestarted(old);
+        boolean hasStopped = stoppedCleanly.containsAll(old.reports()) || isRestarted(old);
         if (hasStopped && !isRestarted(old) && running.stream().anyMatch(old::sharesServerWith)) {
           noteStoppedWorker(old);
         }

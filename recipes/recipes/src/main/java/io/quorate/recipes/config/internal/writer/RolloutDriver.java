@@ -107,7 +107,7 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
   private volatile Map<String, Set<ReaderGroup>> hosts = Map.of();
 
   /** The reports whose readers have stopped in order. */
-  private final Set<String> stoppedInOrder = new HashSet<>();
+  private final Set<String> stoppedCleanly = new HashSet<>();
 
   /** The changed values and all their candidates. */
   private final Map<String, Znode> znodes = new HashMap<>();
@@ -239,7 +239,7 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
         && Arrays.equals(Reports.dataOf(znode), new byte[0])) {
       executor.execute(
           () ->
-              stoppedInOrder.addAll(
+              stoppedCleanly.addAll(
                   readers.containsKey(event.path()) ? Set.of(event.path()) : Set.of()));
     }
   }
@@ -445,8 +445,8 @@ public final class RolloutDriver implements SubtreeFollower.Owner {
 
     machine.see(
         new RolloutMachine.Readers(
-            processes.values(), stoppedInOrder, hosts, client.spi().nanoTime()));
-    stoppedInOrder.retainAll(readers.keySet());
+            processes.values(), stoppedCleanly, hosts, client.spi().nanoTime()));
+    stoppedCleanly.retainAll(readers.keySet());
     if (at.phase() == Phase.WAITING
         && !hasMoved()
         && proposal.entries(Places.GATE + at.stage()).stream().noneMatch(znodes::containsKey)) {

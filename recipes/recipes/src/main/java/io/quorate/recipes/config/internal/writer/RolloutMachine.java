@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Makes all decisions of the writer of one rollout. It has no clock, thread or I/O. The driver
+ * Leads the writer of one rollout through its phases. It has no clock, thread or I/O. The driver
  * performs the action of each {@link Phase} that the machine enters, and reports what happens.
  *
  * <pre>
@@ -82,12 +82,12 @@ final class RolloutMachine {
    * The readers as the driver sees them.
    *
    * @param running the processes that follow a changed value
-   * @param stoppedInOrder the reports whose readers have announced their stop
+   * @param stoppedCleanly the reports whose readers have announced their stop
    * @param hosts the groups of all visible readers, by {@link Restarts#hostKey}
    */
   record Readers(
       Collection<ReaderProcess> running,
-      Set<String> stoppedInOrder,
+      Set<String> stoppedCleanly,
       Map<String, Set<ReaderGroup>> hosts,
       long nanos) {}
 
@@ -121,7 +121,7 @@ final class RolloutMachine {
 
   void see(Readers readers) {
     stages.setTime(readers.nanos());
-    members.update(readers.running(), readers.stoppedInOrder());
+    members.update(readers.running(), readers.stoppedCleanly());
     restarts.see(readers.hosts());
     rounds.noteAnswers(readers.running());
     if (conclusion.isOpen() && conclusion.failsFor(fault())) {

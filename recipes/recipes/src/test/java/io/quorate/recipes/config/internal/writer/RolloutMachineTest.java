@@ -116,7 +116,7 @@ class RolloutMachineTest {
   }
 
   private final Map<Long, Peer> fleet = new TreeMap<>();
-  private final Set<String> stoppedInOrder = new HashSet<>();
+  private final Set<String> stoppedCleanly = new HashSet<>();
   private final Map<String, Set<ReaderGroup>> neighbours = new HashMap<>();
   private final Set<String> withoutEvidence = new HashSet<>();
   private final Set<String> overruled = new HashSet<>();
@@ -141,7 +141,7 @@ class RolloutMachineTest {
 
   private void stop(long session) {
     fleet.remove(session);
-    stoppedInOrder.add("report-" + session);
+    stoppedCleanly.add("report-" + session);
   }
 
   private void begin(Mode mode, Stages stages) {
@@ -167,7 +167,7 @@ class RolloutMachineTest {
 
   private void see() {
     List<ReaderProcess> running = fleet.values().stream().map(Peer::toMember).toList();
-    machine.see(new RolloutMachine.Readers(running, stoppedInOrder, neighbours, 0));
+    machine.see(new RolloutMachine.Readers(running, stoppedCleanly, neighbours, 0));
   }
 
   /** Lets the processes answer and the time pass, until a phase or until the machine needs more. */
@@ -646,7 +646,7 @@ class RolloutMachineTest {
     begin("1");
     runTo(Phase.STORING);
     stop(1);
-    stoppedInOrder.removeIf(it -> !isInOrder);
+    stoppedCleanly.removeIf(it -> !isInOrder);
     machine.canaryLeftBeforeCommit();
 
     runTo(expected);
