@@ -10,7 +10,6 @@ import io.quorate.recipes.barrier.RoundPolicy.Range;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.async.Waits;
-import io.quorate.recipes.lock.internal.SequentialNames;
 import io.quorate.recipes.lock.internal.ZnodeGrant;
 import java.time.Duration;
 import java.util.List;
@@ -101,7 +100,7 @@ public final class BarrierRound extends ForwardingGrant {
     return Futures.names(untimed.childrenAsync(path))
         .thenApply(
             names ->
-                SequentialNames.inOrder(RoundPolicy.PREFIX, names).stream()
+                RoundPolicy.members(names).stream()
                     .filter(member -> members.contains(member.number()))
                     .reduce((earlier, later) -> later)
                     .map(member -> List.of(ZnodePath.child(path, member.name())))

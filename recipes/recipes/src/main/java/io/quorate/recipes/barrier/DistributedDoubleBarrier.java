@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
  * Lets a fixed number of members begin together and end together. A round begins when all members
  * have entered, and ends when all have left.
  *
- * <p>It can be used repeatedly. Further members wait for the next round. A member that gives up or
- * dies before the round begins does not count.
+ * <p>It can be used repeatedly. Further members wait for the next round. A member that gives up
+ * before the round begins does not count. A dead one counts until its session expires.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
@@ -78,7 +78,8 @@ public final class DistributedDoubleBarrier {
     RoundPolicy rounds =
         new RoundPolicy(path, size, ops -> client.spi().withoutRequestTimeout().multiAsync(ops));
     AcquireRequest request =
-        new AcquireRequest(toString(), path, RoundPolicy.PREFIX, rounds, meters)
+        new AcquireRequest(
+                toString(), path, RoundPolicy.prefixOf(client.spi().nextLong()), rounds, meters)
             .directoryData(Numbers.bytes(size))
             .inTemporaryDirectory();
     Function<ZnodeGrant, BarrierRound> view = it -> new BarrierRound(client, path, it, meters);

@@ -11,7 +11,10 @@ import io.quorate.recipes.lock.internal.QueuePolicy;
 import io.quorate.recipes.lock.internal.SequentialNames;
 import io.quorate.recipes.lock.internal.SequentialNames.Numbered;
 import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -26,10 +29,16 @@ import org.jspecify.annotations.Nullable;
  * exactly these members, all alive at that zxid, or not at all. Members of earlier rounds have
  * lower numbers and do not count.
  *
+ * <p>A client can give up a session that the servers still keep, and then enters again beside its
+ * old znode. So each name has the id of its call, and only the newest znode of a call counts.
+ *
  * <p>Any member that sees enough others begins the round. The last one to enter always sees them.
  */
 final class RoundPolicy implements QueuePolicy {
-  static final String PREFIX = "member-";
+  private static final String PREFIX = "member-";
+
+  /** Sixteen hexadecimal digits and a dash. */
+  private static final int ID_CHARS = 17;
 
   private final String path;
   private final int size;
@@ -45,6 +54,22 @@ final class RoundPolicy implements QueuePolicy {
     this.path = path;
     this.size = size;
     this.transaction = transaction;
+  }
+
+  /** Returns the name of a call's znodes without their number. */
+  static String prefixOf(long call) {
+    return PREFIX + HexFormat.of().toHexDigits(call) + "-";
+  }
+
+  /** Returns the newest znode of each call, in the order of their creation. */
+  static List<Numbered> members(List<String> names) {
+    Map<String, Numbered> byCall = new LinkedHashMap<>();
+    for (Numbered each : SequentialNames.inOrder(PREFIX, ID_CHARS, names)) {
+      String call = each.name().substring(0, PREFIX.length() + ID_CHARS);
+      byCall.remove(call);
+      byCall.put(call, each);
+    }
+    return List.copyOf(byCall.values());
   }
 
   int present() {
@@ -78,12 +103,15 @@ final class RoundPolicy implements QueuePolicy {
           new Decision.Refused(
               Numbers.mismatch("the size of double barrier " + path, size, stored)));
     }
-    List<Numbered> all = SequentialNames.inOrder(PREFIX, listing.names());
-    Numbered self = all.stream().filter(it -> it.name().equals(own.name())).findAny().orElseThrow();
+    List<Numbered> all = members(listing.names());
+    Numbered self = members(List.of(own.name())).get(0);
     Predicate<Numbered> taken =
         member -> stored.size() > 1 && !SequentialNames.isBefore(stored.get(1), member.number());
     if (taken.test(self)) {
       return now(Decision.grant());
+    }
+    if (!all.contains(self)) {
+      return now(new Decision.Passed()); // The creation of the old session has arrived late.
     }
     List<Numbered> waiting = all.stream().filter(taken.negate()).toList();
     present = waiting.size();

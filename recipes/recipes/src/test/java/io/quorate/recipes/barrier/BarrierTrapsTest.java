@@ -9,6 +9,7 @@ import io.quorate.client.GrantLostException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.UnavailableException;
+import io.quorate.data.CreateMode;
 import io.quorate.recipes.CountMismatchException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
@@ -227,6 +228,28 @@ class BarrierTrapsTest extends EnsembleFixture {
     assertThat(get(first).isHeld()).isTrue();
     second.close();
     get(first).close();
+  }
+
+  /** A restarted server gives each session its full timeout again. */
+  @Test
+  void b2_sessionThatOnlyTheClientHasGivenUp_isNoSecondMember() throws InterruptedException {
+    QuorateClient client = mortal("a");
+    QuorateClient other = client("b");
+    CompletableFuture<BarrierRound> first =
+        Quorate.on(client).doubleBarrier(path, 2).enterAsync(LONG);
+    await("a member", () -> names(other, path).size() == 1);
+    String old = names(other, path).get(0);
+    // Another session keeps a znode of the same call, as the old session would.
+    String call = path + "/" + old.substring(0, old.length() - 10);
+    other.create(call, null, CreateMode.EPHEMERAL_SEQUENTIAL);
+
+    ensemble.expireSession(client);
+
+    await(
+        "another place", () -> names(other, path).size() == 2 && !names(other, path).contains(old));
+    BarrierRound second = Quorate.on(other).doubleBarrier(path, 2).enter(LONG);
+    get(first).close();
+    second.leave(LONG);
   }
 
   @Test

@@ -38,8 +38,9 @@ class RoundPolicyTest {
     return CompletableFuture.completedFuture(null);
   }
 
+  /** Numbers that differ by 100 belong to one call. */
   private static String name(int number) {
-    return RoundPolicy.PREFIX + "%010d".formatted(number);
+    return RoundPolicy.prefixOf(number % 100) + "%010d".formatted(number);
   }
 
   private static final Decision WAITS = Decision.waitFor(name(4));
@@ -69,7 +70,16 @@ class RoundPolicyTest {
   }
 
   @Test
-  void whoWasTaken_isIn_whateverHappenedSince() {
+  void callThatHasEnteredAgain_countsOnce_withItsNewestZnode() {
+    assertThat(decide("3", 4, 3, 4, 103)).isEqualTo(WAITS);
+    assertThat(decide("3", 4, 3, 4, 104)).isEqualTo(new Decision.Passed());
+    assertThat(((Decision.Granted) decide("3", 4, 3, 4, 5, 103)).ops())
+        .extracting(Object::toString)
+        .containsExactly("set /b", "set /b/" + name(4), "set /b/" + name(5), "set /b/" + name(103));
+  }
+
+  @Test
+  void takenMember_isIn_whateverHappenedSince() {
     assertThat(decide("3 4", 4, 4)).isEqualTo(Decision.grant());
     assertThat(decide("3 90", 4, 4, 91)).isEqualTo(Decision.grant());
   }

@@ -80,9 +80,20 @@ public final class SequentialNames {
 
   /** Returns the sequential znodes that have this prefix, in the order of their creation. */
   public static List<Numbered> inOrder(String prefix, List<String> names) {
+    return inOrder(prefix, 0, names);
+  }
+
+  /**
+   * As {@link #inOrder(String, List)}, for names with an id between the prefix and the number.
+   *
+   * @param idChars the length of each id
+   */
+  public static List<Numbered> inOrder(String prefix, int idChars, List<String> names) {
     List<Numbered> found = new ArrayList<>();
+    int length = prefix.length() + idChars;
     for (String name : names) {
-      Integer number = number(prefix, name);
+      boolean hasPrefix = name.startsWith(prefix) && name.length() > length;
+      Integer number = hasPrefix ? number(name.substring(0, length), name) : null;
       if (number != null) {
         found.add(new Numbered(name, number));
       }
