@@ -303,7 +303,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
       G acquired, Call<? super G, ? extends T, E> work) throws E, InterruptedException {
     try (Subscription scope = scope(acquired)) {
       T result = work.call(acquired);
-      if (!grants(acquired).isHeld()) {
+      if (!wasKept(acquired)) {
         throw lost(acquired);
       }
       return result;
@@ -406,7 +406,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
                 })
             .whenComplete(
                 (value, failure) -> {
-                  boolean held = grants(acquired).isHeld();
+                  boolean held = wasKept(acquired);
                   var unused = grants(acquired).releaseAsync();
                   if (failure == null && !held) {
                     throw lost(acquired);
@@ -418,6 +418,11 @@ public abstract class Acquirable<G extends AutoCloseable> {
   /** Returns the grants that an owner has: one, or one for each lock. */
   MultiGrant grants(G acquired) {
     return new MultiGrant(List.of((Grant) acquired));
+  }
+
+  /** Returns whether the work that has just ended was protected throughout. */
+  boolean wasKept(G acquired) {
+    return grants(acquired).isHeld();
   }
 
   private void giveBack(G acquired) {

@@ -132,6 +132,11 @@ public final class DistributedReadWriteLock {
     }
 
     @Override
+    boolean wasKept(WriteGrant acquired) {
+      return acquired.isHeld() || acquired.isDowngraded();
+    }
+
+    @Override
     public String toString() {
       return "write lock " + path;
     }

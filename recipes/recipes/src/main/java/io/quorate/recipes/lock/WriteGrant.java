@@ -7,13 +7,16 @@ import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.async.Waits;
 import io.quorate.recipes.lock.internal.RequestNames;
 import io.quorate.recipes.lock.internal.ZnodeGrant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** A write lock that this client holds. Thread-safe. */
 public final class WriteGrant extends ForwardingGrant {
   private final QuorateClient client;
   final ZnodeGrant grant;
+  private final List<CompletableFuture<?>> downgrades = new CopyOnWriteArrayList<>();
 
   WriteGrant(QuorateClient client, ZnodeGrant grant) {
     super(grant);
@@ -41,6 +44,10 @@ public final class WriteGrant extends ForwardingGrant {
     return downgradeFor(null);
   }
 
+  boolean isDowngraded() {
+    return downgrades.stream().anyMatch(it -> it.isDone() && !it.isCompletedExceptionally());
+  }
+
   /**
    * @param thread holds the read lock afterwards; null for the owner of this grant
    */
@@ -49,6 +56,7 @@ public final class WriteGrant extends ForwardingGrant {
     String reader = RequestNames.READ + grant.node().name().substring(RequestNames.WRITE.length());
     byte[] data = LockHolder.data(client.clientName(), 0, false);
     CompletableFuture<ZnodeGrant> moved = grant.moveTo(reader, data, thread);
+    downgrades.add(moved);
     // The move may still succeed and let readers in, so this grant must not look held.
     var unused =
         moved.whenComplete(

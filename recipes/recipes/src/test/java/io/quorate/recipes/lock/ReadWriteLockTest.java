@@ -271,6 +271,18 @@ class ReadWriteLockTest extends LockTestBase {
   }
 
   @Test
+  void downgradeInsideTheWork_isNoLoss() throws Exception {
+    Acquirable<WriteGrant> lock = Quorate.on(client("a")).readWriteLock(path).writeLock();
+
+    try (Grant read = lock.call(LONG, WriteGrant::downgrade)) {
+      assertThat(read.isHeld()).isTrue();
+    }
+    try (Grant read = get(lock.callAsync(LONG, WriteGrant::downgradeAsync))) {
+      assertThat(read.isHeld()).isTrue();
+    }
+  }
+
+  @Test
   void downgrade_outlastsAnInterrupt_andItsCancellationEndsTheWriteLock() throws Exception {
     try (FaultProxy proxy = new FaultProxy(follower());
         QuorateClient client = QuorateClient.builder(proxy.address()).build()) {
