@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +36,9 @@ final class GroupView<T> {
   private volatile Members<T> stored = nobody;
   private volatile Subscription losses = () -> {};
 
+  /** The exception for later waits; null until this view or its client is closed. */
+  private volatile @Nullable RuntimeException end;
+
   /** Also those that are over. */
   private final Set<Long> ownSessions = ConcurrentHashMap.newKeySet();
 
@@ -44,9 +48,6 @@ final class GroupView<T> {
 
   /** What the listeners know; null before the first load. */
   private @Nullable Members<T> told;
-
-  /** The exception for later waits; null until this view or its client is closed. */
-  private @Nullable RuntimeException end;
 
   GroupView(QuorateClient client, String path, Codec<T> codec) {
     this.client = client;
@@ -69,7 +70,9 @@ final class GroupView<T> {
   void close() {
     losses.close();
     tree.close();
-    tree.execute(() -> endWaits(new IllegalStateException(tree + " is closed")));
+    RuntimeException closed = new IllegalStateException(tree + " is closed");
+    end = closed;
+    tree.execute(() -> endWaits(closed));
   }
 
   /** Returns the members without those of this client whose session may be over. */
@@ -79,9 +82,6 @@ final class GroupView<T> {
   }
 
   private boolean isAlive(Member<T> member) {
-    if (member.sessionId() == 0) {
-      return true; // created by hand
-    }
     // In this order: the deadline may be that of the session before.
     boolean safe = !client.safeUntil().hasPassed();
     boolean ofThisSession = client.sessionId() == member.sessionId();
@@ -89,12 +89,17 @@ final class GroupView<T> {
   }
 
   CompletableFuture<Members<T>> whenAtLeast(int count) {
+    Members<T> present = alive();
+    if (tree.isReady() && end == null && present.list().size() >= count) {
+      return CompletableFuture.completedFuture(present);
+    }
     CompletableFuture<Members<T>> result = new CompletableFuture<>();
     tree.execute(
         () -> {
           waits.add(new Wait<>(count, result));
-          if (end != null) {
-            endWaits(end);
+          RuntimeException ended = end;
+          if (ended != null) {
+            endWaits(ended);
           } else if (tree.isReady()) {
             serveWaits();
           }
@@ -123,8 +128,11 @@ final class GroupView<T> {
     for (ZnodeChange change : changes) {
       if (!change.path().equals(tree.path())) {
         Znode now = change.now();
+        // A persistent znode shows no living process. It can be the parent of another recipe.
+        boolean isMember = now != null && now.stat().ephemeralOwner() != 0;
         byId.compute(
-            ZnodePath.name(change.path()), (id, was) -> now == null ? null : member(id, now));
+            ZnodePath.name(change.path()),
+            (id, was) -> isMember ? member(id, Objects.requireNonNull(now)) : null);
       }
     }
     stored =

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param problem why the value cannot be decoded; else null
  * @param joinedZxid changes when the member joins again
  * @param changedZxid changes with the value
- * @param sessionId the session whose end removes the member; 0 if somebody created it by hand
+ * @param sessionId the session whose end removes the member
  */
 public record Member<T>(
     String id,

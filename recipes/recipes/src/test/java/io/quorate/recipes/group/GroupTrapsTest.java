@@ -8,6 +8,7 @@ import io.quorate.client.ClientClosedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
+import io.quorate.data.CreateMode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Json;
 import io.quorate.recipes.WaitTimeoutException;
@@ -125,13 +126,15 @@ class GroupTrapsTest extends EnsembleFixture {
     quorate.atomicValue(path, Codec.TEXT, "").set("settings of the group");
     try (Config<String> config = quorate.config(path + "/second", Codec.TEXT).start();
         TreeCache tree = quorate.treeCache(path).start()) {
-      config.set("by hand");
+      config.set("no process");
+      quorate.group(path + "/nested", Codec.TEXT).join("inner", "").start().await(LONG);
+      joined(client, "last");
 
-      await("the last one", () -> group.members().find("second").isPresent());
-      assertThat(group.members().ids()).containsExactly("first", "second");
+      await("the last one", () -> group.members().find("last").isPresent());
+      assertThat(group.members().ids()).containsExactly("first", "last");
       tree.await(LONG);
-      await("the last one in the tree", () -> tree.children(path).contains("second"));
-      assertThat(tree.children(path)).containsExactly("first", "second");
+      await("the last one in the tree", () -> tree.children(path).contains("last"));
+      assertThat(tree.children(path)).containsExactly("first", "last", "nested", "second");
     }
   }
 
@@ -212,7 +215,7 @@ class GroupTrapsTest extends EnsembleFixture {
     Group<Integer> group =
         Quorate.on(client).group(path, Json.of(Integer.class)).join("good", 1).start();
     group.await(LONG);
-    client.create(path + "/by-hand", new byte[] {'{'});
+    client.create(path + "/by-hand", new byte[] {'{'}, CreateMode.EPHEMERAL);
 
     await("both", () -> group.members().list().size() == 2);
 
@@ -241,6 +244,7 @@ class GroupTrapsTest extends EnsembleFixture {
       throws InterruptedException {
     Group<String> group = joined(client("a"), "a");
     group.awaitMembers(1, LONG);
+    assertThat(group.awaitMembers(1, Duration.ZERO).ids()).containsExactly("a");
     CompletableFuture<Members<String>> two = group.awaitMembersAsync(2);
     CompletableFuture<Members<String>> three = group.awaitMembersAsync(3);
 
