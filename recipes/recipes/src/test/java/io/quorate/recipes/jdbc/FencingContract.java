@@ -12,6 +12,7 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.LogLines;
+import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.PausedCalls;
 import io.quorate.recipes.jdbc.internal.CleanUp;
@@ -481,11 +482,19 @@ abstract class FencingContract {
                 return connection;
               });
       concurrently(
-          10,
-          i ->
-              () -> FencedTransactions.on(together).call(new TestGrant("/l/" + i % 5, 7), c -> ""));
+          10, i -> () -> FencedTransactions.on(together).call(confirmed("/l/" + i % 5), c -> ""));
     }
     assertThat(lockRows()).hasSize(5);
+  }
+
+  /** A call asks the servers if another one's set-up keeps it from reading the floor. */
+  private static Grant confirmed(String path) {
+    return new ForwardingGrant(new TestGrant(path, 7)) {
+      @Override
+      public boolean confirmHeld() {
+        return true;
+      }
+    };
   }
 
   /** InnoDB finds a deadlock between the two waiters, because both hold a lock on the gap. */
