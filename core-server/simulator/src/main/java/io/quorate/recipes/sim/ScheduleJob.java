@@ -102,7 +102,7 @@ final class ScheduleJob implements Job {
         context.afterwards(present.closeAsync(), () -> settled = true);
         return;
       }
-      turn("");
+      resume();
     } else if (random.oneIn(25)) {
       job = null;
       var unused = present.closeAsync();
@@ -155,6 +155,18 @@ final class ScheduleJob implements Job {
 
   private JobControl control() {
     return new JobControl(context.client(), PeriodLedger.PATH);
+  }
+
+  /** Each write of the switch makes a claim in flight fail, so a steady stream starves the job. */
+  private void resume() {
+    context.then(
+        context.client().getAsync(SWITCH),
+        position -> {
+          if (position.stat().dataLength() > 0) {
+            turn("");
+          }
+        },
+        missing -> {});
   }
 
   private void turn(String position) {
