@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
 /**
@@ -153,6 +154,7 @@ public final class Json {
   }
 
   private static byte[] write(ObjectMapper mapper, Object value) throws IOException {
+    Objects.requireNonNull(value, "expected a value, found null"); // No reader would accept it.
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (JsonGenerator out = new FiniteNumbers(mapper.createGenerator(bytes))) {
       mapper.writeValue(out, value);

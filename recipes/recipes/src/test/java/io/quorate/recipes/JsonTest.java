@@ -114,6 +114,13 @@ class JsonTest {
   }
 
   @Test
+  void nullAsTheWholeValue_isNotWritten() {
+    assertThatThrownBy(() -> Json.of(Mixed.class).encode(null))
+        .isInstanceOf(CodecException.class)
+        .hasMessageContaining("found null");
+  }
+
+  @Test
   void nullThatWasWritten_comesBack() {
     Codec<Mixed> codec = Json.of(Mixed.class);
 

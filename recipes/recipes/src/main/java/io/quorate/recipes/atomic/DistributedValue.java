@@ -87,6 +87,7 @@ public final class DistributedValue<T> {
    * @return a future of the new value
    */
   public CompletableFuture<T> setAsync(T value) {
+    Objects.requireNonNull(value, "value");
     return znode.update(current -> new Step<>(codec.encode(value), value));
   }
 
@@ -110,6 +111,7 @@ public final class DistributedValue<T> {
    * @param value the new value
    */
   public CompletableFuture<Boolean> compareAndSetAsync(T expected, T value) {
+    Objects.requireNonNull(value, "value");
     return znode.update(
         current ->
             Objects.deepEquals(decoded(current), expected)

@@ -211,7 +211,7 @@ public final class NearCache<T> implements AutoCloseable {
    * @param key the path of the znode, relative to the path of this cache
    */
   public CompletableFuture<Optional<T>> getAsync(String key) {
-    String path = ZnodePath.child(root, key);
+    String path = ZnodePath.child(root, Objects.requireNonNull(key, "key"));
     String fault = ZnodePath.problemWith(path);
     if (fault != null) {
       throw new IllegalArgumentException("key '%s' of %s: %s".formatted(key, this, fault));

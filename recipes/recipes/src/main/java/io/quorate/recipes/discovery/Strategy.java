@@ -3,6 +3,7 @@ package io.quorate.recipes.discovery;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -82,6 +83,7 @@ public interface Strategy {
    * @param first picks the instance to keep
    */
   static Strategy sticky(Strategy first) {
+    Objects.requireNonNull(first, "first");
     return dice -> {
       Chooser chooser = first.chooser(dice);
       return remembering(

@@ -260,6 +260,16 @@ class AtomicTrapsTest extends EnsembleFixture {
   }
 
   @Test
+  void nullValue_isRefused_andTheValueStays() throws Exception {
+    DistributedValue<Integer> value = Quorate.on(client("a")).atomicValue(path, Integer.class, 1);
+    value.set(2);
+
+    assertThatThrownBy(() -> value.set(null)).isInstanceOf(NullPointerException.class);
+    assertThatThrownBy(() -> value.compareAndSet(2, null)).isInstanceOf(NullPointerException.class);
+    assertThat(value.get()).isEqualTo(2);
+  }
+
+  @Test
   void functionThatThrowsAnError_endsTheUpdate() throws Exception {
     DistributedLong counter = Quorate.on(client("a")).atomicLong(path);
     CompletableFuture<Long> failed =
