@@ -195,7 +195,11 @@ public final class RollingRestart implements AutoCloseable {
   /** Starts a server, and waits until it has caught up and votes. */
   void start(int id, String classPath) throws IOException, InterruptedException {
     classPaths.set(id - 1, classPath);
+    // The full load returns as soon as the process answers.
+    setSlow(true);
     servers.start(id);
+    awaitStatus(id, "answer", status -> true);
+    setSlow(false);
     awaitStatus(id, "serve", ServerStatus::serving);
     int leader = servers.leader();
     long zxid =
@@ -203,6 +207,10 @@ public final class RollingRestart implements AutoCloseable {
             .appliedZxid();
     awaitStatus(id, "catch up", status -> status.appliedZxid() >= zxid);
     endPhase(Event.SERVER_STARTS);
+  }
+
+  private void setSlow(boolean slow) {
+    Stream.concat(natives.stream(), zooKeepers.stream()).forEach(client -> client.setSlow(slow));
   }
 
   /** Fails with the log of the server if its process ends. */

@@ -45,13 +45,16 @@ abstract class SteadyClient {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
   private static final int GONE = -1;
 
-  /** Leaves processor time for a server that starts on the same machine. */
   private static final Duration PAUSE = Duration.ofMillis(10);
+
+  /** Leaves processor time for a JVM that starts on the same machine. */
+  private static final Duration LONG_PAUSE = Duration.ofMillis(250);
 
   final String path;
   private final Thread thread = new Thread(this::run, "writer");
   private final AtomicLong longestGapNanos = new AtomicLong();
   private volatile boolean stopped;
+  private volatile boolean isSlow;
   private volatile long lastWriteNanos = System.nanoTime();
 
   // Only the thread changes these.
@@ -75,15 +78,25 @@ abstract class SteadyClient {
     thread.start();
   }
 
+  final void setSlow(boolean slow) {
+    isSlow = slow;
+  }
+
   private void run() {
+    long addedPauseNanos = 0;
     try {
       while (!stopped) {
         if (write()) {
           long now = System.nanoTime();
-          longestGapNanos.accumulateAndGet(now - lastWriteNanos, Math::max);
+          longestGapNanos.accumulateAndGet(now - lastWriteNanos - addedPauseNanos, Math::max);
+          addedPauseNanos = 0;
           lastWriteNanos = now;
         }
         LockSupport.parkNanos(PAUSE.toNanos());
+        if (isSlow) {
+          LockSupport.parkNanos(LONG_PAUSE.toNanos());
+          addedPauseNanos += LONG_PAUSE.toNanos();
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

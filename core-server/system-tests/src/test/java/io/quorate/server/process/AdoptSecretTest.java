@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** An ensemble of format 1 with a zoo.cfg gets this build and a secret, one server at a time. */
 @Tag("programs")
 class AdoptSecretTest {
+  /** Leaves processor time for the servers that start. */
+  private static final Duration WRITE_PAUSE = Duration.ofMillis(10);
+
   @TempDir private Path directory;
   private final List<Integer> ports = FreePorts.find(9);
   private final Map<Integer, Process> servers = new TreeMap<>();
@@ -57,6 +61,8 @@ class AdoptSecretTest {
                 ServerProcesses.javaTool("java"),
                 "-Xmx128m",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dlogback.configurationFile=../distribution/src/main/conf/logback.xml",
                 "-cp",
                 build,
                 "io.quorate.server.cli.QuorateMain",
@@ -99,6 +105,7 @@ class AdoptSecretTest {
                 int count = 0;
                 while (!isOver.get()) {
                   client.setAsync("/load", new byte[1], count++).join();
+                  LockSupport.parkNanos(WRITE_PAUSE.toNanos());
                 }
                 return count;
               },
