@@ -1009,6 +1009,8 @@
       <properties>
         <quorate.tags>programs | (slow &amp; !smoke)</quorate.tags>
         <quorate.excludedTags>long</quorate.excludedTags>
+        <!-- The system tests take a quarter of an hour on two cores. Each test still has its own timeout. -->
+        <quorate.test.moduleTimeoutSeconds>1800</quorate.test.moduleTimeoutSeconds>
       </properties>
     </profile>
   </profiles>
