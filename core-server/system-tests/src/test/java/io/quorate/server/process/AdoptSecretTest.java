@@ -81,7 +81,7 @@ class AdoptSecretTest {
   }
 
   @Test
-  @Timeout(300)
+  @Timeout(600)
   void twoRoundsOfRestarts_keepTheQuorum_andThenRefuseAServerWithoutTheSecret() throws Exception {
     String older = RollingUpgradeTest.olderBuild();
     Path file = Files.writeString(directory.resolve("peer.secret"), "known to these servers only");

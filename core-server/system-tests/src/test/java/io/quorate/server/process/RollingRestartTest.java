@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real server processes are restarted under the load of native and ZooKeeper clients. */
@@ -14,6 +15,7 @@ class RollingRestartTest {
   @TempDir private Path directory;
 
   @Test
+  @Timeout(600)
   void sigterm_handsOver_failsNoNativeRequest_andEndsNoSession() throws Exception {
     try (RollingRestart ensemble = new RollingRestart(directory, RollingRestart.THIS_BUILD)) {
       ensemble.startLoad();
