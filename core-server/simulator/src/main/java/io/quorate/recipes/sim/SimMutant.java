@@ -151,11 +151,15 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               READER,
               "hasFault() || isWithdrawn() || hasLostSession()",
               "hasFault() || isWithdrawn()"),
-          ofRollouts(
-              "crash-counts-as-a-stop",
-              "internal/writer/ReaderProcesses.java",
-              "stoppedCleanly.containsAll(old.reports())",
-              "true"),
+          new SimMutant(
+              new Mutant(
+                  "crash-counts-as-a-stop",
+                  RECIPES + "config/internal/writer/ReaderProcesses.java",
+                  "stoppedCleanly.containsAll(old.reports())",
+                  "true"),
+              RecipeWorkload.ROLLOUT,
+              "session",
+              21),
           ofRollouts(
               "stage-without-a-fresh-answer",
               WRITER,
