@@ -76,6 +76,8 @@ public final class MySqlServer implements AutoCloseable {
                 "--no-defaults",
                 "--user=" + System.getProperty("user.name"),
                 "--datadir=" + directory.resolve("data"),
+                // A server that starts deletes all temporary tables there, also another server's.
+                "--tmpdir=" + directory,
                 "--innodb-flush-log-at-trx-commit=0",
                 "--innodb-doublewrite=0",
                 "--innodb-file-per-table=0",
