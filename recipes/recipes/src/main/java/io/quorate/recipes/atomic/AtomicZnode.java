@@ -166,11 +166,34 @@ final class AtomicZnode {
       if (result.isDone()) {
         return CompletableFuture.failedFuture(new CancellationException());
       }
-      Znode remembered = doubtful.isEmpty() && knownInSession == client.sessionId() ? known : null;
+      Znode remembered = knownInSession == client.sessionId() ? known : null;
       known = null;
       knownInSession = client.sessionId();
-      Step<R> step = remembered == null ? null : tryOn(remembered);
-      return step != null ? write(remembered, step) : read(inTime).thenCompose(this::continueWith);
+      if (!doubtful.isEmpty()) {
+        return readLatest(inTime);
+      }
+      return remembered != null
+          ? tryOn(remembered, inTime)
+          : read(inTime, Consistency.SESSION)
+              .thenComposeAsync(seen -> tryOn(seen, inTime), executor);
+    }
+
+    /**
+     * The znode can be outdated. That is good enough for a conditional write, but not for an answer
+     * without one.
+     */
+    private CompletableFuture<R> tryOn(@Nullable Znode seen, QuorateClient inTime) {
+      Step<R> step;
+      try {
+        step = change.apply(seen);
+      } catch (RuntimeException | Error e) {
+        return readLatest(inTime);
+      }
+      return step.data() == null ? readLatest(inTime) : write(seen, step);
+    }
+
+    private CompletableFuture<R> readLatest(QuorateClient inTime) {
+      return read(inTime, Consistency.LINEARIZABLE).thenCompose(this::continueWith);
     }
 
     private CompletableFuture<R> continueWith(@Nullable Znode current) {
@@ -183,19 +206,6 @@ final class AtomicZnode {
               executor);
     }
 
-    /**
-     * Returns null if there is nothing to write. What is remembered can be outdated: that is good
-     * enough for a conditional write, but not for an answer without one.
-     */
-    private @Nullable Step<R> tryOn(Znode remembered) {
-      try {
-        Step<R> step = change.apply(remembered);
-        return step.data() == null ? null : step;
-      } catch (RuntimeException | Error e) {
-        return null;
-      }
-    }
-
     private CompletableFuture<R> change(@Nullable Znode current) {
       doubtful.removeIf(write -> !write.fits(current));
       Step<R> step = change.apply(current);
@@ -206,9 +216,9 @@ final class AtomicZnode {
       return CompletableFuture.completedFuture(step.result());
     }
 
-    private CompletableFuture<@Nullable Znode> read(QuorateClient inTime) {
+    private CompletableFuture<@Nullable Znode> read(QuorateClient inTime, Consistency consistency) {
       CompletableFuture<@Nullable Znode> znode =
-          Futures.orIfGone(inTime.getAsync(path, Consistency.LINEARIZABLE), null);
+          Futures.orIfGone(inTime.getAsync(path, consistency), null);
       long session = client.sessionId();
       if (!receipts || session == 0) {
         return znode;

@@ -8,7 +8,8 @@
  * next session whether to write again. It expires after ten minutes plus the request timeout.
  *
  * <p>An update costs one write. The first one of an object, and each conflict with another client,
- * cost a linearizable read as well. A block of ids needs no receipt, because it may become a gap.
+ * cost a read from the client's server as well. An update that writes nothing needs a linearizable
+ * read. A block of ids needs no receipt, because it may become a gap.
  */
 @NullMarked
 package io.quorate.recipes.atomic;

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,26 +144,31 @@ public final class DistributedBarrier {
    * @param timeout the longest time to wait
    */
   public CompletableFuture<@Nullable Void> awaitAsync(Duration timeout) {
-    return new ZnodeWait(client, this + " is not open", timeout, this::obstacle).begin(meters);
+    AtomicBoolean hasRead = new AtomicBoolean();
+    return new ZnodeWait(client, this + " is not open", timeout, it -> obstacle(it, hasRead))
+        .begin(meters);
   }
 
   /**
    * Returns a child that keeps the barrier closed: the one of {@link #set}, which probably stays
    * longest, or else the newest grant.
    *
-   * <p>The read is linearizable. Otherwise a waiter could pass a barrier that was closed before,
-   * because its server does not know that yet.
+   * <p>The first read of a wait is linearizable. Otherwise a waiter could pass a barrier that was
+   * closed before, because its server does not know that yet. Later reads never go back in time.
    */
-  private CompletableFuture<List<String>> obstacle(QuorateClient untimed) {
-    return Futures.names(untimed.childrenAsync(path, Consistency.LINEARIZABLE))
+  private CompletableFuture<List<String>> obstacle(QuorateClient untimed, AtomicBoolean hasRead) {
+    Consistency consistency = hasRead.get() ? Consistency.SESSION : Consistency.LINEARIZABLE;
+    return Futures.names(untimed.childrenAsync(path, consistency))
         .thenApply(
-            names ->
-                names.contains(ZnodePath.name(fixed))
-                    ? List.of(fixed)
-                    : SequentialNames.inOrder(HELD, names).stream()
-                        .reduce((earlier, later) -> later)
-                        .map(holder -> List.of(ZnodePath.child(path, holder.name())))
-                        .orElse(List.of()));
+            names -> {
+              hasRead.set(true);
+              return names.contains(ZnodePath.name(fixed))
+                  ? List.of(fixed)
+                  : SequentialNames.inOrder(HELD, names).stream()
+                      .reduce((earlier, later) -> later)
+                      .map(holder -> List.of(ZnodePath.child(path, holder.name())))
+                      .orElse(List.of());
+            });
   }
 
   @Override

@@ -75,8 +75,8 @@ public final class DistributedDoubleBarrier {
    * @param timeout the longest time to wait
    */
   public CompletableFuture<BarrierRound> enterAsync(Duration timeout) {
-    RoundPolicy rounds =
-        new RoundPolicy(path, size, ops -> client.spi().withoutRequestTimeout().multiAsync(ops));
+    QuorateClient untimed = client.spi().onIoThread().spi().withoutRequestTimeout();
+    RoundPolicy rounds = new RoundPolicy(path, size, untimed::multiAsync, untimed::existsAsync);
     AcquireRequest request =
         new AcquireRequest(
                 toString(), path, RoundPolicy.prefixOf(client.spi().nextLong()), rounds, meters)

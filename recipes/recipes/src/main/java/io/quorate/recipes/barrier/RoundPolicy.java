@@ -2,6 +2,8 @@ package io.quorate.recipes.barrier;
 
 import io.quorate.client.Op;
 import io.quorate.client.Znode;
+import io.quorate.client.ZnodeEvent;
+import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.lock.internal.Decision;
@@ -15,6 +17,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -43,17 +46,27 @@ final class RoundPolicy implements QueuePolicy {
   private final String path;
   private final int size;
   private final Function<List<Op>, CompletableFuture<?>> transaction;
+  private final Function<String, CompletableFuture<Optional<ZnodeStat>>> stat;
+
+  /** The own znode, if too few members were there at the last decision. */
+  private @Nullable Ephemeral waiter;
 
   /** How many members waited at the last read, for messages. */
   private volatile int present;
 
   /**
    * @param transaction applies operations, or fails when the session ends
+   * @param stat reads the stat of a znode in the same way
    */
-  RoundPolicy(String path, int size, Function<List<Op>, CompletableFuture<?>> transaction) {
+  RoundPolicy(
+      String path,
+      int size,
+      Function<List<Op>, CompletableFuture<?>> transaction,
+      Function<String, CompletableFuture<Optional<ZnodeStat>>> stat) {
     this.path = path;
     this.size = size;
     this.transaction = transaction;
+    this.stat = stat;
   }
 
   /** Returns the name of a call's znodes without their number. */
@@ -96,6 +109,7 @@ final class RoundPolicy implements QueuePolicy {
 
   @Override
   public CompletableFuture<Decision> decide(QueueListing listing, Ephemeral own) {
+    waiter = null;
     Znode barrier = listing.directory();
     List<Integer> stored = barrier == null ? List.of() : Numbers.parse(barrier.data());
     if (barrier == null || stored.isEmpty() || stored.get(0) != size) {
@@ -104,7 +118,7 @@ final class RoundPolicy implements QueuePolicy {
               Numbers.mismatch("the size of double barrier " + path, size, stored)));
     }
     List<Numbered> all = members(listing.names());
-    Numbered self = members(List.of(own.name())).get(0);
+    Numbered self = memberOf(own);
     Predicate<Numbered> taken =
         member -> stored.size() > 1 && !SequentialNames.isBefore(stored.get(1), member.number());
     if (taken.test(self)) {
@@ -116,6 +130,7 @@ final class RoundPolicy implements QueuePolicy {
     List<Numbered> waiting = all.stream().filter(taken.negate()).toList();
     present = waiting.size();
     if (waiting.size() < size) {
+      waiter = own;
       return now(Decision.waitFor(own.name()));
     }
     List<Numbered> members = waiting.subList(0, size);
@@ -123,6 +138,30 @@ final class RoundPolicy implements QueuePolicy {
     return members.contains(self)
         ? now(Decision.grant(ops))
         : transaction.apply(ops).thenApply(begun -> Decision.waitFor(own.name()));
+  }
+
+  /** A later member begins the round, so a waiter only looks for the mark on its znode. */
+  @Override
+  public CompletableFuture<Boolean> confirmWait() {
+    Ephemeral own = waiter;
+    return own == null
+        ? CompletableFuture.completedFuture(false)
+        : stat.apply(own.path())
+            .thenApply(
+                found ->
+                    found.filter(it -> it.czxid() == own.czxid() && it.version() == 0).isPresent());
+  }
+
+  @Override
+  public @Nullable Decision decideAfter(ZnodeEvent change, Ephemeral own) {
+    Znode znode = change.znode();
+    Range round =
+        znode == null || znode.stat().czxid() != own.czxid() ? null : Range.parse(znode.data());
+    return round != null && round.contains(memberOf(own).number()) ? Decision.grant() : null;
+  }
+
+  private static Numbered memberOf(Ephemeral own) {
+    return members(List.of(own.name())).get(0);
   }
 
   private static CompletableFuture<Decision> now(Decision decision) {

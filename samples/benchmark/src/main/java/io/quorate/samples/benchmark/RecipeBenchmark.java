@@ -27,9 +27,10 @@ import java.util.function.Predicate;
  */
 public final class RecipeBenchmark {
   private static final int CLIENTS_MAX = 100;
-  private static final int ROUNDS = 3;
-  private static final Duration ROUND = Duration.ofSeconds(1);
-  private static final Duration WARM_UP = Duration.ofSeconds(3);
+  private static final List<Integer> CROWDS = List.of(1, CLIENTS_MAX);
+  private static final int ROUNDS = 5;
+  private static final Duration ROUND = Duration.ofMillis(600);
+  private static final Duration WARM_UP = Duration.ofSeconds(2);
   private static final int BLOCK_SIZE = 100;
   private static final long POLL_NANOS = 50_000;
 
@@ -83,10 +84,15 @@ public final class RecipeBenchmark {
         SharedRecipes own =
             new QuorateRecipes(List.of(quorate.servers().split(",", -1)), CLIENTS_MAX);
         SharedRecipes rival = new CuratorRecipes(List.of(zooKeeper.servers().split(",", -1)))) {
+      // The order of the recipes must not decide which of them meets cold servers.
+      for (Recipe recipe : recipes.values()) {
+        for (int clients : CROWDS) {
+          var unused = rate(recipe, own, clients, WARM_UP) + rate(recipe, rival, clients, WARM_UP);
+        }
+      }
       for (String name : names) {
         Recipe recipe = Objects.requireNonNull(recipes.get(name));
-        var unused = rate(recipe, own, 1, WARM_UP) + rate(recipe, rival, 1, WARM_UP);
-        for (int clients : new int[] {1, CLIENTS_MAX}) {
+        for (int clients : CROWDS) {
           double[][] rates = new double[2][ROUNDS];
           for (int round = 0; round < ROUNDS; round++) {
             rates[0][round] = rate(recipe, own, clients, ROUND);

@@ -264,8 +264,11 @@ final class Acquisition {
       return;
     }
     QueueListing listing = request.listingIn(event);
+    Decision decision = request.policy.decideAfter(event, mine.znode);
     if (mine.deciding) {
       mine.changed = true;
+    } else if (decision != null) {
+      after(mine, CompletableFuture.completedFuture(decision), it -> follow(mine, it));
     } else if (listing != null && wait.equals(mine.waitsFor)) {
       decide(mine, listing);
     } else {

@@ -1,6 +1,8 @@
 package io.quorate.recipes.lock.internal;
 
+import io.quorate.client.ZnodeEvent;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells one {@link Acquisition} whether it is granted. It runs on the I/O thread.
@@ -16,6 +18,15 @@ public interface QueuePolicy {
    * @param listing contains the own request and its aliases
    */
   CompletableFuture<Decision> decide(QueueListing listing, Ephemeral own);
+
+  /**
+   * Decides from a change of the awaited znode alone.
+   *
+   * @return null if the decision needs the queue
+   */
+  default @Nullable Decision decideAfter(ZnodeEvent change, Ephemeral own) {
+    return null;
+  }
 
   /**
    * Checks whether the last decision to wait is still right, now that its watch is set.
