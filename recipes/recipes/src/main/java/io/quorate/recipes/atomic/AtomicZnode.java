@@ -47,7 +47,9 @@ final class AtomicZnode {
    */
   record Step<R>(byte @Nullable [] data, R result) {}
 
+  /** A view on the I/O thread. The caller's function and its future run on {@link #executor}. */
   private final QuorateClient client;
+
   private final String path;
   private final String name;
   private final boolean receipts;
@@ -74,7 +76,7 @@ final class AtomicZnode {
    *     twice if its session ends before the answer
    */
   AtomicZnode(QuorateClient client, String path, String what, boolean receipts) {
-    this.client = client;
+    this.client = client.spi().onIoThread();
     this.path = RecipePaths.valid(path, what);
     this.name = what + " " + path;
     this.receipts = receipts;

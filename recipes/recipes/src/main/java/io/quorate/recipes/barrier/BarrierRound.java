@@ -46,7 +46,7 @@ public final class BarrierRound extends ForwardingGrant {
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void leave(Duration timeout) throws InterruptedException {
-    Waits.forAnswer(client, toString(), () -> leaveAsync(timeout));
+    Waits.forAnswer(client, toString(), () -> beginLeave(timeout));
   }
 
   /**
@@ -56,12 +56,18 @@ public final class BarrierRound extends ForwardingGrant {
    * @param timeout the longest time to wait
    */
   public CompletableFuture<@Nullable Void> leaveAsync(Duration timeout) {
+    return Waits.forCaller(client, beginLeave(timeout));
+  }
+
+  private CompletableFuture<@Nullable Void> beginLeave(Duration timeout) {
     String own = grant.node().path();
     if (!isHeld()) {
       return CompletableFuture.failedFuture(lost(own));
     }
     CompletableFuture<Range> range =
         client
+            .spi()
+            .onIoThread()
             .spi()
             .withoutRequestTimeout()
             .getAsync(own)

@@ -66,13 +66,17 @@ public final class DistributedBarrier {
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void set() throws InterruptedException {
-    Waits.forAnswer(client, toString(), this::setAsync);
+    Waits.forAnswer(client, toString(), this::beginSet);
   }
 
   /** {@return a future that completes when {@link #set} would return} */
   public CompletableFuture<@Nullable Void> setAsync() {
+    return Waits.forCaller(client, beginSet());
+  }
+
+  private CompletableFuture<@Nullable Void> beginSet() {
     byte[] who = client.clientName().getBytes(StandardCharsets.UTF_8);
-    return new Attempts(client, toString())
+    return new Attempts(client.spi().onIoThread(), toString())
         .repeatIdempotent(inTime -> Parents.create(inTime, fixed, who, CreateMode.PERSISTENT));
   }
 
@@ -82,12 +86,16 @@ public final class DistributedBarrier {
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void remove() throws InterruptedException {
-    Waits.forAnswer(client, toString(), this::removeAsync);
+    Waits.forAnswer(client, toString(), this::beginRemove);
   }
 
   /** {@return a future that completes when {@link #remove} would return} */
   public CompletableFuture<@Nullable Void> removeAsync() {
-    Attempts attempts = new Attempts(client, toString());
+    return Waits.forCaller(client, beginRemove());
+  }
+
+  private CompletableFuture<@Nullable Void> beginRemove() {
+    Attempts attempts = new Attempts(client.spi().onIoThread(), toString());
     // A repetition must not remove what another client has set in the meantime.
     return attempts
         .repeatIdempotent(inTime -> inTime.existsAsync(fixed, Consistency.LINEARIZABLE))
@@ -134,7 +142,7 @@ public final class DistributedBarrier {
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void await(Duration timeout) throws InterruptedException {
-    Waits.forAnswer(client, toString(), () -> awaitAsync(timeout));
+    Waits.forAnswer(client, toString(), () -> beginWait(timeout));
   }
 
   /**
@@ -144,6 +152,10 @@ public final class DistributedBarrier {
    * @param timeout the longest time to wait
    */
   public CompletableFuture<@Nullable Void> awaitAsync(Duration timeout) {
+    return Waits.forCaller(client, beginWait(timeout));
+  }
+
+  private CompletableFuture<@Nullable Void> beginWait(Duration timeout) {
     AtomicBoolean hasRead = new AtomicBoolean();
     return new ZnodeWait(client, this + " is not open", timeout, it -> obstacle(it, hasRead))
         .begin(meters);

@@ -117,7 +117,7 @@ public final class DistributedCountDownLatch {
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void await(Duration timeout) throws InterruptedException {
-    Waits.forAnswer(client, toString(), () -> awaitAsync(timeout));
+    Waits.forAnswer(client, toString(), () -> beginWait(timeout));
   }
 
   /**
@@ -127,6 +127,10 @@ public final class DistributedCountDownLatch {
    * @param timeout the longest time to wait
    */
   public CompletableFuture<@Nullable Void> awaitAsync(Duration timeout) {
+    return Waits.forCaller(client, beginWait(timeout));
+  }
+
+  private CompletableFuture<@Nullable Void> beginWait(Duration timeout) {
     return new ZnodeWait(client, this + " is not open", timeout, znodes::obstacles).begin(meters);
   }
 

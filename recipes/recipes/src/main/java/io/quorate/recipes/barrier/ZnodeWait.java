@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Waits for a condition. Reads whether it holds. If not, it watches the znodes that can change the
  * answer, and reads again after each of their changes.
  *
- * <p>Everything runs on a serial executor, except {@link #begin}.
+ * <p>Everything runs on the I/O thread, except {@link #begin} and its first read.
  */
 final class ZnodeWait {
   /** After a read that a server refused. */
@@ -47,27 +47,29 @@ final class ZnodeWait {
       String what,
       Duration timeout,
       Function<QuorateClient, CompletableFuture<List<String>>> condition) {
-    this.client = client;
+    this.client = client.spi().onIoThread();
     this.what = what;
     this.timeout = timeout;
     this.condition = condition;
-    this.executor = client.spi().newSerialExecutor(what);
+    this.executor = this.client.spi().executor();
   }
 
   private boolean mayWait() {
     return !timeout.isZero() && !timeout.isNegative();
   }
 
-  /** Completes when the condition holds. Cancelling the future ends the wait. Call once. */
+  /**
+   * Completes on the I/O thread when the condition holds, so the application must not get this
+   * future. Cancelling it ends the wait. Call once.
+   */
   CompletableFuture<@Nullable Void> begin(RecipeMeters meters) {
     long begunNanos = client.spi().nanoTime();
     Subscription waiting = meters.waiting();
     Duration effectiveTimeout = mayWait() ? timeout : client.requestTimeout();
-    Subscription timer =
-        client.spi().schedule(effectiveTimeout, () -> executor.execute(this::onTimeout));
+    Subscription timer = client.spi().schedule(effectiveTimeout, this::onTimeout);
     // Also called when the client is closed. The next read fails then.
     Subscription sessionLost = client.onSessionLost(loss -> executor.execute(this::read));
-    executor.execute(this::read);
+    read();
     var unused =
         result.whenCompleteAsync(
             (done, failure) -> {
@@ -130,7 +132,7 @@ final class ZnodeWait {
             task.run();
           }
         };
-    var unused = client.spi().schedule(pause, () -> executor.execute(unlessDone));
+    var unused = client.spi().schedule(pause, unlessDone);
   }
 
   private void onTimeout() {

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +43,7 @@ final class LoadMain {
     try {
       Workload workload = Workload.of(order[0]);
       List<String> servers =
-          workload.group.failsOver() ? List.of(connectString) : followersFirst(connectString);
+          workload.group.failsOver() ? List.of(connectString) : side.followersFirst(connectString);
       if (!servers.equals(coordinator.servers())) {
         coordinator.close();
         coordinator = side.connect(servers);
@@ -63,21 +62,5 @@ final class LoadMain {
       e.printStackTrace();
       return e.toString();
     }
-  }
-
-  /**
-   * Returns the single servers, with the leader last. A write at the leader needs fewer messages,
-   * so a library that chose its server at random would make the ratios random too.
-   */
-  private List<String> followersFirst(String connectString) throws IOException {
-    List<String> servers = List.of(connectString.split(",", -1));
-    List<String> sorted = new ArrayList<>(servers);
-    for (String server : servers) {
-      if (servers.size() > 1 && side.isLeader(server)) {
-        sorted.remove(server);
-        sorted.add(server);
-      }
-    }
-    return sorted;
   }
 }

@@ -82,8 +82,9 @@ public final class RecipeBenchmark {
     try (Ensemble quorate = new Ensemble(Side.QUORATE, directory.resolve("quorate"), setup);
         Ensemble zooKeeper = new Ensemble(Side.ZOOKEEPER, directory.resolve("zookeeper"), setup);
         SharedRecipes own =
-            new QuorateRecipes(List.of(quorate.servers().split(",", -1)), CLIENTS_MAX);
-        SharedRecipes rival = new CuratorRecipes(List.of(zooKeeper.servers().split(",", -1)))) {
+            new QuorateRecipes(Side.QUORATE.followersFirst(quorate.servers()), CLIENTS_MAX);
+        SharedRecipes rival =
+            new CuratorRecipes(Side.ZOOKEEPER.followersFirst(zooKeeper.servers()))) {
       // The order of the recipes must not decide which of them meets cold servers.
       for (Recipe recipe : recipes.values()) {
         for (int clients : CROWDS) {
@@ -93,21 +94,24 @@ public final class RecipeBenchmark {
       for (String name : names) {
         Recipe recipe = Objects.requireNonNull(recipes.get(name));
         for (int clients : CROWDS) {
-          double[][] rates = new double[2][ROUNDS];
+          double[] ours = new double[ROUNDS];
+          double[] theirs = new double[ROUNDS];
+          double[] ratios = new double[ROUNDS];
           for (int round = 0; round < ROUNDS; round++) {
-            rates[0][round] = rate(recipe, own, clients, ROUND);
-            rates[1][round] = rate(recipe, rival, clients, ROUND);
+            ours[round] = rate(recipe, own, clients, ROUND);
+            theirs[round] = rate(recipe, rival, clients, ROUND);
+            ratios[round] = ours[round] / theirs[round];
           }
-          double ours = median(rates[0]);
-          double theirs = median(rates[1]);
           out.printf(
               Locale.ROOT,
-              "%-14s %3d clients: Quorate %9.1f/s, Curator %9.1f/s, ratio %.2f%n",
+              "%-14s %3d clients: Quorate %9.1f/s, Curator %9.1f/s, ratio %.2f (%.2f to %.2f)%n",
               name,
               clients,
-              ours,
-              theirs,
-              ours / theirs);
+              median(ours),
+              median(theirs),
+              median(ratios),
+              Arrays.stream(ratios).min().orElseThrow(),
+              Arrays.stream(ratios).max().orElseThrow());
         }
       }
     }

@@ -77,6 +77,22 @@ enum Side {
     return this == ETCD ? Etcd.isLeader(address) : RawConnection.isLeader(address);
   }
 
+  /**
+   * Returns the single servers, with the leader last. A write at the leader needs fewer messages,
+   * so a library that chose its server at random would make the ratios random too.
+   */
+  List<String> followersFirst(String connectString) throws IOException {
+    List<String> servers = List.of(connectString.split(",", -1));
+    List<String> sorted = new ArrayList<>(servers);
+    for (String server : servers) {
+      if (servers.size() > 1 && isLeader(server)) {
+        sorted.remove(server);
+        sorted.add(server);
+      }
+    }
+    return sorted;
+  }
+
   /** Starts a JVM without the libraries of the other sides. */
   Process start(Setup setup, List<String> flags, List<String> program, Path log)
       throws IOException {

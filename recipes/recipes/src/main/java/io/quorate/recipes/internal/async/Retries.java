@@ -37,6 +37,12 @@ public final class Retries {
   /** Returns a retry with the pauses of {@link Backoff}, and without a limit of attempts. */
   public static Retry withBackoff(
       ClientSpi spi, Duration first, Duration longest, Predicate<Throwable> retryOn) {
+    return withBackoff(spi, () -> first, longest, retryOn);
+  }
+
+  /** As above, but asks for the first interval after each failure. */
+  public static Retry withBackoff(
+      ClientSpi spi, Supplier<Duration> first, Duration longest, Predicate<Throwable> retryOn) {
     return Retry.of(
         "backoff",
         RetryConfig.custom()
@@ -44,7 +50,9 @@ public final class Retries {
             .intervalBiFunction(
                 (failures, outcome) ->
                     Math.max(
-                        1, Backoff.after(failures - 1, first, longest, spi::nextLong).toMillis()))
+                        1,
+                        Backoff.after(failures - 1, first.get(), longest, spi::nextLong)
+                            .toMillis()))
             .retryOnException(retryOn)
             .build());
   }

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Blocking waits for grants, answers and listeners. */
 public final class Waits {
@@ -79,13 +80,13 @@ public final class Waits {
    *
    * @param release gets a result that comes too late
    */
-  public static <T> CompletableFuture<T> forCaller(
+  public static <T extends @Nullable Object> CompletableFuture<T> forCaller(
       QuorateClient client, CompletableFuture<? extends T> request, Consumer<? super T> release) {
     return forCaller(client, request, release, failure -> failure);
   }
 
   /** As above, with another exception for the failure of the request. */
-  public static <T> CompletableFuture<T> forCaller(
+  public static <T extends @Nullable Object> CompletableFuture<T> forCaller(
       QuorateClient client,
       CompletableFuture<? extends T> request,
       Consumer<? super T> release,
@@ -103,6 +104,12 @@ public final class Waits {
     // Without effect on a request that is answered.
     var unused = result.whenComplete((value, failure) -> request.cancel(false));
     return result;
+  }
+
+  /** As above, for a request without a result. */
+  public static CompletableFuture<@Nullable Void> forCaller(
+      QuorateClient client, CompletableFuture<@Nullable Void> request) {
+    return forCaller(client, request, late -> {});
   }
 
   /**

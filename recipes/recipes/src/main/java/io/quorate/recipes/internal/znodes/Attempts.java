@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * attempt creates it first.
  */
 public final class Attempts {
-  private static final Duration PAUSE_FIRST = Duration.ofMillis(2);
+  private static final Duration PAUSE_SHORTEST = Duration.ofMillis(2);
   private static final Duration PAUSE_LONGEST = Duration.ofMillis(200);
 
   private final QuorateClient client;
@@ -34,6 +34,7 @@ public final class Attempts {
   private String reason = "Earlier writes of this object took the whole time.";
   private String missingParent = ZnodePath.ROOT;
   private @Nullable Throwable unknown;
+  private long attemptedNanos;
 
   /**
    * Starts the request timeout.
@@ -78,7 +79,10 @@ public final class Attempts {
       Function<QuorateClient, CompletableFuture<R>> attempt, boolean idempotent) {
     Retry retry =
         Retries.withBackoff(
-            client.spi(), PAUSE_FIRST, PAUSE_LONGEST, failure -> onFailure(failure, idempotent));
+            client.spi(),
+            this::firstPause,
+            PAUSE_LONGEST,
+            failure -> onFailure(failure, idempotent));
     CompletableFuture<R> last =
         Retries.run(retry, Retries.whileInSession(client), () -> once(attempt));
     CompletableFuture<R> result = last.exceptionallyCompose(this::failed);
@@ -92,12 +96,20 @@ public final class Attempts {
     return result;
   }
 
+  /** Pauses that are shorter than an attempt cannot keep two clients apart. */
+  private Duration firstPause() {
+    long nanos = 2 * (client.spi().nanoTime() - attemptedNanos);
+    return Duration.ofNanos(
+        Math.min(Math.max(nanos, PAUSE_SHORTEST.toNanos()), PAUSE_LONGEST.toNanos()));
+  }
+
   private <R> CompletableFuture<R> once(Function<QuorateClient, CompletableFuture<R>> attempt) {
     if (isOver()) {
       throw new UnavailableException(
           "%s was not written within %d ms. %s"
               .formatted(what, client.requestTimeout().toMillis(), reason));
     }
+    attemptedNanos = client.spi().nanoTime();
     QuorateClient inTime = inTime();
     return Parents.create(inTime, missingParent).thenCompose(ready -> attempt.apply(inTime));
   }
