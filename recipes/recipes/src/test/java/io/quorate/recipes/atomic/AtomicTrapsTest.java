@@ -8,6 +8,7 @@ import io.quorate.Quorate;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.UnavailableException;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
@@ -231,6 +232,22 @@ class AtomicTrapsTest extends EnsembleFixture {
     others.set(8);
     assertThat(mine.compareAndSet(8, 1)).isTrue();
     assertThat(others.get()).isEqualTo(1);
+  }
+
+  @Test
+  void refusal_neverComesFromAServerThatIsBehind() throws Exception {
+    int behind = ensemble.followers().get(0);
+    QuorateClient there = clientOf(behind, "b");
+    assertThat(Quorate.on(there).atomicLong(path).get()).isZero();
+    DistributedLong elsewhere = Quorate.on(clientOf(ensemble.leader(), "a")).atomicLong(path);
+    assertThat(elsewhere.get()).isZero();
+
+    ensemble.isolate(behind);
+    elsewhere.set(7);
+
+    DistributedLong unread =
+        Quorate.on(there.withRequestTimeout(Duration.ofMillis(300))).atomicLong(path);
+    assertThatThrownBy(() -> unread.compareAndSet(7, 8)).isInstanceOf(UnavailableException.class);
   }
 
   @Test

@@ -88,12 +88,13 @@ public final class RecipeBenchmark {
       // The order of the recipes must not decide which of them meets cold servers.
       for (Recipe recipe : recipes.values()) {
         for (int clients : CROWDS) {
-          var unused = rate(recipe, own, clients, WARM_UP) + rate(recipe, rival, clients, WARM_UP);
+          warmUp(recipe, own, rival, clients);
         }
       }
       for (String name : names) {
         Recipe recipe = Objects.requireNonNull(recipes.get(name));
         for (int clients : CROWDS) {
+          warmUp(recipe, own, rival, clients);
           double[] ours = new double[ROUNDS];
           double[] theirs = new double[ROUNDS];
           double[] ratios = new double[ROUNDS];
@@ -115,6 +116,11 @@ public final class RecipeBenchmark {
         }
       }
     }
+  }
+
+  private void warmUp(Recipe recipe, SharedRecipes own, SharedRecipes rival, int clients)
+      throws Exception {
+    var unused = rate(recipe, own, clients, WARM_UP) + rate(recipe, rival, clients, WARM_UP);
   }
 
   private double rate(Recipe recipe, SharedRecipes side, int clients, Duration length)
