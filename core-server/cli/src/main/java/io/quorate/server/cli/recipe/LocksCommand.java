@@ -50,8 +50,8 @@ public final class LocksCommand extends Subcommand {
       List<SickCandidate> sick,
       List<String> standbys) {
     static Optional<Lock> at(ZnodeReader tree, String path) {
-      List<LockRequest> requests = QueueInspector.describe(tree, path);
       LockQueue queue = LockQueue.inspect(tree, path);
+      List<LockRequest> requests = QueueInspector.describe(tree, path, queue, Integer.MAX_VALUE);
       List<LockQueue.Pause> pauses = queue.pauses(tree, path);
       if (requests.isEmpty() && pauses.isEmpty()) {
         return Optional.empty();

@@ -106,7 +106,7 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
     SortedSet<String> unreadable = new TreeSet<>();
     Set<String> locks = new HashSet<>();
     RequestWindow window = new RequestWindow();
-    Subtree.Walk walk = new Subtree(client, root).walkAroundItems(unreadable::add);
+    Subtree.Walk walk = new Subtree(client, root).walkRecipes(unreadable::add);
     try {
       for (String next = walk.next(); next != null; next = walk.next()) {
         boolean isRequest =

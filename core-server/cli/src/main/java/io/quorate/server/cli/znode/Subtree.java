@@ -14,6 +14,7 @@ import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.report.Topics;
 import io.quorate.recipes.job.internal.JobFailures;
 import io.quorate.recipes.lock.internal.DeletionGuard;
+import io.quorate.recipes.lock.internal.RequestNames;
 import io.quorate.recipes.queue.internal.QueueReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,17 +35,27 @@ public record Subtree(QuorateClient client, String root) {
 
   /** Returns a walk that fails at the first znode that the client may not read. */
   public Walk walk() {
-    return new Walk(null, false);
+    return new Walk(null, UnaryOperator.identity());
   }
 
   /** Returns a walk that skips the subtrees below the root that the client may not read. */
   public Walk walk(Consumer<String> unreadable) {
-    return new Walk(unreadable, false);
+    return new Walk(unreadable, UnaryOperator.identity());
   }
 
   /** As above, but also skips the folders of queues, which can have millions of items. */
   public Walk walkAroundItems(Consumer<String> unreadable) {
-    return new Walk(unreadable, true);
+    return new Walk(unreadable, QueueReader::withoutFolders);
+  }
+
+  /** As above, but also skips the aliases of requests, which are most of the znodes of a lock. */
+  public Walk walkRecipes(Consumer<String> unreadable) {
+    return new Walk(
+        unreadable,
+        names ->
+            QueueReader.withoutFolders(names).stream()
+                .filter(name -> !RequestNames.isAlias(name))
+                .toList());
   }
 
   /** The paths of the subtree in name order, parents first. */
@@ -51,11 +63,14 @@ public record Subtree(QuorateClient client, String root) {
     private final Deque<Listing> stack = new ArrayDeque<>(List.of(list(root, "")));
 
     private final @Nullable Consumer<String> unreadable;
-    private final boolean skipsItems;
+
+    /** Chooses the children to visit. */
+    private final UnaryOperator<List<String>> choice;
+
     private boolean hasChildren;
 
-    private Walk(@Nullable Consumer<String> unreadable, boolean skipsItems) {
-      this.skipsItems = skipsItems;
+    private Walk(@Nullable Consumer<String> unreadable, UnaryOperator<List<String>> choice) {
+      this.choice = choice;
       this.unreadable = unreadable;
     }
 
@@ -89,7 +104,7 @@ public record Subtree(QuorateClient client, String root) {
         if (page.more()) {
           stack.push(list(listing.path(), page.last()));
         }
-        List<String> names = skipsItems ? QueueReader.withoutFolders(page.names()) : page.names();
+        List<String> names = choice.apply(page.names());
         for (int i = names.size() - 1; i >= 0; i--) {
           stack.push(list(ZnodePath.child(listing.path(), names.get(i)), ""));
         }

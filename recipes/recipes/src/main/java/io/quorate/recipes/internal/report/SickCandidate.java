@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.internal.Attachments;
+import io.quorate.data.internal.ZnodePath;
 import io.quorate.data.internal.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.stored.RecordCodec;
@@ -44,7 +45,12 @@ public record SickCandidate(String id, String session, String reason, long since
 
   /** Returns the first unhealthy participants of an election. */
   public static List<SickCandidate> read(ZnodeReader tree, String election) {
-    return REPORTS.read(tree, Attachments.absolute(tree.namespace(), election), READ_MAX).stream()
+    String subject = Attachments.absolute(tree.namespace(), election);
+    // Lists ask for each lock, and nearly none has reports.
+    if (tree.page(Topics.SICK.folder(subject), ZnodePath.HIDDEN_PREFIX, READ_MAX).isEmpty()) {
+      return List.of();
+    }
+    return REPORTS.read(tree, subject, READ_MAX).stream()
         .map(
             it -> {
               String[] parts = it.value().split("\n", 2);
