@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.apache.curator.RetryPolicy;
 import org.apache.curator.framework.recipes.atomic.AtomicValue;
 import org.apache.curator.framework.recipes.atomic.CachedAtomicLong;
@@ -19,7 +20,9 @@ import org.apache.zookeeper.KeeperException;
 
 /** Curator's side of {@link RecipeBenchmark}. */
 final class CuratorRecipes implements SharedRecipes {
-  /** The pauses of Quorate's counters. */
+  private static final long ROUND_SECONDS_MAX = 5;
+
+  /** Pauses of up to 200 ms, as in Quorate's counters. */
   private static final RetryPolicy CONFLICTS = new BoundedExponentialBackoffRetry(2, 200, 29);
 
   private final CuratorContender clients;
@@ -75,8 +78,9 @@ final class CuratorRecipes implements SharedRecipes {
   public void enterAndLeave(int client, String path, int size) throws Exception {
     DistributedDoubleBarrier barrier =
         new DistributedDoubleBarrier(clients.curator(client), path, size);
-    barrier.enter();
-    barrier.leave();
+    // A member can miss the beginning of its round, and all would then wait for ever.
+    barrier.enter(ROUND_SECONDS_MAX, TimeUnit.SECONDS);
+    barrier.leave(ROUND_SECONDS_MAX, TimeUnit.SECONDS);
   }
 
   @Override

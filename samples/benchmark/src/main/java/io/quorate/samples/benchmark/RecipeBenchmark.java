@@ -88,13 +88,12 @@ public final class RecipeBenchmark {
       // The order of the recipes must not decide which of them meets cold servers.
       for (Recipe recipe : recipes.values()) {
         for (int clients : CROWDS) {
-          warmUp(recipe, own, rival, clients);
+          var unused = rate(recipe, own, clients, WARM_UP) + rate(recipe, rival, clients, WARM_UP);
         }
       }
       for (String name : names) {
         Recipe recipe = Objects.requireNonNull(recipes.get(name));
         for (int clients : CROWDS) {
-          warmUp(recipe, own, rival, clients);
           double[] ours = new double[ROUNDS];
           double[] theirs = new double[ROUNDS];
           double[] ratios = new double[ROUNDS];
@@ -116,11 +115,6 @@ public final class RecipeBenchmark {
         }
       }
     }
-  }
-
-  private void warmUp(Recipe recipe, SharedRecipes own, SharedRecipes rival, int clients)
-      throws Exception {
-    var unused = rate(recipe, own, clients, WARM_UP) + rate(recipe, rival, clients, WARM_UP);
   }
 
   private double rate(Recipe recipe, SharedRecipes side, int clients, Duration length)
