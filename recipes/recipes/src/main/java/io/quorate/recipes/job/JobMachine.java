@@ -252,9 +252,10 @@ final class JobMachine {
 
   private Seat seatFor(Schedule schedule) {
     boolean isOff = schedule.equals(Schedule.OFF);
+    // The name ends in a letter, because a lock takes ten final digits for a request.
     String name =
         (isOff ? JobZnodes.OFF : JobZnodes.NEW_RUNNER)
-            + HexFormat.of().toHexDigits(effects.random());
+            + HexFormat.of().toHexDigits(effects.random() | 0xC);
     return new Seat(name, new JobPlanner(schedule, settings.catchUp(), process), isOff);
   }
 

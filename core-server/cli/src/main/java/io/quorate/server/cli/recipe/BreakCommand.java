@@ -11,6 +11,7 @@ import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -68,7 +69,7 @@ public final class BreakCommand extends Subcommand {
             .orElse(null);
     if (claim != null) {
       breakClaim(client, claim);
-    } else if (claims.isEmpty() || !client.join(GrantedRequest.all(client, path)).isEmpty()) {
+    } else if (claims.isEmpty() || meansARequest(client)) {
       breakRequest(client);
     } else if (unsafe && token == null && !claims.stream().allMatch(Claim::isHeld)) {
       for (Claim placeholder : claims.stream().filter(it -> !it.isHeld()).toList()) {
@@ -87,6 +88,12 @@ public final class BreakCommand extends Subcommand {
               .collect(Collectors.joining("\n", CHOOSE, "")));
     }
     return ExitCodes.OK;
+  }
+
+  /** The name of a job's runner or of a partitioner's member can end like that of a request. */
+  private boolean meansARequest(QuorateClient client) throws InterruptedException {
+    return client.join(GrantedRequest.all(client, path)).stream()
+        .anyMatch(it -> it.entry().isKnown() || Objects.equals(token, it.znode().stat().czxid()));
   }
 
   private void breakClaim(QuorateClient client, Claim claim) throws InterruptedException {

@@ -10,6 +10,7 @@ import io.quorate.recipes.internal.znodes.RemoteTree;
 import io.quorate.recipes.job.internal.JobState;
 import io.quorate.recipes.job.internal.JobStatus;
 import io.quorate.recipes.job.internal.JobZnodes;
+import io.quorate.recipes.lock.internal.LockQueue;
 import io.quorate.server.cli.command.Subcommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.Display;
@@ -104,8 +105,9 @@ public final class WhoCommand extends Subcommand {
     client.sync();
     LocksCommand.Lock lock =
         client.join(RemoteTree.read(client, tree -> LocksCommand.Lock.at(tree, path))).orElse(null);
+    // The name of a job's runner can end like that of a request.
     JobStatus job =
-        lock != null
+        lock != null && client.join(RemoteTree.read(client, tree -> LockQueue.isAt(tree, path)))
             ? null
             : client
                 .join(RemoteTree.read(client, tree -> JobZnodes.statusAt(tree, path)))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
+import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.group.OwnedItem;
 import io.quorate.recipes.group.SetPartitioner;
@@ -139,7 +140,11 @@ class RemoveHolderTest {
     ensemble.await("the job", () -> run("job", "run", "/app/job").exitCode() == 0);
     assertThat(first).succeedsWithin(TIMEOUT);
     job(bob, second);
+    // The random name of an older runner can end like that of a lock's request.
+    bob.client()
+        .create("/app/job/runner-abcdef0123456789", Codec.TEXT.encode("3"), CreateMode.EPHEMERAL);
 
+    assertThat(run("who", "/app/job").out()).contains("runs the job /app/job");
     assertKept("/app/job", "job-run");
     breakAndWait("/app/job", first.join());
 
