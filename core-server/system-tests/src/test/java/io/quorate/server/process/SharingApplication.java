@@ -38,6 +38,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class SharingApplication {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration ABSENCE = Duration.ofMillis(1_200);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final String name;
@@ -117,7 +118,10 @@ public final class SharingApplication {
     System.out.println(kind + " " + count + " " + grant.fencingToken());
   }
 
-  /** Leaves after each run, so that the other build continues with the stored state. */
+  /**
+   * Leaves after each run, so that the other build continues with the stored state. It stays away
+   * for more than a period, because an old runner gets no turn beside a new one.
+   */
   private Void runJob() throws InterruptedException {
     Semaphore runs = new Semaphore(0);
     try (RecurringJob job =
@@ -136,6 +140,7 @@ public final class SharingApplication {
         job.problem().ifPresent(problem -> System.out.println("problem " + problem));
       }
     }
+    LockSupport.parkNanos(ABSENCE.toNanos());
     return null;
   }
 
