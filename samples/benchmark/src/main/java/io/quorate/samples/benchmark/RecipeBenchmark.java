@@ -85,7 +85,7 @@ public final class RecipeBenchmark {
             new QuorateRecipes(Side.QUORATE.followersFirst(quorate.servers()), CLIENTS_MAX);
         SharedRecipes rival =
             new CuratorRecipes(Side.ZOOKEEPER.followersFirst(zooKeeper.servers()))) {
-      // The order of the recipes must not decide which of them meets cold servers.
+      // Each row runs once before any is measured, so that none meets new servers.
       for (Recipe recipe : recipes.values()) {
         for (int clients : CROWDS) {
           var unused = rate(recipe, own, clients, WARM_UP) + rate(recipe, rival, clients, WARM_UP);
