@@ -42,7 +42,11 @@ final class Ensemble implements AutoCloseable {
           "-XX:+ExitOnOutOfMemoryError",
           "-XX:MaxInlineLevel=9",
           "-XX:InlineSmallCode=1000",
-          "-XX:FreqInlineSize=150");
+          "-XX:FreqInlineSize=150",
+          "-XX:Tier3InvocationThreshold=8",
+          "-XX:Tier3MinInvocationThreshold=4",
+          "-XX:Tier3CompileThreshold=100",
+          "-XX:Tier0InvokeNotifyFreqLog=2");
 
   private static final int SERVERS = 3;
   private static final long ENDING_SECONDS = 10;
