@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.curator.RetryPolicy;
 import org.apache.curator.framework.recipes.atomic.AtomicValue;
 import org.apache.curator.framework.recipes.atomic.CachedAtomicLong;
@@ -26,9 +27,15 @@ final class CuratorRecipes implements SharedRecipes {
   private static final RetryPolicy CONFLICTS = new BoundedExponentialBackoffRetry(2, 200, 29);
 
   private final CuratorContender clients;
+  private final AtomicInteger timeouts = new AtomicInteger();
 
   CuratorRecipes(List<String> servers) {
     clients = new CuratorContender(servers);
+  }
+
+  /** Returns how many members of a double barrier have given up so far. */
+  int timeouts() {
+    return timeouts.get();
   }
 
   private static Crowd.Operation untilSucceeded(Callable<AtomicValue<?>> attempt) {
@@ -79,8 +86,10 @@ final class CuratorRecipes implements SharedRecipes {
     DistributedDoubleBarrier barrier =
         new DistributedDoubleBarrier(clients.curator(client), path, size);
     // A member can miss the beginning of its round, and all would then wait for ever.
-    barrier.enter(ROUND_SECONDS_MAX, TimeUnit.SECONDS);
-    barrier.leave(ROUND_SECONDS_MAX, TimeUnit.SECONDS);
+    boolean hasEntered = barrier.enter(ROUND_SECONDS_MAX, TimeUnit.SECONDS);
+    if (!barrier.leave(ROUND_SECONDS_MAX, TimeUnit.SECONDS) || !hasEntered) {
+      timeouts.incrementAndGet();
+    }
   }
 
   @Override

@@ -29,8 +29,9 @@ public final class RecipeBenchmark {
   private static final int CLIENTS_MAX = 100;
   private static final List<Integer> CROWDS = List.of(1, CLIENTS_MAX);
   private static final int ROUNDS = 5;
-  private static final Duration ROUND = Duration.ofMillis(600);
-  private static final Duration WARM_UP = Duration.ofSeconds(2);
+  private static final Duration ROUND = Duration.ofSeconds(1);
+  private static final int FIRST_WARM_UP_ROUNDS = 30;
+  private static final int WARM_UP_ROUNDS = 10;
   private static final int BLOCK_SIZE = 100;
   private static final long POLL_NANOS = 50_000;
 
@@ -83,23 +84,24 @@ public final class RecipeBenchmark {
         Ensemble zooKeeper = new Ensemble(Side.ZOOKEEPER, directory.resolve("zookeeper"), setup);
         SharedRecipes own =
             new QuorateRecipes(Side.QUORATE.followersFirst(quorate.servers()), CLIENTS_MAX);
-        SharedRecipes rival =
+        CuratorRecipes rival =
             new CuratorRecipes(Side.ZOOKEEPER.followersFirst(zooKeeper.servers()))) {
-      // Each row runs once before any is measured, so that none meets new servers.
-      for (Recipe recipe : recipes.values()) {
-        for (int clients : CROWDS) {
-          var unused = rate(recipe, own, clients, WARM_UP) + rate(recipe, rival, clients, WARM_UP);
-        }
-      }
+      warmUp(
+          Objects.requireNonNull(recipes.get(names.get(0))), own, rival, 1, FIRST_WARM_UP_ROUNDS);
       for (String name : names) {
         Recipe recipe = Objects.requireNonNull(recipes.get(name));
         for (int clients : CROWDS) {
+          warmUp(recipe, own, rival, clients, WARM_UP_ROUNDS);
           double[] ours = new double[ROUNDS];
           double[] theirs = new double[ROUNDS];
           double[] ratios = new double[ROUNDS];
           for (int round = 0; round < ROUNDS; round++) {
-            ours[round] = rate(recipe, own, clients, ROUND);
-            theirs[round] = rate(recipe, rival, clients, ROUND);
+            int timeouts;
+            do { // A round in which Curator has hung would flatter Quorate.
+              timeouts = rival.timeouts();
+              ours[round] = rate(recipe, own, clients);
+              theirs[round] = rate(recipe, rival, clients);
+            } while (rival.timeouts() != timeouts);
             ratios[round] = ours[round] / theirs[round];
           }
           out.printf(
@@ -117,9 +119,17 @@ public final class RecipeBenchmark {
     }
   }
 
-  private double rate(Recipe recipe, SharedRecipes side, int clients, Duration length)
+  /** Each new load takes other branches, so the JVMs compile much of their code again. */
+  private void warmUp(
+      Recipe recipe, SharedRecipes own, SharedRecipes rival, int clients, int rounds)
       throws Exception {
-    return recipe.run(new Trial(side, clients, newPath(), length.toNanos())).perSecond();
+    for (int round = 0; round < rounds; round++) {
+      var unused = rate(recipe, own, clients) + rate(recipe, rival, clients);
+    }
+  }
+
+  private double rate(Recipe recipe, SharedRecipes side, int clients) throws Exception {
+    return recipe.run(new Trial(side, clients, newPath(), ROUND.toNanos())).perSecond();
   }
 
   private String newPath() {
