@@ -79,6 +79,8 @@ public final class BarrierRound extends ForwardingGrant {
             "the round of " + own + " is not over",
             timeout,
             untimed -> range.thenCompose(members -> obstacle(untimed, members)))
+        // The range is known before the first watch.
+        .judgingSiblings(names -> lastOf(range.join(), names))
         .begin(meters);
   }
 
@@ -101,15 +103,16 @@ public final class BarrierRound extends ForwardingGrant {
         own + " was lost or has already left", own, 0, grant.fencingToken(), 0);
   }
 
-  /** Returns the last member that is still there. So a member that leaves earlier wakes nobody. */
   private CompletableFuture<List<String>> obstacle(QuorateClient untimed, Range members) {
-    return Futures.names(untimed.childrenAsync(path))
-        .thenApply(
-            names ->
-                RoundPolicy.members(names).stream()
-                    .filter(member -> members.contains(member.number()))
-                    .reduce((earlier, later) -> later)
-                    .map(member -> List.of(ZnodePath.child(path, member.name())))
-                    .orElse(List.of()));
+    return Futures.names(untimed.childrenAsync(path)).thenApply(names -> lastOf(members, names));
+  }
+
+  /** Returns the last member that is still there. So a member that leaves earlier wakes nobody. */
+  private List<String> lastOf(Range members, List<String> names) {
+    return RoundPolicy.members(names).stream()
+        .filter(member -> members.contains(member.number()))
+        .reduce((earlier, later) -> later)
+        .map(member -> List.of(ZnodePath.child(path, member.name())))
+        .orElse(List.of());
   }
 }

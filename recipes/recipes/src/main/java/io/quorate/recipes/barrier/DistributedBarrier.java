@@ -158,12 +158,12 @@ public final class DistributedBarrier {
   private CompletableFuture<@Nullable Void> beginWait(Duration timeout) {
     AtomicBoolean hasRead = new AtomicBoolean();
     return new ZnodeWait(client, this + " is not open", timeout, it -> obstacle(it, hasRead))
+        .judgingSiblings(this::obstacleAmong)
         .begin(meters);
   }
 
   /**
-   * Returns a child that keeps the barrier closed: the one of {@link #set}, which probably stays
-   * longest, or else the newest grant.
+   * Returns a child that keeps the barrier closed.
    *
    * <p>The first read of a wait is linearizable. Otherwise a waiter could pass a barrier that was
    * closed before, because its server does not know that yet. Later reads never go back in time.
@@ -174,13 +174,18 @@ public final class DistributedBarrier {
         .thenApply(
             names -> {
               hasRead.set(true);
-              return names.contains(ZnodePath.name(fixed))
-                  ? List.of(fixed)
-                  : SequentialNames.inOrder(HELD, names).stream()
-                      .reduce((earlier, later) -> later)
-                      .map(holder -> List.of(ZnodePath.child(path, holder.name())))
-                      .orElse(List.of());
+              return obstacleAmong(names);
             });
+  }
+
+  /** Prefers the child of {@link #set}, which probably stays longest, and else the newest grant. */
+  private List<String> obstacleAmong(List<String> names) {
+    return names.contains(ZnodePath.name(fixed))
+        ? List.of(fixed)
+        : SequentialNames.inOrder(HELD, names).stream()
+            .reduce((earlier, later) -> later)
+            .map(holder -> List.of(ZnodePath.child(path, holder.name())))
+            .orElse(List.of());
   }
 
   @Override

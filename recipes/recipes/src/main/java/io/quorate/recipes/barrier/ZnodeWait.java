@@ -7,6 +7,7 @@ import io.quorate.client.SessionLostException;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Watch;
+import io.quorate.client.ZnodeEvent;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.async.Futures;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,7 @@ final class ZnodeWait {
   private final CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
   private List<String> watched = List.of();
   private List<Watch> watches = List.of();
+  private @Nullable UnaryOperator<List<String>> amongSiblings;
 
   /**
    * @param what for the message of a timeout, such as "latch /a is not open"
@@ -52,6 +55,17 @@ final class ZnodeWait {
     this.timeout = timeout;
     this.condition = condition;
     this.executor = this.client.spi().executor();
+  }
+
+  /**
+   * Saves the read after the deletion of a watched znode, whose event usually lists the siblings.
+   * Call it before {@link #begin}.
+   *
+   * @param obstacles gets their names, and returns the result of the condition
+   */
+  ZnodeWait judgingSiblings(UnaryOperator<List<String>> obstacles) {
+    amongSiblings = obstacles;
+    return this;
   }
 
   private boolean mayWait() {
@@ -115,8 +129,17 @@ final class ZnodeWait {
 
   private Watch watch(String path) {
     return client
-        .watch(path, event -> executor.execute(this::read))
+        .watch(path, event -> executor.execute(() -> onEvent(event)))
         .onEnd(result::completeExceptionally);
+  }
+
+  private void onEvent(ZnodeEvent event) {
+    List<String> siblings = event.type() == ZnodeEvent.Type.DELETED ? event.names() : null;
+    if (siblings == null || amongSiblings == null) {
+      read();
+    } else {
+      onRead(amongSiblings.apply(siblings));
+    }
   }
 
   private static boolean isTemporary(Throwable failure) {
