@@ -6,6 +6,7 @@ import io.quorate.client.dispatch.SerialExecutor;
 import io.quorate.client.internal.ClientSpi;
 import io.quorate.client.session.SessionMachine;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.NumberRange;
 import io.quorate.data.internal.OpResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +53,11 @@ final class DefaultClientSpi implements ClientSpi {
   public CompletableFuture<ChildrenPage> childrenPageAsync(
       String path, String afterName, int limit, WatchListener listener) {
     return view.childrenPageAsync(path, afterName, limit, listener);
+  }
+
+  @Override
+  public CompletableFuture<Children> childrenAsync(String path, NumberRange numbers) {
+    return view.childrenAsync(path, numbers);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.Credential;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ErrorCode;
+import io.quorate.data.internal.NumberRange;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
@@ -223,16 +224,33 @@ final class DefaultQuorateClient extends QuorateClient {
   private CompletableFuture<Children> allChildren(
       String path, Consistency consistency, @Nullable WatchListener listener) {
     long deadline = deadline();
-    List<ChildrenPage> pages = new ArrayList<>();
     // Only the first page needs the consistency and the watch, because later pages are not older.
-    return forEachPage(
-            after ->
-                after.isEmpty()
-                    ? page(path, after, PAGE_NAMES, consistency, listener, deadline)
-                    : page(path, after, PAGE_NAMES, Consistency.SESSION, null, deadline),
-            page -> page.more() ? page.last() : "",
-            pages::add,
-            "")
+    return allPages(
+        after ->
+            after.isEmpty()
+                ? page(path, after, PAGE_NAMES, consistency, listener, deadline)
+                : page(path, after, PAGE_NAMES, Consistency.SESSION, null, deadline));
+  }
+
+  /** See {@link ClientSpi#childrenAsync}. The limit of a page also counts the omitted names. */
+  CompletableFuture<Children> childrenAsync(String path, NumberRange numbers) {
+    long deadline = deadline();
+    String at = paths.inside(Paths.valid(path));
+    return allPages(
+        after ->
+            read(
+                path,
+                new ReadOp.Children(at, after, PAGE_MAX, numbers),
+                Consistency.SESSION,
+                null,
+                deadline,
+                Converters::childrenPage));
+  }
+
+  private static CompletableFuture<Children> allPages(
+      Function<String, CompletableFuture<ChildrenPage>> read) {
+    List<ChildrenPage> pages = new ArrayList<>();
+    return forEachPage(read, page -> page.more() ? page.last() : "", pages::add, "")
         .thenApply(last -> join(pages, last.stat()));
   }
 

@@ -8,6 +8,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.DataLimits;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.HistoryEntry;
+import io.quorate.data.internal.NumberRange;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WriteOp;
@@ -258,11 +259,17 @@ final class OperationWire {
     } else if (op instanceof ReadOp.Exists exists) {
       wire.setExists(Wire.Exists.newBuilder().setPath(exists.path()));
     } else if (op instanceof ReadOp.Children children) {
-      wire.setChildren(
+      Wire.Children.Builder page =
           Wire.Children.newBuilder()
               .setPath(children.path())
               .setAfterName(children.afterName())
-              .setLimit(children.limit()));
+              .setLimit(children.limit());
+      NumberRange numbers = children.numbers();
+      if (numbers != null) {
+        page.setNumbers(
+            Wire.NumberRange.newBuilder().setFirst(numbers.first()).setLast(numbers.last()));
+      }
+      wire.setChildren(page);
     } else if (op instanceof ReadOp.ChildrenData page) {
       wire.setChildrenData(
           Wire.Children.newBuilder()
@@ -307,7 +314,12 @@ final class OperationWire {
           new ReadOp.Children(
               op.getChildren().getPath(),
               op.getChildren().getAfterName(),
-              (int) WireValues.atLeast(1, op.getChildren().getLimit(), "limit"));
+              (int) WireValues.atLeast(1, op.getChildren().getLimit(), "limit"),
+              op.getChildren().hasNumbers()
+                  ? new NumberRange(
+                      op.getChildren().getNumbers().getFirst(),
+                      op.getChildren().getNumbers().getLast())
+                  : null);
       case CHILDREN_DATA ->
           new ReadOp.ChildrenData(
               op.getChildrenData().getPath(),

@@ -6,6 +6,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.ErrorCode;
 import io.quorate.data.internal.HistoryEntry;
+import io.quorate.data.internal.NumberRange;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.ServerStatus;
@@ -76,6 +77,7 @@ public final class ExampleMessages {
             new ReadOp.Get("/a"),
             new ReadOp.Exists("/"),
             new ReadOp.Children("/a", "b", 1),
+            new ReadOp.Children("/a", "", 1, new NumberRange(0, 7)),
             new ReadOp.GetAcl("/a"),
             new ReadOp.SubtreeCount("/"),
             new ReadOp.Ephemerals("/a", "/ab", Integer.MAX_VALUE),

@@ -2,6 +2,7 @@ package io.quorate.client.internal;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import io.quorate.client.Children;
 import io.quorate.client.ChildrenPage;
 import io.quorate.client.MultiResult;
 import io.quorate.client.OtherEnsembleException;
@@ -13,6 +14,7 @@ import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.WatchListener;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.NumberRange;
 import io.quorate.data.internal.OpResult;
 import java.time.Duration;
 import java.util.List;
@@ -70,6 +72,14 @@ public interface ClientSpi {
    */
   CompletableFuture<ChildrenPage> childrenPageAsync(
       String path, String afterName, int limit, WatchListener listener);
+
+  /**
+   * {@return the children of a znode, of which those with another number can be missing}
+   *
+   * @param path the path of the parent
+   * @param numbers the sequential children that the caller needs
+   */
+  CompletableFuture<Children> childrenAsync(String path, NumberRange numbers);
 
   /**
    * Reads the clock of the client's server, which is never behind the log time. This needs no

@@ -1,5 +1,7 @@
 package io.quorate.data.internal;
 
+import org.jspecify.annotations.Nullable;
+
 /** An operation that only reads. The server answers it after the earlier writes of the session. */
 public sealed interface ReadOp {
   /** The largest size of an operation in a message without its texts and data, in bytes. */
@@ -39,18 +41,32 @@ public sealed interface ReadOp {
    * @param path the path of the parent
    * @param afterName only names greater than this; empty for all
    * @param limit the largest number of names, 1 or more
+   * @param numbers null for all names. It has no effect in a multi
    */
-  record Children(String path, String afterName, int limit) implements ReadOp {
+  record Children(String path, String afterName, int limit, @Nullable NumberRange numbers)
+      implements ReadOp {
     /**
      * Checks the limit.
      *
      * @param path the path of the parent
      * @param afterName only names greater than this; empty for all
      * @param limit the largest number of names, 1 or more
+     * @param numbers null for all names
      * @throws IllegalArgumentException if the limit is below 1
      */
     public Children {
       requireAtLeast(1, limit, "limit");
+    }
+
+    /**
+     * Reads names with any number.
+     *
+     * @param path the path of the parent
+     * @param afterName only names greater than this; empty for all
+     * @param limit the largest number of names, 1 or more
+     */
+    public Children(String path, String afterName, int limit) {
+      this(path, afterName, limit, null);
     }
 
     @Override

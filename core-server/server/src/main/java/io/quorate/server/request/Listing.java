@@ -1,11 +1,14 @@
 package io.quorate.server.request;
 
 import io.quorate.data.internal.ErrorCode;
+import io.quorate.data.internal.NumberRange;
 import io.quorate.data.internal.OpResult;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.server.statemachine.Requester;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +55,24 @@ final class Listing {
       view.pin().whenRevoked(this::revoke);
     }
     return first;
+  }
+
+  /**
+   * Leaves out the names that a read does not need, except the one at which its next page begins.
+   */
+  static OpResult narrowed(ReadOp op, OpResult result) {
+    NumberRange numbers = op instanceof ReadOp.Children children ? children.numbers() : null;
+    if (numbers == null || !(result instanceof OpResult.ChildNames page)) {
+      return result;
+    }
+    List<String> all = page.names();
+    List<String> kept = new ArrayList<>();
+    for (int i = 0; i < all.size(); i++) {
+      if (!numbers.excludes(all.get(i)) || (page.more() && i == all.size() - 1)) {
+        kept.add(all.get(i));
+      }
+    }
+    return new OpResult.ChildNames(kept, page.more(), page.stat());
   }
 
   private void revoke() {

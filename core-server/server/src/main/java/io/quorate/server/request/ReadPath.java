@@ -172,7 +172,7 @@ final class ReadPath {
     if (read.op() instanceof ReadOp.EnsembleInfo) {
       return applied.machine().info(clock.wallMillis());
     }
-    OpResult found = find(connection, read.op(), caller);
+    OpResult found = Listing.narrowed(read.op(), find(connection, read.op(), caller));
     OpResult result = membersZnode.shown(connection.client().speaksZooKeeper(), read.op(), found);
     WatchKind kind = read.watchId() == 0 ? null : WatchKind.setBy(read.op(), result);
     return kind == null

@@ -122,6 +122,18 @@ public record RecipeMutant(Mutant mutant, String test) {
               "",
               "recipes.lock.CachedLockTest#idleHolder_isShownAsSuch_untilItUsesTheLock"),
           mutant(
+              "reader-trusts-its-neighbours",
+              KERNEL + "LockPolicy.java",
+              "!listing.extent().hasAllEarlier()",
+              "false",
+              "recipes.lock.LongQueueTest#reader_seesAWriterFarAhead"),
+          mutant(
+              "permit-trusts-its-neighbours",
+              KERNEL + "PermitPolicy.java",
+              "!listing.extent().hasAllEarlier()",
+              "false",
+              "recipes.lock.LongQueueTest#permit_countsTheHoldersFarAhead"),
+          mutant(
               "count-a-permit-twice",
               KERNEL + "LockQueue.java",
               "mapToLong(QueueEntry::permits)",

@@ -58,8 +58,11 @@ final class Acquisition {
     private final Ephemeral znode;
     private final OwnZnode presence;
 
-    /** The children of the directory at the last decision. */
+    /** The children of the directory at the last decision; none if it has not seen the holders. */
     private volatile List<String> names = List.of();
+
+    /** The part of the queue that the next read needs. */
+    private Extent extent = Extent.ALL;
 
     private Decision.@Nullable Wait waitsFor;
     private Subscription watch = () -> {};
@@ -178,6 +181,9 @@ final class Acquisition {
     }
     listener.onQueued(znode);
     ChildrenPage page = answer.names();
+    if (request.policy.acceptsParts(znode)) {
+      mine.extent = page.more() ? Extent.NEAR : Extent.AHEAD;
+    }
     if (page.more()) {
       read(mine);
     } else {
@@ -200,7 +206,7 @@ final class Acquisition {
       requeue();
       return;
     }
-    mine.names = listing.names();
+    mine.names = listing.extent().hasAllEarlier() ? listing.names() : List.of();
     after(mine, request.policy.decide(listing, mine.znode), decision -> follow(mine, decision));
   }
 
@@ -211,6 +217,9 @@ final class Acquisition {
       fail(refused.reason());
     } else if (decision instanceof Decision.Wait wait) {
       waitFor(mine, wait);
+    } else if (decision instanceof Decision.NeedsMore) {
+      mine.extent = mine.extent.wider();
+      read(mine);
     } else if (decision instanceof Decision.Moved) {
       enqueue();
       leaveQueue();
@@ -280,13 +289,16 @@ final class Acquisition {
     mine.changed = false;
     // The directory is read after the names. Requests that have left since only make the decision
     // more careful.
-    CompletableFuture<List<String>> names = LockQueue.names(untimed, request.directory);
+    Extent extent = mine.extent;
+    CompletableFuture<List<String>> names =
+        LockQueue.names(untimed, request.directory, extent.around(mine.znode.name()));
     CompletableFuture<QueueListing> listing =
         request.directoryData == null
-            ? names.thenApply(read -> new QueueListing(read, null, false))
+            ? names.thenApply(read -> new QueueListing(read, null, false, extent))
             : names.thenCombine(
                 Futures.orIfGone(untimed.getAsync(request.directory), null),
-                (read, znode) -> new QueueListing(znode == null ? List.of() : read, znode, false));
+                (read, znode) ->
+                    new QueueListing(znode == null ? List.of() : read, znode, false, extent));
     after(mine, listing, read -> decide(mine, read));
   }
 

@@ -48,6 +48,9 @@ public sealed interface Decision {
    */
   record Moved() implements Decision {}
 
+  /** The decision needs a wider {@link Extent} of the queue. */
+  record NeedsMore() implements Decision {}
+
   /** The request fails. */
   record Refused(RuntimeException reason) implements Decision {}
 }

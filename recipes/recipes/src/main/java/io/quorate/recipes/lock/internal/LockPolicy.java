@@ -48,11 +48,20 @@ public final class LockPolicy implements QueuePolicy {
     QueueEntry request = Objects.requireNonNull(queue.find(own.name()));
     QueueEntry blocker = queue.blockerOf(request);
     blocked = blocker == null ? null : new Blocked(queue, request, blocker);
+    if (blocked == null && !listing.extent().hasAllEarlier()) {
+      return CompletableFuture.completedFuture(new Decision.NeedsMore());
+    }
     QueueWarnings.log(client, directory, queue, null);
     return CompletableFuture.completedFuture(
         blocker == null
             ? grant(queue, request)
             : new Decision.Wait(blocker.name(), queue.minimumWaitFor(blocker)));
+  }
+
+  /** Only a read-write lock has several requests from one client. */
+  @Override
+  public boolean acceptsParts(Ephemeral own) {
+    return own.name().startsWith(RequestNames.READ) || own.name().startsWith(RequestNames.WRITE);
   }
 
   private Decision grant(LockQueue queue, QueueEntry request) {

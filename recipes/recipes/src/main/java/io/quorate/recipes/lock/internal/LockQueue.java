@@ -1,8 +1,10 @@
 package io.quorate.recipes.lock.internal;
 
+import io.quorate.client.Children;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.internal.NumberRange;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.znodes.RemoteTree;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -290,7 +293,7 @@ public final class LockQueue {
 
   /** Reads the queue at a path from the servers. It is empty if the znode is missing. */
   public static CompletableFuture<LockQueue> read(QuorateClient client, String path) {
-    return names(client, path)
+    return names(client, path, null)
         .thenCompose(names -> RemoteTree.read(client, tree -> inspect(tree, path, names)));
   }
 
@@ -300,17 +303,23 @@ public final class LockQueue {
    *
    * <p>A writer that becomes a reader can move to an earlier page, so one pass can miss both its
    * names. It moves only once, so one of two passes finds it.
+   *
+   * @param numbers the entries that the caller needs; null for all
    */
-  static CompletableFuture<List<String>> names(QuorateClient client, String path) {
+  static CompletableFuture<List<String>> names(
+      QuorateClient client, String path, @Nullable NumberRange numbers) {
+    Supplier<CompletableFuture<Children>> pass =
+        () ->
+            numbers == null
+                ? client.childrenAsync(path)
+                : client.spi().childrenAsync(path, numbers);
     return Futures.orIfGone(
-        client
-            .childrenAsync(path)
+        pass.get()
             .thenCompose(
                 first ->
                     first.atOneInstant()
                         ? CompletableFuture.completedFuture(first.names())
-                        : client
-                            .childrenAsync(path)
+                        : pass.get()
                             .thenApply(second -> withWritersOf(first.names(), second.names()))),
         List.of());
   }

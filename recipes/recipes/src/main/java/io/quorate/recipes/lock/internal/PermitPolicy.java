@@ -47,6 +47,11 @@ public final class PermitPolicy implements QueuePolicy {
     return CompletableFuture.completedFuture(decideNow(listing, own));
   }
 
+  @Override
+  public boolean acceptsParts(Ephemeral own) {
+    return true;
+  }
+
   private Decision decideNow(QueueListing listing, Ephemeral own) {
     Znode znode = listing.directory();
     StoredLimit stored = znode == null ? null : StoredLimit.parse(znode.data());
@@ -67,10 +72,16 @@ public final class PermitPolicy implements QueuePolicy {
     LockQueue queue = LockQueue.of(listing.names(), Set.of(), stored.limit());
     QueueEntry request = Objects.requireNonNull(queue.find(own.name()));
     long ahead = LockQueue.permitsOf(queue.before(request));
+    if (!listing.extent().hasAllEarlier() && ahead <= stored.highest()) {
+      return new Decision.NeedsMore();
+    }
     boolean namesFollowLimit = updateCeiling(listing, znode.stat(), stored, own, ahead);
     QueueEntry blocker = queue.blockerOf(request);
     if (blocker != null) {
       return Decision.waitFor(ahead <= stored.highest() ? "" : blocker.name());
+    }
+    if (ceiling > stored.limit() && namesFollowLimit && listing.extent() != Extent.ALL) {
+      return new Decision.NeedsMore();
     }
     if (ceiling > stored.limit()
         && (!namesFollowLimit || mayBeHeld(queue.after(request), ahead) > stored.limit())) {

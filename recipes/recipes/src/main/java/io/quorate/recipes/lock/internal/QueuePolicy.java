@@ -19,6 +19,11 @@ public interface QueuePolicy {
    */
   CompletableFuture<Decision> decide(QueueListing listing, Ephemeral own);
 
+  /** Returns whether {@link #decide} respects the {@link Extent} of a listing. */
+  default boolean acceptsParts(Ephemeral own) {
+    return false;
+  }
+
   /**
    * Decides from a change of the awaited znode alone.
    *
