@@ -33,8 +33,8 @@ class RecipeMutantsTest {
   }
 
   @Test
-  void thereAreFifteen() {
-    assertThat(RecipeMutant.ALL).hasSize(15).doesNotHaveDuplicates();
+  void thereAreSeventeen() {
+    assertThat(RecipeMutant.ALL).hasSize(17).doesNotHaveDuplicates();
   }
 
   @Tag("smoke")
