@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
+import io.quorate.data.internal.NumberRange;
 import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.WatchKind;
 import io.quorate.data.internal.WriteOp;
@@ -145,6 +146,7 @@ final class Requests {
       case "CreateMode" -> CreateMode.PERSISTENT_SEQUENTIAL;
       case "WatchKind" -> WatchKind.PERSISTENT_RECURSIVE;
       case "Marker" -> WriteOp.Move.Marker.NONE;
+      case "NumberRange" -> new NumberRange(0, Integer.MAX_VALUE);
       case "List<Range>" -> List.of(new WriteOp.Move.Range("", ""));
       case "List<Acl>" -> Acl.OPEN;
       case "List<String>" -> List.of(path);
@@ -188,6 +190,11 @@ final class Requests {
       case "CreateMode" -> List.of(CreateMode.values());
       case "WatchKind" -> List.of(WatchKind.values());
       case "Marker" -> List.of(WriteOp.Move.Marker.values());
+      case "NumberRange" ->
+          List.of(
+              new NumberRange(0, 0),
+              new NumberRange(Integer.MIN_VALUE, Integer.MAX_VALUE),
+              new NumberRange(Integer.MAX_VALUE, Integer.MIN_VALUE));
       case "List<Range>" ->
           List.of(
               Collections.nCopies(WriteOp.Move.RANGES_MAX, new WriteOp.Move.Range("", "")),
