@@ -62,7 +62,7 @@ active proctype Tokens() {
   do
   /* Tokens.reserve. The client may have any number of writes answered before it reads. */
   :: d_step { writes < WRITES -> writes++; zxid++; seen = zxid; view = zxid }
-  /* Tokens.limitIn: it lists the queue, and then reads the first successors one by one. */
+  /* TokenRange.in: it lists the queue, and then reads the first successors one by one. */
   :: atomic { seen -> read(); listed = view; first = NONE; r = OWN + 1 }
      do
      :: atomic {
@@ -76,7 +76,7 @@ active proctype Tokens() {
         }
      :: r == REQUESTS -> break
      od;
-     /* Tokens.readLimit, Tokens.count */
+     /* TokenRange.read, Tokens.count */
      atomic {
        read();
        if

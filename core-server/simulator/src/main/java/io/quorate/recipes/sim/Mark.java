@@ -28,6 +28,8 @@ enum Mark {
   CROWDED_SEMAPHORE,
   /** The limit of a semaphore fell below the held permits while a request waited. */
   LIMIT_BELOW_THE_HELD_PERMITS,
+  /** A permit went from one call of a process to the next, while its limit could change. */
+  PERMIT_PASSED_ON,
 
   // ---- scheduled jobs
   COMMITTED_BY_AN_EARLIER_ATTEMPT,

@@ -88,7 +88,11 @@ final class RecordedGrant {
 
   /** Whether this is not the first grant of its turn. */
   boolean isPassedOn() {
-    return isExclusive() && znode != null && token() > znode.czxid();
+    return isExclusive() && followsInItsTurn();
+  }
+
+  boolean followsInItsTurn() {
+    return znode != null && token() > znode.czxid();
   }
 
   boolean sharesZnodeWith(RecordedGrant other) {

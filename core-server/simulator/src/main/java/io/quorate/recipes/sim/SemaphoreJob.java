@@ -6,6 +6,7 @@ import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.lock.DistributedSemaphore;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Takes permits and changes their limit. Each call passes another limit to its new semaphore, as
@@ -14,6 +15,10 @@ import java.util.concurrent.CompletableFuture;
 final class SemaphoreJob implements Job {
   private static final String POOL = "/locks/changing";
   private static final int CALLERS = 3;
+  private static final Duration LAST_WAIT = Duration.ofDays(1);
+
+  /** A burst has so many concurrent chains of short uses, and each chain has so many. */
+  private static final int BURST = 6;
 
   private final ClientContext context;
   private final LimitChecker checker;
@@ -49,11 +54,40 @@ final class SemaphoreJob implements Job {
 
   private void call() {
     if (context.isSettling()) {
-      ask(1, Duration.ofDays(1), () -> callers--);
+      ask(1, LAST_WAIT, anyWork(), () -> callers--);
     } else if (random.oneIn(6)) {
       change(anyLimit());
+    } else if (random.oneIn(4)) {
+      burst();
     } else {
-      ask(random.oneIn(4) ? 2 : 1, random.millis(0, 4_000), this::next);
+      ask(random.oneIn(4) ? 2 : 1, random.millis(0, 4_000), anyWork(), this::next);
+    }
+  }
+
+  private long anyWork() {
+    return random.between(0, 400) * RandomStream.MILLI;
+  }
+
+  /** Short uses share their requests, also with calls that follow a smaller limit. */
+  private void burst() {
+    AtomicInteger chains = new AtomicInteger(BURST);
+    for (int i = 0; i < BURST; i++) {
+      chain(
+          BURST,
+          () -> {
+            if (chains.decrementAndGet() == 0) {
+              next();
+            }
+          });
+    }
+  }
+
+  private void chain(int uses, Runnable atEnd) {
+    if (uses == 0 || context.isSettling()) {
+      atEnd.run();
+    } else {
+      long work = random.oneIn(20) ? anyWork() : random.between(0, RandomStream.MILLI / 10);
+      ask(1, random.millis(0, 4_000), work, () -> chain(uses - 1, atEnd));
     }
   }
 
@@ -82,7 +116,7 @@ final class SemaphoreJob implements Job {
         });
   }
 
-  private void ask(int permits, Duration timeout, Runnable afterRelease) {
+  private void ask(int permits, Duration timeout, long workNanos, Runnable then) {
     long wished = context.monitor().nowNanos();
     LimitChecker.Wish wish = checker.wish(permits);
     CompletableFuture<Grant> asked = pool().withPermits(permits).acquireAsync(timeout);
@@ -92,16 +126,19 @@ final class SemaphoreJob implements Job {
           GrantWeight share = new GrantWeight(permits, LimitChecker.LIMIT_MAX);
           RecordedGrant held = new RecordedGrant(context, POOL, share, grant, wished);
           checker.granted(context.monitor(), wish, held);
-          context.after(
-              random.between(0, 400) * RandomStream.MILLI,
-              () -> context.afterwards(held.release(), afterRelease));
+          context.monitor().markIf(held.followsInItsTurn(), Mark.PERMIT_PASSED_ON);
+          context.after(workNanos, () -> context.afterwards(held.release(), then));
         },
         failure -> {
           checker.failed(wish);
           if (!(failure instanceof CountMismatchException refused && refused.found() < permits)) {
             context.failed("acquire", failure);
           }
-          next();
+          if (timeout.equals(LAST_WAIT)) {
+            next(); // the last call must succeed
+          } else {
+            then.run();
+          }
         });
   }
 

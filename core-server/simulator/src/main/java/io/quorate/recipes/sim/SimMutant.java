@@ -101,6 +101,15 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               RecipeWorkload.SEMAPHORE,
               "calm",
               0),
+          new SimMutant(
+              new Mutant(
+                  "batch-grants-at-once",
+                  KERNEL + "PermitQueue.java",
+                  "turn == null || turn.isInUse()",
+                  "turn == null"),
+              RecipeWorkload.SEMAPHORE,
+              "calm",
+              0),
           ofTurns("repeated-token", "Tokens.java", "return next++;", "return next;"),
           ofTurns(
               "endless-turn",
@@ -110,12 +119,12 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
           ofTurns("turn-ignores-its-time", "Turn.java", " && elapsedNanos() < lengthNanos", ""),
           ofTurns(
               "tokens-ignore-the-successor",
-              "Tokens.java",
+              "TokenRange.java",
               "Math.min(first, seen + 1)",
               "seen + 1"),
           ofTurns(
               "tokens-include-the-successor",
-              "Tokens.java",
+              "TokenRange.java",
               "Math.min(first, seen + 1)",
               "Math.min(first, seen) + 1"),
           ofTurns("guard-does-not-end-the-turn", "TurnGrant.java", "    turn.endWith(this);\n", ""),

@@ -128,7 +128,9 @@ class RecipeSimTest {
 
   @Test
   void permits_fitALimitThatChanges() {
-    reach(RecipeWorkload.SEMAPHORE, EnumSet.of(Mark.LIMIT_BELOW_THE_HELD_PERMITS));
+    reach(
+        RecipeWorkload.SEMAPHORE,
+        EnumSet.of(Mark.LIMIT_BELOW_THE_HELD_PERMITS, Mark.PERMIT_PASSED_ON));
   }
 
   @Test

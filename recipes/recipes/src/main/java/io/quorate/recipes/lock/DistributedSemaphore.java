@@ -122,7 +122,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
                 permits + " of " + this, path, RequestNames.permits(permits), policy, meters)
             .directoryData(StoredLimit.of(limit).bytes())
             .maxHold(maxHold);
-    return Waits.converted(LocalQueues.inWindow(client, request, timeout), grant -> grant);
+    return Waits.converted(LocalQueues.forPermits(client, request, timeout), grant -> grant);
   }
 
   /**

@@ -131,6 +131,34 @@ class TurnTest extends LockTestBase {
   }
 
   @Test
+  void shortUsesOfOnePermit_areServedInOrder_withGrowingTokens() {
+    List<Long> tokens = Collections.synchronizedList(new ArrayList<>());
+    List<List<CompletableFuture<Long>>> byClient = new ArrayList<>();
+    for (String name : List.of("a", "b", "c")) {
+      DistributedSemaphore semaphore = recipes(name).semaphore(path, 1);
+      byClient.add(Stream.generate(() -> use(semaphore, tokens)).limit(200).toList());
+    }
+
+    for (List<CompletableFuture<Long>> calls : byClient) {
+      assertThat(get(Futures.all(calls))).isSorted();
+    }
+    assertThat(tokens).hasSize(600).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void longUseOfAPermit_amongShortOnes_leavesTheOtherPermitToThem() {
+    DistributedSemaphore semaphore = recipes("ann").semaphore(path, 2);
+    List<Long> tokens = Collections.synchronizedList(new ArrayList<>());
+    List<CompletableFuture<Long>> calls = new ArrayList<>();
+    Stream.generate(() -> use(semaphore, tokens)).limit(100).forEach(calls::add);
+    CompletableFuture<Grant> kept = semaphore.acquireAsync();
+    Stream.generate(() -> use(semaphore, tokens)).limit(100).forEach(calls::add);
+
+    assertThat(get(Futures.all(calls))).doesNotHaveDuplicates();
+    assertThat(get(kept).isHeld()).isTrue();
+  }
+
+  @Test
   void turn_startsNoGrantAfterItsTime() throws InterruptedException {
     DistributedLock bob = recipes("bob").lock(path);
     Grant blocker = bob.acquire(LONG);

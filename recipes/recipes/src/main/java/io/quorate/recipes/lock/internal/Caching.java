@@ -18,7 +18,7 @@ final class Caching {
   /** The client releases a lock that it has not used for this time. */
   private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
-  private final Cohort cohort;
+  private final LocalQueue<?, ?> cohort;
   private final QuorateClient client;
   private final ZnodeGrant znode;
   private boolean on;
@@ -32,7 +32,7 @@ final class Caching {
   /** Whether the last tick found that the lock had been used since the tick before it. */
   private boolean wasUsed;
 
-  Caching(Cohort cohort, ZnodeGrant znode) {
+  Caching(LocalQueue<?, ?> cohort, ZnodeGrant znode) {
     this.cohort = cohort;
     this.client = cohort.client;
     this.znode = znode;

@@ -19,6 +19,9 @@ final class Cohort extends LocalQueue<LockOptions, TurnGrant> {
 
   private @Nullable Turn turn;
 
+  /** Those of the turn. Only calls with equal options can share it. */
+  private @Nullable LockOptions turnOptions;
+
   /** The grants of the last turn. Their threads are probably about to ask again. */
   private int lastGrants;
 
@@ -81,8 +84,9 @@ final class Cohort extends LocalQueue<LockOptions, TurnGrant> {
         && ready.granted != null
         && (ready.tokens.available() >= waiters.size() || !ready.tokens.expectsMore())) {
       request = null;
-      turn = new Turn(this, ready.options, ready.granted, ready.tokens);
-      turn.begin();
+      turn = new Turn(this, ready.granted, ready.tokens, ready.options.maxHold(), lastTicket);
+      turnOptions = ready.options;
+      turn.begin(ready.options.cached());
     }
   }
 
@@ -92,9 +96,10 @@ final class Cohort extends LocalQueue<LockOptions, TurnGrant> {
       return;
     }
     Waiter<LockOptions, TurnGrant> first = first();
-    if (first != null && present.canServe(first)) {
+    boolean fits = first == null || first.request.equals(turnOptions);
+    if (fits && first != null && present.canServe(first)) {
       grant(first, present.nextGrant(first.client));
-    } else if (!present.staysCachedFor(first)) {
+    } else if (!fits || !present.staysCached()) {
       turn = null;
       lastGrants = present.grants();
       capacity = present.capacity();

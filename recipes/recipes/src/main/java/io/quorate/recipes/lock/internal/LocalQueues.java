@@ -35,13 +35,12 @@ public final class LocalQueues {
 
   final WriteBudget emptyWrites;
 
-  /** By path. Like the windows, it has only queues that are in use. */
+  /** By path. Like the other maps, it has only queues that are in use. */
   private final Map<String, Cohort> cohorts = new HashMap<>();
 
-  private final Map<WindowKey, Window> windows = new HashMap<>();
+  private final Map<String, Window> windows = new HashMap<>();
+  private final Map<String, PermitQueue> semaphores = new HashMap<>();
   private final List<Runnable> deferred = new ArrayList<>();
-
-  private record WindowKey(String path, boolean isSemaphore) {}
 
   private LocalQueues(QuorateClient client) {
     this.client = client.spi().onIoThread().spi().withoutRequestTimeout();
@@ -73,12 +72,27 @@ public final class LocalQueues {
   public static CompletableFuture<ZnodeGrant> inWindow(
       QuorateClient client, AcquireRequest request, Duration timeout) {
     LocalQueues queues = of(client);
-    WindowKey key = new WindowKey(request.directory, request.directoryData != null);
+    String path = request.directory;
     return queues.in(
         client,
         () ->
             queues.windows.computeIfAbsent(
-                key, any -> new Window(queues, key.path, it -> queues.windows.remove(key, it))),
+                path, any -> new Window(queues, path, it -> queues.windows.remove(path, it))),
+        request,
+        timeout);
+  }
+
+  /** Acquires permits through the {@link PermitQueue} of their semaphore. */
+  public static CompletableFuture<? extends AbstractGrant> forPermits(
+      QuorateClient client, AcquireRequest request, Duration timeout) {
+    LocalQueues queues = of(client);
+    String path = request.directory;
+    return queues.in(
+        client,
+        () ->
+            queues.semaphores.computeIfAbsent(
+                path,
+                any -> new PermitQueue(queues, path, it -> queues.semaphores.remove(path, it))),
         request,
         timeout);
   }
@@ -91,11 +105,14 @@ public final class LocalQueues {
         client, () -> new Window(queues, request.directory, it -> {}), request, timeout);
   }
 
-  private CompletableFuture<ZnodeGrant> in(
-      QuorateClient caller, Supplier<Window> window, AcquireRequest request, Duration timeout) {
-    Waiter<AcquireRequest, ZnodeGrant> waiter =
+  private <G extends AbstractGrant> CompletableFuture<G> in(
+      QuorateClient caller,
+      Supplier<LocalQueue<AcquireRequest, G>> queue,
+      AcquireRequest request,
+      Duration timeout) {
+    Waiter<AcquireRequest, G> waiter =
         new Waiter<>(caller, request.what, request, request.meters, timeout);
-    update(() -> window.get().add(waiter));
+    update(() -> queue.get().add(waiter));
     return waiter.result;
   }
 

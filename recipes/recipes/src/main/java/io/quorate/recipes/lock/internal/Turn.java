@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time in which one client holds an exclusive lock at the servers, and passes it among its
- * threads.
+ * The time in which one client holds an exclusive lock or permits at the servers, and passes them
+ * among its threads.
  *
  * <p>A turn serves the calls that were waiting when it began, and starts no grant after {@link
  * #LENGTH}. So no other client starves. The turn of a cached lock also continues while no other
@@ -23,15 +23,14 @@ final class Turn {
   /** The grants of a turn share its {@code maxHold}, so a turn takes at most this part of it. */
   private static final int PART_OF_MAX_HOLD = 100;
 
-  private final Cohort cohort;
-  private final LockOptions options;
+  private final LocalQueue<?, ?> queue;
   private final ZnodeGrant znode;
   private final Tokens tokens;
   private final Caching caching;
   private final long begunNanos;
   private final long lengthNanos;
 
-  /** The last waiter that was there when the turn began. */
+  /** The last waiter that the turn serves, unless it is cached. */
   private final long lastTicket;
 
   private long grants;
@@ -45,23 +44,22 @@ final class Turn {
   private volatile @Nullable TurnGrant newest;
   private volatile boolean over;
 
-  Turn(Cohort cohort, LockOptions options, ZnodeGrant znode, Tokens tokens) {
-    this.cohort = cohort;
-    this.options = options;
+  Turn(LocalQueue<?, ?> queue, ZnodeGrant znode, Tokens tokens, Duration maxHold, long lastTicket) {
+    this.queue = queue;
     this.znode = znode;
     this.tokens = tokens;
-    this.caching = new Caching(cohort, znode);
-    this.begunNanos = cohort.client.spi().nanoTime();
-    this.lastTicket = cohort.lastTicket;
-    long partNanos = options.maxHold().toNanos() / PART_OF_MAX_HOLD;
+    this.caching = new Caching(queue, znode);
+    this.begunNanos = queue.client.spi().nanoTime();
+    this.lastTicket = lastTicket;
+    long partNanos = maxHold.toNanos() / PART_OF_MAX_HOLD;
     this.lengthNanos = partNanos == 0 ? LENGTH.toNanos() : Math.min(LENGTH.toNanos(), partNanos);
   }
 
-  void begin() {
-    if (options.cached()) {
+  void begin(boolean isCached) {
+    if (isCached) {
       caching.begin();
     }
-    cohort.queues.defer(
+    queue.queues.defer(
         () -> {
           var unusedLoss = znode.lost.thenRun(this::onNotice);
           var unusedRecall = znode.recalled.thenRun(this::onNotice);
@@ -74,10 +72,7 @@ final class Turn {
   }
 
   /** Returns whether this waiter can have the next grant now. */
-  boolean canServe(Waiter<LockOptions, TurnGrant> waiter) {
-    if (!waiter.request.equals(options)) {
-      return false;
-    }
+  boolean canServe(Waiter<?, TurnGrant> waiter) {
     if (grants == 0) {
       return znode.isHeld();
     }
@@ -85,12 +80,16 @@ final class Turn {
     return mayContinue() && tokens.available() > 0 && (isItsTurn || caching.isAlone());
   }
 
-  /** Returns whether the turn continues although it cannot serve this waiter, or has none. */
-  boolean staysCachedFor(@Nullable Waiter<LockOptions, TurnGrant> waiter) {
-    return caching.isOn()
-        && mayContinue()
-        && (tokens.available() > 0 || tokens.expectsMore())
-        && (waiter == null || waiter.request.equals(options));
+  /** Returns how many more grants the tokens allow. */
+  int remaining() {
+    return grants == 0 || mayContinue()
+        ? (int) Math.min(tokens.available(), Tokens.RESERVE_MAX)
+        : 0;
+  }
+
+  /** Returns whether the turn continues although it cannot serve a waiter now. */
+  boolean staysCached() {
+    return caching.isOn() && mayContinue() && (tokens.available() > 0 || tokens.expectsMore());
   }
 
   private boolean mayContinue() {
@@ -105,18 +104,18 @@ final class Turn {
     if (caching.isOn()) {
       tokens.keepAhead(grants());
     }
-    cohort.queues.defer(this::forwardNotices);
+    queue.queues.defer(this::forwardNotices);
     return grant;
   }
 
   /** Makes a grant the last one, unless it is released already. Call it without the monitor. */
   void endWith(TurnGrant grant) {
-    cohort.queues.update(() -> isGuarded |= grant == newest && isTaken);
+    queue.queues.update(() -> isGuarded |= grant == newest && isTaken);
   }
 
   /** Passes the lock on, in this process or at the servers. Call it without the monitor. */
   CompletableFuture<Void> takeBack(TurnGrant grant) {
-    cohort.update(
+    queue.update(
         () -> {
           if (grant == newest && isTaken) {
             isTaken = false;
@@ -138,7 +137,7 @@ final class Turn {
 
   private void onNotice() {
     forwardNotices();
-    cohort.update(() -> {});
+    queue.update(() -> {});
   }
 
   /** Tells the newest grant of a loss or a recall. It can call listeners of the application. */
@@ -164,7 +163,7 @@ final class Turn {
   }
 
   private long elapsedNanos() {
-    return cohort.client.spi().nanoTime() - begunNanos;
+    return queue.client.spi().nanoTime() - begunNanos;
   }
 
   boolean isCached() {
@@ -178,6 +177,6 @@ final class Turn {
   /** Shows tools whether the lock is crowded or idle. */
   void onTick(int waiting) {
     boolean isIdle = caching.onTick(isTaken);
-    znode.show(LockHolder.data(cohort.client.clientName(), waiting, isIdle));
+    znode.show(LockHolder.data(queue.client.clientName(), waiting, isIdle));
   }
 }

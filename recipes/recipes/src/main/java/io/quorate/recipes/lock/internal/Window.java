@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /**
  * Gives each call a request of its own, but lets only the first few wait at the servers. Readers
- * and permits need that, because several of them hold at the same time.
+ * need that, because several of them hold at the same time.
  */
 final class Window extends LocalQueue<AcquireRequest, ZnodeGrant> {
   /** Enough to use each round trip for several grants, and few enough for short queues. */
@@ -33,9 +33,6 @@ final class Window extends LocalQueue<AcquireRequest, ZnodeGrant> {
     }
     for (var waiter :
         waiters.stream().limit(REQUESTS_MAX - withdrawing).skip(requests.size()).toList()) {
-      if (hasRequest() && requests.get(0).mayCreateDirectory) {
-        break;
-      }
       unblocked.remove(waiter); // its own request finds that out
       Request request = new Request(waiter, unsent() - 1);
       requests.add(request);
@@ -84,18 +81,9 @@ final class Window extends LocalQueue<AcquireRequest, ZnodeGrant> {
     private final Acquisition acquisition;
     private boolean isBlocked;
 
-    /** A request that misses its directory is sent again, so later ones could overtake it. */
-    private boolean mayCreateDirectory;
-
     Request(Waiter<AcquireRequest, ZnodeGrant> waiter, int waiting) {
       this.waiter = waiter;
       this.acquisition = new Acquisition(waiter.client, waiter.request, waiting, this);
-      this.mayCreateDirectory = waiter.request.directoryData != null && requests.isEmpty();
-    }
-
-    @Override
-    public void onQueued(Ephemeral znode) {
-      update(() -> mayCreateDirectory = false);
     }
 
     @Override

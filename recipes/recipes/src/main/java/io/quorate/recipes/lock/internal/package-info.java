@@ -10,6 +10,7 @@
  *   <li>{@code ZnodeGrant} holds the granted request until it is released or lost.
  *   <li>{@code Cohort} lets all threads of a client share one request for an exclusive lock. A
  *       {@code Turn} passes the lock among them, and {@code Tokens} numbers their grants.
+ *   <li>{@code PermitQueue} lets the threads of a client share short uses of permits in turns.
  *   <li>{@code Window} limits the waiting requests of a client for the other recipes.
  *   <li>{@code Break} lets an operator take a lock away from its holder.
  * </ol>
