@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * already. So a waiter never ends the lease, and deletes its znode only while that is blocked.
  */
 final class AcquireCall {
+  /** The longest time that a grant waits for more tokens, as under a rate limit. */
+  private static final Duration TOKENS_WAIT = Duration.ofMillis(250);
+
   private final FairScheduler.UserQueue userQueue;
   private final LocalClients clients;
   private final Leases leases;
@@ -47,12 +50,17 @@ final class AcquireCall {
   private final LeaseId lease;
   private final String owner;
   private final Duration wait;
+  private final int tokensWanted;
+  private final long reuse;
   private final CompletableFuture<Grants.Grant> result = new CompletableFuture<>();
   private Feed<LockQueue>.@Nullable Cursor cursor;
   private Duration ttl = Duration.ZERO;
 
   /** The time for which earlier copies of the request have waited. */
   private Duration waitedBefore = Duration.ZERO;
+
+  /** The number of tokens that the request owns. A copy of the request knows of only one. */
+  private CompletableFuture<Long> tokens = CompletableFuture.completedFuture(1L);
 
   private @Nullable Subscription timer;
 
@@ -73,11 +81,13 @@ final class AcquireCall {
     lease = LeaseId.in(in);
     owner = in.text("owner");
     wait = Duration.ofMillis(in.number("waitMillis"));
+    tokensWanted = in.has("tokens") ? in.number("tokens") : 1;
+    reuse = in.longNumber("reuse", 0);
   }
 
   CompletableFuture<Grants.Grant> begin() {
     then(
-        leases.once(request, lease, this::enqueue, this::resume),
+        leases.once(request, lease, reuse, this::enqueue, this::resume),
         place -> {
           if (place.isGranted()) {
             grant(place.znode(), false);
@@ -96,7 +106,26 @@ final class AcquireCall {
 
   private CompletableFuture<LeasedQueue.Place> enqueue(LeaseSession session) {
     ttl = Duration.ofMillis(session.timeoutMillis());
-    return queue.enqueue(session.client(), Codec.TEXT.encode(owner));
+    CompletableFuture<LeasedQueue.Place> place =
+        queue.enqueue(session.client(), Codec.TEXT.encode(owner));
+    if (tokensWanted > 1) {
+      tokens =
+          queue
+              .reserveTokens(session.client(), tokensWanted)
+              .thenCompose(zxid -> place.thenCompose(it -> countTokens(it.znode(), zxid)))
+              .exceptionally(failure -> 1L);
+    }
+    return place.thenApply(
+        queued -> {
+          session.setRequest(queued.znode());
+          return queued;
+        });
+  }
+
+  private CompletableFuture<Long> countTokens(Ephemeral znode, long reservedZxid) {
+    return clients
+        .read(request.user(), client -> LeasedQueue.countTokens(client, znode, reservedZxid))
+        .thenApply(owned -> Math.min(owned, tokensWanted));
   }
 
   private CompletableFuture<LeasedQueue.Place> resume(LeaseSession session, String path) {
@@ -192,7 +221,11 @@ final class AcquireCall {
   }
 
   private void grant(Ephemeral znode, boolean recalled) {
-    result.complete(Grants.Grant.of(znode, recalled, ttl.toMillis()));
+    if (!tokens.isDone()) {
+      cancelTimer();
+      timer = userQueue.after(TOKENS_WAIT, () -> tokens.complete(1L));
+    }
+    then(tokens, count -> result.complete(Grants.Grant.of(znode, recalled, ttl.toMillis(), count)));
   }
 
   /** The queue has only names, and they repeat if somebody deletes its directory. */

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -55,16 +56,28 @@ final class Grants {
               .<Long, Boolean>build()
               .asMap());
 
+  /** Lets a client pass a lock among its own threads. */
+  record Turn(long tokens, long millis) {}
+
+  /**
+   * @param turn null unless the request owns several tokens
+   */
   record Grant(
-      String path, String znode, String fencingToken, long safeForMillis, boolean recalled) {
-    static Grant of(Ephemeral znode, boolean recalled, long ttlMillis) {
+      String path,
+      String znode,
+      String fencingToken,
+      long safeForMillis,
+      boolean recalled,
+      @Nullable Turn turn) {
+    static Grant of(Ephemeral znode, boolean recalled, long ttlMillis, long tokens) {
       String token = Long.toString(znode.czxid());
       return new Grant(
           ZnodePath.parent(znode.path()),
           znode.path(),
           token,
           Leases.safeForMillis(ttlMillis),
-          recalled);
+          recalled,
+          tokens > 1 ? new Turn(tokens, LeasedQueue.TURN.toMillis()) : null);
     }
   }
 
@@ -240,7 +253,8 @@ final class Grants {
               return clients
                   .readState(request.user(), state -> confirm(state, queue, znode))
                   .thenApply(
-                      stat -> Grant.of(znode, LeasedQueue.isRecalled(stat), open.timeoutMillis()));
+                      stat ->
+                          Grant.of(znode, LeasedQueue.isRecalled(stat), open.timeoutMillis(), 1));
             });
   }
 
@@ -278,17 +292,20 @@ final class Grants {
         queue, token);
   }
 
-  CompletableFuture<Leases.Ended> release(ApiRequest request, Parameters in) {
+  CompletableFuture<?> release(ApiRequest request, Parameters in) {
     LeasedQueue queue = queueIn(in);
+    LeaseId lease = LeaseId.in(in);
     long token = in.fencingToken();
-    return leases.release(
-        request,
-        LeaseId.in(in),
+    BiFunction<QuorateClient, String, CompletableFuture<Boolean>> isMeant =
         (client, served) ->
             queue.contains(served)
                 ? client
                     .existsAsync(served)
                     .thenApply(stat -> stat.isEmpty() || stat.get().czxid() == token)
-                : completedFuture(false));
+                : completedFuture(false);
+    return in.has("keepLease") && in.flag("keepLease")
+        ? leases.recycle(
+            request, lease, own -> own.czxid() == token && queue.contains(own.path()), isMeant)
+        : leases.release(request, lease, isMeant);
   }
 }

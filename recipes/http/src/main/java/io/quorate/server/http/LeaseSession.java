@@ -15,6 +15,7 @@ import io.quorate.data.internal.ReadOp;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.recipes.lock.internal.Ephemeral;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.web.User;
 import java.util.ArrayDeque;
@@ -47,6 +48,7 @@ final class LeaseSession {
   private long lastXid;
   private long lastWrite;
   private long answeredWrite;
+  private @Nullable Ephemeral request;
 
   private record Pending(boolean writes, Consumer<SessionOutput.Outcome> done) {}
 
@@ -95,9 +97,18 @@ final class LeaseSession {
     return client;
   }
 
-  /** Returns whether any server has sent a write in this session, even one that failed. */
-  boolean isUsed() {
-    return lastWrite > 0;
+  /** Returns the number of writes that any server has sent in this session, even failed ones. */
+  long writes() {
+    return lastWrite;
+  }
+
+  /** Returns the request for a lock that this server has queued in the session, if any. */
+  @Nullable Ephemeral request() {
+    return request;
+  }
+
+  void setRequest(@Nullable Ephemeral queued) {
+    request = queued;
   }
 
   /** Returns the path of the znode that the lease serves. */
@@ -187,11 +198,11 @@ final class LeaseSession {
     }
   }
 
-  private ClientMessage messageFor(SessionRequest request) {
-    if (request instanceof SessionRequest.Write write) {
+  private ClientMessage messageFor(SessionRequest next) {
+    if (next instanceof SessionRequest.Write write) {
       return new ClientMessage.Write(++lastXid, ++lastWrite, answeredWrite, write.op());
     }
-    SessionRequest.Read read = (SessionRequest.Read) request;
+    SessionRequest.Read read = (SessionRequest.Read) next;
     return new ClientMessage.Read(++lastXid, read.op(), 0, read.linearizable());
   }
 

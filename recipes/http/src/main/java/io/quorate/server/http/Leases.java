@@ -18,6 +18,8 @@ import io.quorate.protocol.message.ServerMessage;
 import io.quorate.recipes.internal.async.Backoff;
 import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.async.Retries;
+import io.quorate.recipes.lock.internal.Ephemeral;
+import io.quorate.recipes.lock.internal.LeasedQueue;
 import io.quorate.recipes.lock.internal.RequestNames;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.request.Renewals;
@@ -34,6 +36,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +44,9 @@ import org.jspecify.annotations.Nullable;
  * The endpoints for leases, and the changes that need a lease's session.
  *
  * <p>Only the first write of a lease can queue a request or register an instance. The ensemble
- * counts the writes of each session, so a late copy creates nothing at any server.
+ * counts the writes of each session, so a late copy creates nothing at any server. A release can
+ * keep the lease for another lock. The next request then names the number of writes so far, and the
+ * same rule applies from there.
  *
  * <p>A change attaches the session to this server unless it is here already. Both the attach and
  * the write renew the lease, so a change must follow a request of the client directly.
@@ -79,6 +84,11 @@ final class Leases {
       String lease, String sessionId, long ttlMillis, long safeForMillis, List<String> znodes) {}
 
   record Ended(boolean ended) {}
+
+  /**
+   * @param reuse the number of writes of a lease that was kept; null if it has ended
+   */
+  record Released(boolean ended, @Nullable Long reuse) {}
 
   /** A change may run again. The cause is its answer if no attempt is left. */
   private static final class SessionMoved extends RuntimeException {
@@ -168,43 +178,84 @@ final class Leases {
       ApiRequest request,
       LeaseId id,
       BiFunction<QuorateClient, String, CompletableFuture<Boolean>> isMeant) {
+    return end(request, id, session -> revokeIfMeant(session, isMeant));
+  }
+
+  /**
+   * Deletes the request of a lease, and keeps the lease for another one. It acts like {@link
+   * #release} unless this server has queued that request and can delete it.
+   */
+  CompletableFuture<Released> recycle(
+      ApiRequest request,
+      LeaseId id,
+      Predicate<Ephemeral> isOwn,
+      BiFunction<QuorateClient, String, CompletableFuture<Boolean>> isMeant) {
     return end(
         request,
         id,
+        new Released(false, null),
         session ->
-            session
-                .znode()
+            deleteRequest(session, isOwn)
                 .thenCompose(
-                    znode -> {
-                      if (znode.isEmpty()) {
-                        return session.revoke().thenApply(done -> false);
-                      }
-                      return isMeant
-                          .apply(session.client(), znode.get())
-                          .thenCompose(
-                              meant -> {
-                                if (!meant) {
-                                  throw HttpProblem.Code.CONFLICT.because(
-                                      "The request does not match %.1000s, which the %s serves."
-                                          + " Correct the request, or revoke the lease.",
-                                      znode.get(), id);
-                                }
-                                return session.revoke().thenApply(done -> true);
-                              });
-                    }));
+                    deleted ->
+                        deleted
+                            ? completedFuture(new Released(true, session.writes()))
+                            : revokeIfMeant(session, isMeant)
+                                .thenApply(ended -> new Released(ended, null))));
   }
 
-  /** Runs a change that ends a lease, however late it is. */
+  private static CompletableFuture<Boolean> deleteRequest(
+      LeaseSession session, Predicate<Ephemeral> isMeant) {
+    Ephemeral queued = session.request();
+    if (queued == null || !isMeant.test(queued)) {
+      return completedFuture(false);
+    }
+    session.setRequest(null);
+    return LeasedQueue.delete(session.client(), queued);
+  }
+
+  private static CompletableFuture<Boolean> revokeIfMeant(
+      LeaseSession session, BiFunction<QuorateClient, String, CompletableFuture<Boolean>> isMeant) {
+    return session
+        .znode()
+        .thenCompose(
+            znode -> {
+              if (znode.isEmpty()) {
+                return session.revoke().thenApply(done -> false);
+              }
+              return isMeant
+                  .apply(session.client(), znode.get())
+                  .thenCompose(
+                      meant -> {
+                        if (!meant) {
+                          throw HttpProblem.Code.CONFLICT.because(
+                              "The request does not match %.1000s, which the %s serves."
+                                  + " Correct the request, or revoke the lease.",
+                              znode.get(), session.id());
+                        }
+                        return session.revoke().thenApply(done -> true);
+                      });
+            });
+  }
+
   private CompletableFuture<Ended> end(
       ApiRequest request, LeaseId id, Function<LeaseSession, CompletableFuture<Boolean>> removal) {
+    return end(request, id, false, removal).thenApply(Ended::new);
+  }
+
+  /** Runs a change that ends a lease or its request, however late it is. */
+  private <T> CompletableFuture<T> end(
+      ApiRequest request,
+      LeaseId id,
+      T ifEnded,
+      Function<LeaseSession, CompletableFuture<T>> removal) {
     return inOrder(request, id, () -> attempt(request, id, removal))
         .exceptionallyCompose(
             failure ->
                 Futures.unwrap(failure) instanceof HttpProblem problem
                         && problem.code() == HttpProblem.Code.LEASE_ENDED
-                    ? completedFuture(false)
-                    : failedFuture(failure))
-        .thenApply(Ended::new);
+                    ? completedFuture(ifEnded)
+                    : failedFuture(failure));
   }
 
   /** Renews a lease. Afterwards, this server has applied every change from before the request. */
@@ -260,11 +311,25 @@ final class Leases {
       LeaseId id,
       Function<LeaseSession, CompletableFuture<T>> create,
       BiFunction<LeaseSession, String, CompletableFuture<T>> again) {
+    return once(request, id, 0, create, again);
+  }
+
+  /**
+   * Like the other form, for a lease that may have been {@linkplain #recycle recycled}.
+   *
+   * @param writes the number of writes after which the lease was unused
+   */
+  <T> CompletableFuture<T> once(
+      ApiRequest request,
+      LeaseId id,
+      long writes,
+      Function<LeaseSession, CompletableFuture<T>> create,
+      BiFunction<LeaseSession, String, CompletableFuture<T>> again) {
     return change(
         request,
         id,
         session ->
-            session.isUsed()
+            session.writes() != writes || session.request() != null
                 ? renew(request, id)
                     .thenCompose(
                         open ->

@@ -22,7 +22,9 @@ import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -127,6 +129,103 @@ class LocksTest extends HttpFixture {
     assertThat(http.post("leases/revoke", "lease", next).text("ended")).isEqualTo("true");
     assertThat(at(2).post("leases/revoke", "lease", next).text("ended")).isEqualTo("false");
     assertThat(at(3).get("locks?path=/a").ok().path("holders")).isEmpty();
+  }
+
+  private static Reply recycle(Caller http, String lease, Reply grant) {
+    return http.post(
+        "locks/release",
+        "path",
+        grant.text("path"),
+        "lease",
+        lease,
+        "fencingToken",
+        grant.text("fencingToken"),
+        "keepLease",
+        true);
+  }
+
+  private static Reply reuse(Caller http, String path, String lease, Reply released) {
+    long reuse = released.ok().required("reuse").asLong();
+    return http.post("locks/acquire", "path", path, "lease", lease, "owner", "me", "reuse", reuse);
+  }
+
+  @Test
+  void keptLease_servesTheNextLock_andLateCopiesOfTheEarlierOneChangeNothing() {
+    Caller http = start(3);
+    String lease = http.lease();
+    Reply first = http.acquire("/a", lease, "me", 0);
+    Reply released = recycle(http, lease, first);
+
+    assertThat(at(2).acquire("/a", lease, "me", 0).code()).isEqualTo("lease-ended");
+    assertThat(http.about("locks/renew", lease, first).code()).isEqualTo("grant-lost");
+    assertThat(http.get("locks?path=/a").ok().path("holders")).isEmpty();
+
+    Reply second = reuse(at(3), "/a", lease, released);
+    assertThat(second.text("fencingToken")).isNotEqualTo(first.text("fencingToken"));
+    for (Caller late : List.of(at(3), http)) {
+      assertThat(recycle(late, lease, first).code()).isEqualTo("conflict");
+      assertThat(reuse(late, "/b", lease, released).code()).isEqualTo("conflict");
+      assertThat(reuse(late, "/a", lease, released).text("znode")).isEqualTo(second.text("znode"));
+    }
+    http.about("locks/renew", lease, second).ok();
+
+    // This server has not queued the request.
+    assertThat(recycle(at(2), lease, second).ok().has("reuse")).isFalse();
+    assertThat(http.post("leases/revoke", "lease", lease).text("ended")).isEqualTo("false");
+  }
+
+  @Test
+  void lease_isNotKept_ifAnAliasOfItsRequestRemains() throws Exception {
+    Caller http = start(1);
+    String lease = http.lease();
+    Reply grant = http.acquire("/a", lease, "me", 0);
+    var operator = java("operator").client();
+    operator.delete(grant.text("znode"));
+
+    assertThat(recycle(http, lease, grant).ok().has("reuse")).isFalse();
+    assertThat(http.post("leases/revoke", "lease", lease).text("ended")).isEqualTo("false");
+  }
+
+  @Test
+  void tokensOfATurn_stayBelowThoseOfLaterRequests() {
+    Caller http = start(3);
+    List<CompletableFuture<long[]>> ranges = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      Caller server = at(1 + i % 3);
+      String lease = http.lease();
+      ranges.add(
+          server
+              .postAsync(
+                  "locks/acquire",
+                  "path",
+                  "/a",
+                  "lease",
+                  lease,
+                  "owner",
+                  "me",
+                  "waitMillis",
+                  LONG_WAIT,
+                  "tokens",
+                  64)
+              .thenCompose(
+                  grant -> {
+                    long first = Long.parseLong(grant.text("fencingToken"));
+                    long[] range = {first, first + grant.ok().at("/turn/tokens").asLong(1)};
+                    return server
+                        .postAsync("leases/revoke", "lease", lease)
+                        .thenApply(done -> range);
+                  }));
+    }
+
+    List<long[]> sorted =
+        ranges.stream()
+            .map(CompletableFuture::join)
+            .sorted(Comparator.comparingLong(range -> range[0]))
+            .toList();
+    assertThat(sorted.stream().flatMapToLong(Arrays::stream).toArray()).isSorted();
+    assertThat(sorted)
+        .allMatch(range -> range[1] - range[0] <= 64)
+        .anyMatch(range -> range[1] - range[0] > 1);
   }
 
   /** etcd-io/etcd#5199 made the lease the owner, so two threads of one client both hold a lock. */

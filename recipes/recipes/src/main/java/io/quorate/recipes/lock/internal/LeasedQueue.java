@@ -3,13 +3,16 @@ package io.quorate.recipes.lock.internal;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.ChildrenPage;
+import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
+import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.ZnodePath;
 import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.znodes.RemoteTree;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +24,9 @@ import java.util.concurrent.CompletableFuture;
  * another process, and only {@link #enqueue} needs the session of the owner.
  */
 public final class LeasedQueue {
+  /** The time after which the owner of several tokens must start no further grant. */
+  public static final Duration TURN = Turn.LENGTH;
+
   private final String what;
   private final String path;
   private final String prefix;
@@ -77,6 +83,27 @@ public final class LeasedQueue {
   }
 
   /**
+   * Makes room for more tokens. Call it directly after {@link #enqueue}, with the same client.
+   *
+   * @param tokens the number that the request should own, at least two
+   * @return the zxid for {@link #countTokens}
+   */
+  public CompletableFuture<Long> reserveTokens(QuorateClient client, int tokens) {
+    return TokenRange.widen(client, path, tokens - 1L).thenApply(MultiResult::zxid);
+  }
+
+  /**
+   * Returns how many tokens a request owns, beginning with its czxid.
+   *
+   * @param client uses the server that has answered {@link #reserveTokens}
+   */
+  public static CompletableFuture<Long> countTokens(
+      QuorateClient client, Ephemeral request, long reservedZxid) {
+    return TokenRange.read(client, request, reservedZxid)
+        .thenApply(range -> Math.max(1, range.limit() - request.czxid()));
+  }
+
+  /**
    * Deletes a waiting request, but only while it is still blocked. So nobody can have seen it as
    * granted. Returns false if the queue has to be read again.
    *
@@ -89,6 +116,14 @@ public final class LeasedQueue {
     ops.add(Op.check(ZnodePath.child(path, blocker.name()), WriteOp.ANY_VERSION));
     ops.addAll(request.deletion());
     return Futures.orIfGone(client.multiAsync(ops).thenApply(done -> true), false);
+  }
+
+  /** Deletes a request with its aliases. Returns false if the servers have refused that. */
+  public static CompletableFuture<Boolean> delete(QuorateClient client, Ephemeral request) {
+    return Futures.recover(
+        OperationException.class,
+        client.multiAsync(request.deletion()).thenApply(done -> true),
+        () -> completedFuture(false));
   }
 
   /** Returns whether a request and all its aliases are among some paths. */
